@@ -53,7 +53,7 @@ internal sealed class Submission(RunningNode node, string origin)
     private TimeSpan UntilNextWindow()
     {
         var parameters = node.Genesis.Parameters;
-        var next = node.Chain.Heights().Newest + 1;
+        var next = node.Heights.Current + 1;
         return TimeSpan.FromMilliseconds((InclusionRules.NextWindow(next, parameters) - next) * (double)parameters.BlockIntervalMs);
     }
 
@@ -103,14 +103,16 @@ internal sealed class Submission(RunningNode node, string origin)
         var byPartition = new Dictionary<int, List<(int Index, TransactionEnvelope Envelope)>>();
         for (var i = 0; i < responses.Length; i++)
         {
-            if (!TryRead(messages[i], out var envelope, out var partition, out var refusal))
+            var (envelope, refusal, _) = messages[i];
+            if (envelope is null || !Transaction.TryDecode(envelope, out var transaction, out refusal))
             {
                 responses[i] = Refused(envelope?.IdOn(node.Genesis.ChainId).ToString() ?? "", refusal!);
                 continue;
             }
 
+            var partition = PoolPartitions.Of(transaction.Sender);
             if (!byPartition.TryGetValue(partition, out var list)) byPartition[partition] = list = [];
-            list.Add((i, envelope!));
+            list.Add((i, envelope));
         }
 
         await Task.WhenAll(byPartition.Select(group => SubmitToPartition(group.Key, group.Value, responses, cancellation)));
@@ -154,29 +156,13 @@ internal sealed class Submission(RunningNode node, string origin)
     /// <summary>Asks for all once more where the next block may be on its way here: the same bytes again do no harm.</summary>
     private async Task<SubmitOutcomes> AskPartition(int partition, IReadOnlyList<TransactionEnvelope> envelopes, CancellationToken cancellation)
     {
-        var height = node.Chain.Heights().Newest;
+        var height = node.Heights.Current;
         var answer = await Ask(height);
         var isEarly = answer.Outcomes.Any(outcome => outcome.Refusal is { } refusal && EarlyReasons.Contains(refusal.Reason));
         return isEarly && await node.Known.Reach(height + 1, cancellation) ? await Ask(height + 1) : answer;
 
         Task<SubmitOutcomes> Ask(ulong seen) =>
             node.Pool.AskPool<SubmitOutcomes>(new SubmitTransactions(partition, envelopes, seen) { TraceParent = trace, Origin = origin }, PoolLimit, cancellation);
-    }
-
-    private static bool TryRead(SubmittedMessage message, out TransactionEnvelope? envelope, out int partition, out Refusal? refusal)
-    {
-        partition = 0;
-        envelope = message.Transaction is null ? null : TransactionEnvelope.FromMessage(message.Transaction);
-        if (envelope is null)
-        {
-            refusal = message.TooLarge
-                ?? new Refusal(RefusalReason.Malformed, "a signed transaction has a body, a signer of 32 bytes and a signature of 64");
-            return false;
-        }
-
-        if (!Transaction.TryDecode(envelope, out var transaction, out refusal)) return false;
-        partition = PoolPartitions.Of(transaction.Sender);
-        return true;
     }
 
     private static SubmitManyResponse ToResponse(SubmitOutcome outcome) => outcome.Refusal is { } refusal

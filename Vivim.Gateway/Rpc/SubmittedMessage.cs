@@ -6,11 +6,11 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>A transaction as it has come from a client, before anything but the length of its body is checked.</summary>
-/// <param name="Transaction">What has come; null for nothing, or for a body that is too long.</param>
-/// <param name="TooLarge">Where the body is too long, says so. The body itself is not kept.</param>
+/// <summary>A client's transaction, of which only the lengths of its fields are checked. Nothing else of the request is kept.</summary>
+/// <param name="Envelope">The transaction; null where it is refused.</param>
+/// <param name="Refusal">Which field has an impossible length; null where none has.</param>
 /// <param name="Held">Bytes that it is charged with, to be disposed when it is answered; null where its call is charged already.</param>
-internal readonly record struct SubmittedMessage(SignedTransaction? Transaction, Refusal? TooLarge, IDisposable? Held)
+internal readonly record struct SubmittedMessage(TransactionEnvelope? Envelope, Refusal? Refusal, IDisposable? Held)
 {
     /// <summary>About what a transaction and its answer occupy beside the body.</summary>
     public const int BesideBody = 512;
@@ -18,9 +18,11 @@ internal readonly record struct SubmittedMessage(SignedTransaction? Transaction,
     /// <summary>A transaction of a call that has no other.</summary>
     public static SubmittedMessage Of(SignedTransaction? transaction)
     {
-        if (transaction is null || transaction.Body.Length <= TransactionEnvelope.MaxBodySize) return new SubmittedMessage(transaction, null, null);
-        var length = transaction.Body.Length;
-        var refusal = new Refusal(RefusalReason.TooLarge, $"the body has {length} bytes, at most {TransactionEnvelope.MaxBodySize} are allowed");
+        const int max = TransactionEnvelope.MaxBodySize;
+        if (transaction is not null && TransactionEnvelope.FromMessage(transaction) is { } envelope) return new(envelope, null, null);
+        var refusal = transaction?.Body.Length is > max and var length
+            ? new Refusal(RefusalReason.TooLarge, $"the body has {length} bytes, at most {max} are allowed")
+            : new Refusal(RefusalReason.Malformed, "a signed transaction has a body, a signer of 32 bytes and a signature of 64");
         return new SubmittedMessage(null, refusal, null);
     }
 
@@ -32,7 +34,7 @@ internal readonly record struct SubmittedMessage(SignedTransaction? Transaction,
         await foreach (var request in requests.ReadAllAsync(cancellation))
         {
             var message = Of(request.Transaction);
-            yield return message with { Held = await take((message.Transaction?.Body.Length ?? 0) + BesideBody) };
+            yield return message with { Held = await take((message.Envelope?.Body.Length ?? 0) + BesideBody) };
         }
     }
 }

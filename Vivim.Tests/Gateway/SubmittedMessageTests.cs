@@ -28,16 +28,32 @@ public sealed class SubmittedMessageTests
         using var held = new MemoryStream();
         waiting[0].SetResult(held);
         Assert.True(await first);
-        Assert.Equal((held, TransactionEnvelope.MaxBodySize), (messages.Current.Held, messages.Current.Transaction!.Body.Length));
+        Assert.Equal((held, TransactionEnvelope.MaxBodySize), (messages.Current.Held, messages.Current.Envelope!.Body.Length));
 
         waiting[1].SetResult(held);
         Assert.True(await messages.MoveNextAsync());
-        Assert.Equal((null, RefusalReason.TooLarge), (messages.Current.Transaction, messages.Current.TooLarge!.Reason));
+        Assert.Equal((null, RefusalReason.TooLarge), (messages.Current.Envelope, messages.Current.Refusal!.Reason));
         Assert.Equal([TransactionEnvelope.MaxBodySize + SubmittedMessage.BesideBody, SubmittedMessage.BesideBody], wanted);
 
         waiting[2].SetException(RpcErrors.NotReady());
         await Assert.ThrowsAsync<RpcException>(async () => await messages.MoveNextAsync());
     }
+
+    [Theory]
+    [InlineData(80_000, 64)]
+    [InlineData(32, 80_000)]
+    public void A_signer_or_a_signature_that_is_too_long_is_not_kept(int signerBytes, int signatureBytes)
+    {
+        var message = SubmittedMessage.Of(Signed(0, signerBytes, signatureBytes));
+        Assert.Equal((null, RefusalReason.Malformed), (message.Envelope, message.Refusal!.Reason));
+    }
+
+    private static SignedTransaction Signed(int bodyBytes, int signerBytes = 32, int signatureBytes = 64) => new()
+    {
+        Body = ByteString.CopyFrom(new byte[bodyBytes]),
+        Signer = ByteString.CopyFrom(new byte[signerBytes]),
+        Signature = ByteString.CopyFrom(new byte[signatureBytes]),
+    };
 
     /// <summary>Always has another message, with bodies of these lengths in turn.</summary>
     private sealed class Endless(params IReadOnlyList<int> lengths) : IAsyncStreamReader<SubmitRequest>
@@ -48,7 +64,7 @@ public sealed class SubmittedMessageTests
 
         public Task<bool> MoveNext(CancellationToken cancellationToken)
         {
-            Current = new SubmitRequest { Transaction = new SignedTransaction { Body = ByteString.CopyFrom(new byte[lengths[Taken % lengths.Count]]) } };
+            Current = new SubmitRequest { Transaction = Signed(lengths[Taken % lengths.Count]) };
             Taken++;
             return Task.FromResult(true);
         }

@@ -14,8 +14,10 @@ public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> a
     private bool isLooking;
 
     /// <summary>Looks for a transaction; fails as <c>ask</c> does.</summary>
+    /// <param name="cancellation">Is heeded only before the look: a call keeps its place as long as its id waits here.</param>
     public Task<PoolTransactionState> Find(Hash256 id, CancellationToken cancellation)
     {
+        cancellation.ThrowIfCancellationRequested();
         lock (gate)
         {
             if (!wanted.TryGetValue(id, out var found)) wanted[id] = found = new TaskCompletionSource<PoolTransactionState>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -25,7 +27,7 @@ public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> a
                 _ = Task.Run(Look, CancellationToken.None);
             }
 
-            return found.Task.WaitAsync(cancellation);
+            return found.Task;
         }
     }
 

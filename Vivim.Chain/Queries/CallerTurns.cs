@@ -43,6 +43,18 @@ public sealed class CallerTurns(int atOnce)
         }
     }
 
+    /// <summary>
+    /// Holds a turn while an actor works for a caller. A caller who leaves cannot take a message out of a mailbox, so the turn lasts until
+    /// the work has ended.
+    /// </summary>
+    /// <param name="work">Asks the actor. It must have a time limit, and must not heed the caller's cancellation.</param>
+    /// <param name="cancellation">Ends only the wait for the turn.</param>
+    public async Task<T> Run<T>(string caller, Func<Task<T>> work, CancellationToken cancellation)
+    {
+        using var turn = await Next(caller, cancellation);
+        return await work();
+    }
+
     private void Grant()
     {
         while (ring.Grant() is { } next) next.Granted.SetResult();

@@ -15,10 +15,9 @@ internal static class CertifiedReads
     public static async Task<T> ReadState<T>(this RunningNode node, Func<NodeLedger, T> read, ServerCallContext context)
         where T : notnull
     {
-        using var turn = await node.Queries.Reads.Next(context);
         try
         {
-            return await node.Ledger.Read(read, context.CancellationToken);
+            return await node.Queries.Reads.Run(context.Caller(), () => node.Ledger.Read(read), context.CancellationToken);
         }
         catch (ProofPrunedException)
         {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
 using Vivim.Gateway.Node;
+using Vivim.Gateway.Rpc;
 using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
@@ -53,9 +54,27 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Callers_who_leave_pile_up_no_reads_before_the_ledger()
+    {
+        using var hangs = new ManualResetEventSlim();
+        var busy = node.Ledger.Read(_ => hangs.Wait(TimeSpan.FromSeconds(15)));
+        var (reads, calls) = (0, new List<Task>());
+        for (var i = 0; i < 1_000; i++)
+        {
+            using var leaves = new CancellationTokenSource();
+            calls.Add(node.ReadState(_ => reads++, new BareCall(leaves.Token)));
+            await leaves.CancelAsync();
+        }
+
+        hangs.Set();
+        await Record.ExceptionAsync(() => Task.WhenAll([busy, .. calls]));
+        Assert.InRange(await node.Ledger.Read(_ => reads), 1, Environment.ProcessorCount);
+    }
+
+    [Fact]
     public async Task Signers_rows_that_somebody_else_has_locked_are_told_by_name()
     {
-        using (var other = SqliteDatabase.OpenWriter(folder.PathOf("data/signer.db"), ""))
+        using (var other = SqliteDatabase.OpenWriter(folder.PathOf("data/signer.db")))
         using (other.BeginTransaction())
             await Eventually.Async(() => Task.FromResult(node.Health.Read().Problems.Contains("a journal or the signers' rows cannot be written", StringComparer.Ordinal)));
         await Eventually.Async(() => Task.FromResult(node.Health.Read().IsHealthy));

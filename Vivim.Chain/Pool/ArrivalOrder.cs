@@ -1,20 +1,24 @@
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// Brings answers back into the order of their questions. What comes from one client in order must be admitted in order, although several
-/// verifiers answer for it: a nonce that overtakes the one before it would have a gap.
+/// Brings each origin's answers back into the order of its questions. Several verifiers answer for one client, and a nonce that overtakes
+/// the one before it would have a gap. No origin waits for another origin's answers.
 /// </summary>
 /// <typeparam name="T">An answer.</typeparam>
 internal sealed class ArrivalOrder<T>
     where T : class
 {
+    private readonly List<(long Number, string Origin)> open = [];
     private readonly SortedDictionary<long, T?> early = [];
     private long asked;
-    private long due;
 
     /// <summary>A question is asked.</summary>
     /// <returns>Its number, which its answer must bring.</returns>
-    public long Ask() => asked++;
+    public long Ask(string origin)
+    {
+        open.Add((asked, origin));
+        return asked++;
+    }
 
     /// <summary>An answer has come.</summary>
     /// <param name="answer">Null where there is none: the others need not wait for it.</param>
@@ -22,10 +26,12 @@ internal sealed class ArrivalOrder<T>
     public IReadOnlyList<T> Answer(long number, T? answer)
     {
         early[number] = answer;
+        var origin = open.Find(question => question.Number == number).Origin;
         var ready = new List<T>();
-        while (early.Remove(due, out var next))
+        foreach (var due in open.FindAll(question => question.Origin == origin))
         {
-            due++;
+            if (!early.Remove(due.Number, out var next)) break;
+            open.Remove(due);
             if (next is not null) ready.Add(next);
         }
 

@@ -45,7 +45,8 @@ internal sealed class OriginShares
     /// <summary>Nobody has anything.</summary>
     public void Clear() => held.Clear();
 
-    private static string CountedAs(string origin)
+    /// <summary>The name under which an address has its share.</summary>
+    public static string CountedAs(string origin)
     {
         if (IPAddress.TryParse(origin, out var address) && Loopback.Contains(address) && !address.Equals(IPAddress.Loopback)) return $"{Loopback}";
         if (!IPNetwork.TryParse(origin, out var network) || network.PrefixLength <= LineBits) return origin;

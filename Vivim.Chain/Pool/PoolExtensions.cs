@@ -10,22 +10,25 @@ public static class PoolExtensions
 
     private static readonly TimeSpan CountLimit = TimeSpan.FromSeconds(1);
 
-    /// <summary>Asks a partition, and again where it does not answer: every message to the pool may come twice.</summary>
-    /// <param name="patience">How long one question waits for its answer; 3 s by default, which a busy partition may need.</param>
+    /// <summary>
+    /// Asks a partition, and again where it does not answer: every message to the pool may come twice. The first answer counts, also a
+    /// late one to an earlier question.
+    /// </summary>
+    /// <param name="patience">The time between two questions; 3 s by default, which a busy partition may need.</param>
     /// <exception cref="AskTimeoutException">It has not answered within the limit.</exception>
     public static async Task<T> AskPool<T>(this IActorRef pool, IPoolMessage message, TimeSpan limit, CancellationToken cancellation, TimeSpan? patience = null)
     {
-        var one = patience ?? Patience;
-        for (var left = limit - one; ; left -= one)
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var questions = new List<Task<T>>();
+        while (true)
         {
-            try
-            {
-                return await pool.Ask<T>(message, one, cancellation);
-            }
-            catch (AskTimeoutException) when (left > TimeSpan.Zero)
-            {
-                // Its answer may be lost, or itself.
-            }
+            // The first question's timeout ends them all.
+            questions.Add(pool.Ask<T>(message, limit, over.Token));
+            await Task.WhenAny([.. questions, Task.Delay(patience ?? Patience, over.Token)]);
+            cancellation.ThrowIfCancellationRequested();
+            if (questions.Find(question => question.IsCompleted) is not { } first) continue;
+            await over.CancelAsync();
+            return await first;
         }
     }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Telemetry;
 using Vivim.Chain.Ledger;
+using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
@@ -14,8 +15,11 @@ namespace Vivim.Chain.Pool;
 // From a submission to its acknowledgement: verified beside others, admitted in the order of arrival, journalled in batches.
 public sealed partial class PoolPartition
 {
-    /// <summary>Requests whose signatures are verified at once; one address has at most half of them.</summary>
+    /// <summary>Requests that wait for verification or are in it; one address has at most half of them.</summary>
     private const int MaxChecking = 64;
+
+    /// <summary>Requests that are with the verifiers at once. The others wait here, where addresses take turns.</summary>
+    private const int MaxVerifying = 2;
 
     private const int MaxBatch = 256;
 
@@ -27,6 +31,7 @@ public sealed partial class PoolPartition
     private readonly List<Checked> behind = [];
     private readonly ArrivalOrder<Checked> order = new();
     private readonly OriginShares checkingByOrigin = new();
+    private readonly CallerTurns verifying = new(MaxVerifying);
     private int checking;
 
     /// <param name="Life">The incarnation that has begun it: after a restart in place its answer comes to the next.</param>
@@ -69,7 +74,7 @@ public sealed partial class PoolPartition
         }
 
         TakePlace(request.Origin);
-        BeginCheck(order.Ask(), request, Sender, TransactionTrace.Begin());
+        BeginCheck(order.Ask(request.Origin), request, Sender, TransactionTrace.Begin());
     }
 
     private void TakePlace(string origin)
@@ -99,7 +104,10 @@ public sealed partial class PoolPartition
 
     private async Task<Checked> Verify(long number, SubmitTransactions request, IActorRef replyTo, DateTimeOffset begun)
     {
-        var answer = await settings.Verifiers.Ask<TransactionsChecked>(new CheckTransactions(request.Transactions), VerifyLimit);
+        var answer = await verifying.Run(
+            OriginShares.CountedAs(request.Origin),
+            () => settings.Verifiers.Ask<TransactionsChecked>(new CheckTransactions(request.Transactions), VerifyLimit),
+            CancellationToken.None);
         return await Read(number, request, replyTo, begun, answer.Transactions);
     }
 
@@ -142,7 +150,7 @@ public sealed partial class PoolPartition
         }
 
         // A block came in between; what was read of the senders is out of date.
-        ReadAgain(isOwn ? message.Number : order.Ask(), message);
+        ReadAgain(isOwn ? message.Number : order.Ask(message.Request.Origin), message);
     }
 
     private void OnCheckFailed(CheckFailed failed)
@@ -179,7 +187,7 @@ public sealed partial class PoolPartition
     private void CheckAgain()
     {
         foreach (var message in order.TakeWaiting()) ReadAgain(message.Number, message);
-        foreach (var message in behind) ReadAgain(order.Ask(), message);
+        foreach (var message in behind) ReadAgain(order.Ask(message.Request.Origin), message);
         behind.Clear();
     }
 

@@ -2,6 +2,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Sync;
+using Vivim.Chain.Turns;
 using Vivim.Ledger.Storage;
 
 namespace Vivim.Gateway.Node;

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vivim.Chain.Queries;
+using Vivim.Chain.Turns;
 using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Rpc;

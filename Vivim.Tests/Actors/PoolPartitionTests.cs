@@ -271,23 +271,45 @@ public sealed class PoolPartitionTests : ActorTests
         for (var i = 0; i < Requests; i++) partition.Tell(Submission(forged) with { Origin = "192.0.2.1" });
         partition.Tell(Submission(Registration(person, 0)) with { Origin = "192.0.2.2" });
 
-        var (outcomes, good) = (0, 0);
-        while (good == 0)
-        {
-            var check = await slow.ExpectMsgAsync<CheckTransactions>(Patience);
-            if (check.Transactions[0].Signature == forged.Signature) outcomes++;
-            else good++;
-            settings.Verifiers.Tell(check, slow.Sender);
-        }
+        const int Places = 32;
+        for (var i = Places; i < Requests; i++) Assert.Equal(RefusalReason.PoolFull, await Outcome());
+        await partition.Ask<PendingCount>(new CountPending(0), Patience);
 
-        Assert.InRange(outcomes, 16, Requests / 2);
-        var reasons = new List<RefusalReason?>();
-        for (var i = 0; i <= Requests; i++) reasons.Add((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes[0].Refusal?.Reason);
-        Assert.Equal((Requests - outcomes, outcomes, 1), (reasons.Count(r => r == RefusalReason.PoolFull), reasons.Count(r => r == RefusalReason.BadSignature), reasons.Count(r => r is null)));
+        // The flood's first request stays unanswered, and most of the others are not even begun.
+        var (first, asker) = (await slow.ExpectMsgAsync<CheckTransactions>(Patience), slow.Sender);
+        var before = 1;
+        while ((await Verify()).Signature == forged.Signature) before++;
+        Assert.InRange(before, 1, 4);
+        Assert.Null(await Outcome());
+
+        settings.Verifiers.Tell(first, asker);
+        for (var i = before; i < Places; i++) await Verify();
+        for (var i = 0; i < Places; i++) Assert.Equal(RefusalReason.BadSignature, await Outcome());
 
         // The places are free again.
         partition.Tell(Submission(forged) with { Origin = "192.0.2.1" });
         await slow.ExpectMsgAsync<CheckTransactions>(Patience);
+
+        async Task<RefusalReason?> Outcome() => (await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes[0].Refusal?.Reason;
+
+        async Task<TransactionEnvelope> Verify()
+        {
+            var check = await slow.ExpectMsgAsync<CheckTransactions>(Patience);
+            settings.Verifiers.Tell(check, slow.Sender);
+            return check.Transactions[0];
+        }
+    }
+
+    [Fact]
+    public async Task A_late_answer_counts_though_the_question_was_put_again()
+    {
+        var slow = CreateTestProbe();
+        var answer = slow.Ref.AskPool<PendingCount>(new CountPending(0), Patience, CancellationToken.None, TimeSpan.FromMilliseconds(50));
+        await slow.ExpectMsgAsync<CountPending>(Patience);
+        var first = slow.Sender;
+        await slow.ExpectMsgAsync<CountPending>(Patience);
+        first.Tell(new PendingCount(7));
+        Assert.Equal(new PendingCount(7), await answer);
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 using FsCheck.Xunit;
-using Vivim.Chain.Queries;
+using Vivim.Chain.Turns;
 
 namespace Vivim.Tests.Queries;
 

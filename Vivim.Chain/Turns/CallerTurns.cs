@@ -1,4 +1,4 @@
-namespace Vivim.Chain.Queries;
+namespace Vivim.Chain.Turns;
 
 /// <summary>
 /// Lets calls that cost much work one after the other instead of all at once: a call works only while it has a turn (<see cref="TurnRing{T}"/>).

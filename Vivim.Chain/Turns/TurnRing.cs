@@ -1,4 +1,4 @@
-namespace Vivim.Chain.Queries;
+namespace Vivim.Chain.Turns;
 
 /// <summary>
 /// Whose turn it is, where more want to work than may at once: callers take turns, and the members of one caller take turns among themselves. Who

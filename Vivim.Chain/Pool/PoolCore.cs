@@ -241,13 +241,13 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
         }
 
         foreach (var behind in queue.RegistrationsBehind(transaction.Nonce)) Charge(behind, origin);
-        var waiting = new WaitingTransaction(transaction, queue, limits.PlacesOf(transaction), origin);
+        var waiting = new WaitingTransaction(transaction, queue, limits.PlacesOf(transaction));
         Change(queue, () => queue.Add(waiting));
         byId[transaction.Id] = waiting;
         expiries.Add(waiting);
         waiting.DropSequenceNr = dropped.Remove(transaction.Id);
         Need(waiting.DropSequenceNr);
-        if (waiting.IsRegistration && origin.Length > 0) shares.Add(origin);
+        if (waiting.IsRegistration && !queue.HasGapBefore(transaction.Nonce)) Charge(waiting, origin);
     }
 
     private void Charge(WaitingTransaction registration, string origin)
@@ -325,11 +325,15 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
         foreach (var queue in senders.Values.ToList()) Change(queue, static () => { });
     }
 
-    /// <summary>Another window begins: of the registrations, only those that still wait count in it.</summary>
+    /// <summary>Another window begins: of the registrations, only those that wait behind no gap count in it.</summary>
     private void ShareAgain()
     {
         shares.Clear();
-        foreach (var waiting in byId.Values.Where(waiting => waiting.IsRegistration && waiting.Origin.Length > 0)) shares.Add(waiting.Origin);
+        foreach (var waiting in byId.Values.Where(waiting => waiting.IsRegistration && waiting.Origin.Length > 0))
+        {
+            if (waiting.Queue.HasGapBefore(waiting.Transaction.Nonce)) waiting.Origin = "";
+            else shares.Add(waiting.Origin);
+        }
     }
 
     private ulong WindowOf(PoolTip at) => at.NextHeight / parameters.QuotaWindowHeights;

@@ -73,6 +73,9 @@ internal sealed class SenderQueue
     /// <summary>Whether the next block could include a transaction with this nonce, after those that are ready.</summary>
     public bool Continues(ulong nonce) => Ready == Run && nonce == Account.Nonce + (ulong)Run;
 
+    /// <summary>Whether a nonce before this one is missing.</summary>
+    public bool HasGapBefore(ulong nonce) => nonce > Account.Nonce + (ulong)Run;
+
     /// <summary>The registrations that would follow without a gap, once a transaction with this nonce is there.</summary>
     public IReadOnlyList<WaitingTransaction> RegistrationsBehind(ulong nonce)
     {

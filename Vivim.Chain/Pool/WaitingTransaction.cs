@@ -4,8 +4,7 @@ namespace Vivim.Chain.Pool;
 
 /// <summary>A transaction in the pool.</summary>
 /// <param name="places">How many places it takes.</param>
-/// <param name="origin">Where a registration came from, see <see cref="SubmitTransactions.Origin"/>; empty where nobody knows.</param>
-internal sealed class WaitingTransaction(Transaction transaction, SenderQueue queue, int places, string origin)
+internal sealed class WaitingTransaction(Transaction transaction, SenderQueue queue, int places)
 {
     public Transaction Transaction { get; } = transaction;
 
@@ -13,8 +12,11 @@ internal sealed class WaitingTransaction(Transaction transaction, SenderQueue qu
 
     public int Places { get; } = places;
 
-    /// <summary>The address that is charged with it: of whoever sent it or, later, of whoever closed the gap before it.</summary>
-    public string Origin { get; set; } = origin;
+    /// <summary>
+    /// The address that is charged with a registration (<see cref="SubmitTransactions.Origin"/>); empty for none. A registration behind a
+    /// gap needs no place of the window, so it is charged only to the address that closes the gap.
+    /// </summary>
+    public string Origin { get; set; } = "";
 
     public bool IsRegistration => Transaction.Action is RegisterIdentity;
 

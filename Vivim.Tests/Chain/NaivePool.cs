@@ -90,6 +90,7 @@ internal sealed class NaivePool
         var isParked = Ready(sender).Count < Run(sender).Count || transaction.Nonce != account.Nonce + (ulong)Run(sender).Count;
         if (MakeRoom(sender, PoolModel.Limits.PlacesOf(transaction), isParked) is not { } gone) return (false, isParked ? RefusalReason.NonceGap : RefusalReason.PoolFull, []);
         foreach (var entry in Behind(transaction)) Charge(entry, origin);
+        if (transaction.Nonce != account.Nonce + (ulong)Run(sender).Count) origin = "";
         waiting.Add(new Entry(transaction, origin) { DropSequenceNr = dropped.GetValueOrDefault(transaction.Id) });
         known[sender] = account;
         dropped.Remove(transaction.Id);
@@ -149,6 +150,7 @@ internal sealed class NaivePool
         Expire();
         if (Window == window) return;
         taken.Clear();
+        foreach (var gapped in waiting.Except(Dids.SelectMany(Run))) gapped.Origin = "";
         foreach (var entry in waiting.Where(e => e.IsRegistration && e.Origin.Length > 0)) taken[entry.Origin] = taken.GetValueOrDefault(entry.Origin) + 1;
     }
 

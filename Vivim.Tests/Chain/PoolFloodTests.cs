@@ -28,6 +28,24 @@ public sealed class PoolFloodTests
         Assert.Equal(500, flooded.Core.Reap(int.MaxValue, long.MaxValue).Count);
     }
 
+    /// <summary>Behind a proxy all callers have one address.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Registrations_behind_a_gap_cost_their_address_no_share_of_a_window(bool firstExpires)
+    {
+        const string proxy = "192.0.2.1";
+        for (var key = 0; key < 5; key++)
+        {
+            if (firstExpires) Assert.True(flooded.Submit(FloodedPool.Registration(key, 0) with { ExpiryHeight = 1 }, proxy).Admit);
+            for (var nonce = 1ul; nonce <= 64; nonce++) Assert.True(flooded.Submit(FloodedPool.Registration(key, nonce), proxy).Admit);
+        }
+
+        if (firstExpires) flooded.Core.OnCommitted(FloodedPool.TipAt(100), new Dictionary<Did, ulong>());
+        var taken = Enumerable.Range(1_000, 1_000).Count(key => flooded.Submit(FloodedPool.Registration(key, 0), proxy).Admit);
+        Assert.Equal((int)FloodedPool.Parameters.MaxRegistrations / PoolPartitions.Count / 2, taken);
+    }
+
     [Fact]
     public void A_flood_from_a_thousand_identities_keeps_no_honest_sender_out()
     {

@@ -5,21 +5,26 @@ namespace Vivim.Actors.Remoting;
 
 /// <summary>
 /// The connections that have not shown a certificate yet, of one network and in all. A new one always gets a place: where there is none
-/// left, the oldest of the network that has the most is ended. So whoever shows no certificate keeps no member out.
+/// left, the oldest of the network that has the most is closed. So whoever shows no certificate keeps no member out. Thread-safe.
 /// </summary>
-internal sealed class Handshakes(int perNetwork, int inAll)
+/// <param name="perNetwork">Places of one network, and key exchanges that it may begin in a second.</param>
+internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
 {
-    /// <summary>Bytes of an IPv6 address that name a network: its owner chooses the other ones.</summary>
-    private const int NetworkBytes = 8;
+    /// <summary>Bytes of an IPv6 address that name a network: one line may have a /48.</summary>
+    private const int NetworkBytes = 6;
+
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     private readonly List<Handshake> underWay = [];
+    private readonly Dictionary<IPAddress, int> exchanges = [];
     private readonly Lock gate = new();
+    private long windowBegun = clock.GetTimestamp();
 
     /// <summary>Gives a new connection its place, until the handshake is disposed.</summary>
-    /// <param name="limit">Cancelled when the place goes to another connection.</param>
-    public Handshake Begin(IPAddress address, CancellationTokenSource limit)
+    /// <param name="connection">Disposed when the place goes to another connection.</param>
+    public Handshake Begin(IPAddress address, IDisposable connection)
     {
-        var begun = new Handshake(this, NetworkOf(address), limit);
+        var begun = new Handshake(this, NetworkOf(address), connection);
         Handshake? ended;
         lock (gate)
         {
@@ -28,8 +33,25 @@ internal sealed class Handshakes(int perNetwork, int inAll)
             underWay.Add(begun);
         }
 
-        ended?.End();
+        ended?.Connection.Dispose();
         return begun;
+    }
+
+    /// <summary>Counts a key exchange. It costs the node milliseconds, and a stranger who replays a hello nothing.</summary>
+    /// <returns>False where the network has had its exchanges of this second.</returns>
+    public bool TryExchangeKeys(Handshake handshake)
+    {
+        lock (gate)
+        {
+            if (clock.GetElapsedTime(windowBegun) >= Window)
+            {
+                windowBegun = clock.GetTimestamp();
+                exchanges.Clear();
+            }
+
+            var count = exchanges[handshake.Network] = exchanges.GetValueOrDefault(handshake.Network) + 1;
+            return count <= perNetwork;
+        }
     }
 
     private Handshake? GivesWayTo(Handshake begun)
@@ -41,7 +63,9 @@ internal sealed class Handshakes(int perNetwork, int inAll)
 
     private static IPAddress NetworkOf(IPAddress address)
     {
-        if (address.IsIPv4MappedToIPv6) return address.MapToIPv4();
+        if (address.IsIPv4MappedToIPv6) return NetworkOf(address.MapToIPv4());
+        // Any program of this machine may call from each address of 127.0.0.0/8.
+        if (IPAddress.IsLoopback(address)) return address.Equals(IPAddress.Loopback) ? address : IPAddress.None;
         if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;
         var bytes = address.GetAddressBytes();
         bytes.AsSpan(NetworkBytes).Clear();
@@ -49,26 +73,15 @@ internal sealed class Handshakes(int perNetwork, int inAll)
     }
 
     /// <summary>A connection's handshake.</summary>
-    internal sealed class Handshake(Handshakes handshakes, IPAddress network, CancellationTokenSource limit) : IDisposable
+    internal sealed class Handshake(Handshakes handshakes, IPAddress network, IDisposable connection) : IDisposable
     {
-        private bool isOver;
-
         public IPAddress Network => network;
 
-        /// <summary>Cancels the handshake, unless it is over: its limit may be disposed then.</summary>
-        public void End()
-        {
-            // What is cancelled goes on elsewhere, not under the lock.
-            lock (handshakes.gate) _ = isOver ? Task.CompletedTask : limit.CancelAsync();
-        }
+        public IDisposable Connection => connection;
 
         public void Dispose()
         {
-            lock (handshakes.gate)
-            {
-                isOver = true;
-                handshakes.underWay.Remove(this);
-            }
+            lock (handshakes.gate) handshakes.underWay.Remove(this);
         }
     }
 }

@@ -17,7 +17,7 @@ public sealed class NodeTransport : Transport, IDisposable
 {
     private const string Scheme = "tcp";
 
-    /// <summary>Connections that others have opened, at once.</summary>
+    /// <summary>Open connections beyond which no other is accepted. Handshakes do not count: strangers would take these places.</summary>
     private const int MaxConnections = 256;
 
     private const int MaxHandshakesOfANetwork = 16, MaxHandshakes = 64;
@@ -30,11 +30,10 @@ public sealed class NodeTransport : Transport, IDisposable
     private readonly RefusedMessages refused;
     private readonly ConcurrentDictionary<NodeConnection, bool> connections = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource stopping = new();
-    private readonly Handshakes handshakes = new(MaxHandshakesOfANetwork, MaxHandshakes);
+    private readonly Handshakes handshakes = new(MaxHandshakesOfANetwork, MaxHandshakes, TimeProvider.System);
     private Socket? listener;
     private Address? self;
     private InboundRules? rules;
-    private int accepted;
 
     public NodeTransport(ActorSystem system, Config config)
     {
@@ -136,22 +135,9 @@ public sealed class NodeTransport : Transport, IDisposable
 
     private void Admit(Socket socket, IAssociationEventListener associations)
     {
-        if (OriginOf(socket) is not { } from)
-        {
-            socket.Dispose();
-            return;
-        }
-
-        if (Volatile.Read(ref accepted) < MaxConnections)
-        {
-            Interlocked.Increment(ref accepted);
-            // A handshake begins with work of the processor: those who wait to be accepted must not wait for that.
-            _ = Task.Run(() => Welcome(socket, from, associations));
-            return;
-        }
-
-        refused.Add(new InboundRefusal(InboundRefusalReason.Connection, $"{from}: too many connections"));
-        socket.Dispose();
+        if (OriginOf(socket) is not { } from) socket.Dispose();
+        else if (connections.Count >= MaxConnections) Refuse(socket, from, "too many connections");
+        else _ = Welcome(socket, from, associations);
     }
 
     /// <returns>Null when the other side has gone again.</returns>
@@ -169,37 +155,40 @@ public sealed class NodeTransport : Transport, IDisposable
 
     private async Task Welcome(Socket socket, IPEndPoint from, IAssociationEventListener associations)
     {
-        try
-        {
-            if (await TryOpen(socket, from) is not { } connection) return;
-            associations.Notify(new InboundAssociation(connection));
-            await connection.Ended;
-        }
-        finally
-        {
-            Interlocked.Decrement(ref accepted);
-        }
-    }
-
-    /// <returns>Null when the other side has not shown its certificate.</returns>
-    private async Task<NodeConnection?> TryOpen(Socket socket, IPEndPoint from)
-    {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
         limit.CancelAfter(HandshakeLimit);
-        using var handshake = handshakes.Begin(from.Address, limit);
+        using var handshake = handshakes.Begin(from.Address, socket);
         try
         {
             socket.NoDelay = true;
-            var stream = new NetworkStream(socket);
-            return Open(socket, tls is null ? stream : await tls.Accept(stream, limit.Token), new Address(Scheme, System.Name, $"{from.Address}", from.Port));
+            Stream stream = new NetworkStream(socket);
+            if (tls is not null)
+            {
+                // It goes on in another thread: connections that wait to be accepted must not wait for a key exchange.
+                var hello = socket.ReceiveAsync(new byte[1], SocketFlags.Peek, limit.Token).AsTask();
+                if (await hello.ConfigureAwait(ConfigureAwaitOptions.ForceYielding) == 0 || !handshakes.TryExchangeKeys(handshake))
+                {
+                    Refuse(socket, from, "it sent nothing, or its network begins too many handshakes");
+                    return;
+                }
+
+                stream = await tls.Accept(stream, limit.Token);
+            }
+
+            var remote = new Address(Scheme, System.Name, $"{from.Address}", from.Port);
+            associations.Notify(new InboundAssociation(Open(socket, stream, remote)));
         }
         catch (Exception e)
         {
             // Whatever a stranger's bytes lead to, it costs this connection only.
-            socket.Dispose();
-            refused.Add(new InboundRefusal(InboundRefusalReason.Connection, $"{from}: {e.Message}"));
-            return null;
+            Refuse(socket, from, e.Message);
         }
+    }
+
+    private void Refuse(Socket socket, IPEndPoint from, string why)
+    {
+        socket.Dispose();
+        refused.Add(new InboundRefusal(InboundRefusalReason.Connection, $"{from}: {why}"));
     }
 
     private NodeConnection Open(Socket socket, Stream stream, Address remote)

@@ -155,9 +155,9 @@ public sealed class NodeTransportTests : IAsyncLifetime
     [Fact]
     public void A_new_handshake_ends_the_oldest_of_the_network_that_has_the_most()
     {
-        var handshakes = new Handshakes(2, 4);
+        var handshakes = new Handshakes(2, 4, TimeProvider.System);
         var (crowd, member) = (IPAddress.Parse("10.0.0.1"), IPAddress.Parse("10.0.0.2"));
-        var limits = new List<CancellationTokenSource>();
+        var connections = new List<MemoryStream>();
         Begin(crowd);
         Begin(member);
         Begin(crowd);
@@ -165,11 +165,11 @@ public sealed class NodeTransportTests : IAsyncLifetime
         Assert.Equal([0], Ended());
         // The two addresses are of one network, as IPv6 counts.
         Begin(IPAddress.Parse("2001:db8::1"));
-        Begin(IPAddress.Parse("2001:db8::2"));
+        Begin(IPAddress.Parse("2001:db8:0:1::2"));
         Assert.Equal([0, 2], Ended());
         Begin(IPAddress.Parse("2001:db8::3")).Dispose();
         Assert.Equal([0, 2, 4], Ended());
-        Begin(IPAddress.Parse("2001:db8:0:1::1"));
+        Begin(IPAddress.Parse("2001:db8:1::1"));
         Assert.Equal([0, 2, 4], Ended());
         // All four places are taken, one by each: the oldest of them gives way.
         Begin(IPAddress.Parse("10.0.0.3"));
@@ -177,20 +177,28 @@ public sealed class NodeTransportTests : IAsyncLifetime
 
         Handshakes.Handshake Begin(IPAddress address)
         {
-            limits.Add(new CancellationTokenSource());
-            return handshakes.Begin(address, limits[^1]);
+            connections.Add(new MemoryStream());
+            return handshakes.Begin(address, connections[^1]);
         }
 
-        // One that is over when its place goes to another is left alone, with its limit.
-        using (var over = new CancellationTokenSource())
+        int[] Ended() => [.. connections.Index().Where(connection => !connection.Item.CanRead).Select(connection => connection.Index)];
+    }
+
+    [Fact]
+    public void A_network_gets_few_key_exchanges_in_a_second_and_takes_none_of_another()
+    {
+        var clock = new ManualClock();
+        var handshakes = new Handshakes(2, 4, clock);
+        Assert.Equal(2, Enumerable.Range(2, 200).Count(host => Exchanges($"127.0.0.{host}")));
+        Assert.True(Exchanges("127.0.0.1"));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(Exchanges("127.0.0.2"));
+
+        bool Exchanges(string address)
         {
-            var handshake = handshakes.Begin(member, over);
-            handshake.Dispose();
-            over.Dispose();
-            handshake.End();
+            using var handshake = handshakes.Begin(IPAddress.Parse(address), Stream.Null);
+            return handshakes.TryExchangeKeys(handshake);
         }
-
-        int[] Ended() => [.. limits.Index().Where(limit => limit.Item.IsCancellationRequested).Select(limit => limit.Index)];
     }
 
     private static async Task IsUpAsync(ActorSystem system)

@@ -35,7 +35,7 @@ internal sealed record BackupSource(string Genesis, string Chain, string State, 
 /// </summary>
 internal sealed class NodeBackups(BackupSettings settings, BackupSource source, string node, Network network, IActorRef ledger, TimeProvider clock)
 {
-    private readonly long since = clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly long since = clock.GetTimestamp();
 
     public BackupSettings Settings => settings;
 
@@ -58,7 +58,7 @@ internal sealed class NodeBackups(BackupSettings settings, BackupSource source, 
             throw;
         }
 
-        Directory.Keep(settings.Keep);
+        Directory.Keep(settings.Keep, folder);
         return folder;
     }
 
@@ -66,8 +66,10 @@ internal sealed class NodeBackups(BackupSettings settings, BackupSource source, 
     /// <exception cref="BackupException">The directory cannot be read.</exception>
     public BackupManifest? Newest() => Directory.List() is [var newest, ..] ? newest.Manifest : null;
 
-    /// <summary>How old the newest is; without any, how long this node has been without one.</summary>
-    public TimeSpan Age(BackupManifest? newest) => TimeSpan.FromMilliseconds(Math.Max(0, clock.GetUtcNow().ToUnixTimeMilliseconds() - (newest?.MadeAt ?? since)));
+    /// <summary>How old the newest is. Where there is none, or a clock that was ahead has dated it, how long this node has run.</summary>
+    public TimeSpan Age(BackupManifest? newest) => clock.GetUtcNow().ToUnixTimeMilliseconds() - newest?.MadeAt is long ageMs and >= 0
+        ? TimeSpan.FromMilliseconds(ageMs)
+        : clock.GetElapsedTime(since);
 
     private async Task<BackupFolder> Write(string key, CancellationToken cancellation)
     {

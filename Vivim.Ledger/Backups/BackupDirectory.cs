@@ -37,14 +37,19 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
 
     /// <summary>This node's whole backups, newest first.</summary>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
-    public IReadOnlyList<BackupFolder> List() => [.. BackupFolder.List(Path).Where(folder => ownName.IsMatch(System.IO.Path.GetFileName(folder.Path)))];
+    public IReadOnlyList<BackupFolder> List()
+    {
+        if (Directory.Exists(Path)) Guarded(RequireClosedToOthers);
+        return BackupFolder.List(Path, ownName.IsMatch);
+    }
 
     /// <summary>Makes the directory where it is absent, and writes in it.</summary>
     /// <exception cref="BackupException">It cannot be written.</exception>
     public void RequireWritable() => Guarded(() =>
     {
         Directory.CreateDirectory(Path);
-        // A name that nobody knows before, and a file that must be new: others may write here too, and lay a link to a file of the node.
+        RequireClosedToOthers();
+        // A name that nobody knows before, and a file that must be new: a link here may lead to a file of the node.
         var probe = System.IO.Path.Combine(Path, $".{chainId}-{node}-{Guid.NewGuid():n}");
         using var file = new FileStream(probe, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
         file.WriteByte(0);
@@ -89,11 +94,13 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     }
 
     /// <summary>Deletes this node's oldest whole backups beyond a number, and what was never finished.</summary>
+    /// <param name="made">The backup that was just verified. It stays, and so do backups of another genesis.</param>
     /// <returns>How many whole ones.</returns>
     /// <exception cref="BackupException">One cannot be deleted.</exception>
-    public int Keep(int newest)
+    public int Keep(int newest, BackupFolder made)
     {
-        var old = List().Skip(newest).ToList();
+        var others = List().Where(folder => folder.Path != made.Path && folder.Manifest.GenesisHash == made.Manifest.GenesisHash);
+        var old = others.Skip(newest - 1).ToList();
         foreach (var folder in old) Delete(folder);
         DropUnfinished();
         return old.Count;
@@ -113,6 +120,15 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     {
         foreach (var path in Directory.GetDirectories(Path).Where(path => System.IO.Path.GetExtension(path) is Unfinished or BackupRestore.Unfinished && ownName.IsMatch(System.IO.Path.GetFileName(path)))) Directory.Delete(path, recursive: true);
     });
+
+    /// <summary>Whoever can write here can feign newer backups, and the node would delete its real ones.</summary>
+    private void RequireClosedToOthers()
+    {
+        if (OperatingSystem.IsWindows() || !File.GetUnixFileMode(Path).HasFlag(UnixFileMode.OtherWrite)) return;
+        throw new BackupException(
+            BackupProblem.FolderUnusable,
+            $"every user can write in the backup directory {Path}: run chmod o-w on it, or name another in vivim.workers.backup.directory");
+    }
 
     private static long LengthOf(string file) => new FileInfo(file) is { Exists: true } found ? found.Length : 0;
 

@@ -73,12 +73,14 @@ public sealed class BackupFolder
     }
 
     /// <summary>The whole backups in a directory, newest first; what is none is left out. A chain's height tells their order: a clock may have been set back.</summary>
+    /// <param name="isWanted">Judges a folder by its name, before anything in it is read; null wants all.</param>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
-    public static IReadOnlyList<BackupFolder> List(string directory)
+    public static IReadOnlyList<BackupFolder> List(string directory, Func<string, bool>? isWanted = null)
     {
         try
         {
-            return [.. Directory.GetDirectories(directory).Where(path => !path.EndsWith(BackupDirectory.Unfinished, StringComparison.Ordinal)).Select(TryOpen).OfType<BackupFolder>()
+            return [.. Directory.GetDirectories(directory).Where(path => !path.EndsWith(BackupDirectory.Unfinished, StringComparison.Ordinal))
+                .Where(path => isWanted?.Invoke(System.IO.Path.GetFileName(path)) ?? true).Select(TryOpen).OfType<BackupFolder>()
                 .OrderByDescending(folder => folder.Manifest.Height).ThenByDescending(folder => folder.Manifest.MadeAt)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

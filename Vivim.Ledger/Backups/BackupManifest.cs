@@ -11,8 +11,8 @@ public sealed record BackupFile(string Name, long Size, string Sha256);
 /// <summary>What a backup holds, in its file <c>manifest.json</c>.</summary>
 public sealed record BackupManifest
 {
-    /// <summary>The format that this program writes and reads.</summary>
-    public const int CurrentFormat = 1;
+    /// <summary>The format that this program writes and reads. The databases of format 1 have no checksums.</summary>
+    public const int CurrentFormat = 2;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -66,14 +66,21 @@ public sealed record BackupManifest
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
     /// <exception cref="JsonException">It is no manifest.</exception>
-    public static BackupManifest FromJson(ReadOnlySpan<byte> json) => JsonSerializer.Deserialize<BackupManifest>(json, Json) ?? throw new JsonException("it is empty");
+    public static BackupManifest FromJson(ReadOnlySpan<byte> json)
+    {
+        var manifest = JsonSerializer.Deserialize<BackupManifest>(json, Json) ?? throw new JsonException("it is empty");
+        return manifest.Files.All(file => file is { Name: not null, Size: >= 0 } && file.Size <= long.MaxValue / manifest.Files.Count)
+            ? manifest
+            : throw new JsonException("one of its files has no name, or an impossible size");
+    }
 
     /// <summary>The format alone, which every version of a manifest states.</summary>
     /// <exception cref="JsonException">It is no manifest.</exception>
     public static int FormatOf(ReadOnlyMemory<byte> json)
     {
         using var document = JsonDocument.Parse(json);
-        return document.RootElement.ValueKind == JsonValueKind.Object && document.RootElement.TryGetProperty("format", out var format) && format.TryGetInt32(out var number)
+        return document.RootElement.ValueKind == JsonValueKind.Object && document.RootElement.TryGetProperty("format", out var format)
+            && format.ValueKind == JsonValueKind.Number && format.TryGetInt32(out var number)
             ? number
             : throw new JsonException("it states no format");
     }

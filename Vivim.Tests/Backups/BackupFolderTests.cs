@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using FsCheck.Xunit;
@@ -115,7 +116,7 @@ public sealed class BackupFolderTests
             Assert.Equal(BackupProblem.BackupMismatch, Assert.Throws<BackupException>(() => chain.Verify(backup, BackupCheck.Restore)).Problem);
         }
 
-        Forge(backup, _ => good with { Format = 2 });
+        Forge(backup, _ => good with { Format = 1 });
         Assert.Equal(BackupProblem.BackupFormatUnknown, Assert.Throws<BackupException>(() => chain.Verify(backup)).Problem);
         Forge(backup, _ => good);
         Assert.Equal(3UL, chain.Verify(backup).Executed);
@@ -230,6 +231,29 @@ public sealed class BackupFolderTests
         Assert.Single(Directory.GetFileSystemEntries(directory.Path));
     }
 
+    [LinuxFact]
+    [SupportedOSPlatform("linux")]
+    public void A_directory_in_which_everybody_can_write_is_neither_read_nor_written()
+    {
+        using var chain = new BackedUpChain(1);
+        var made = chain.Backup();
+        File.SetUnixFileMode(chain.Directory.Path, File.GetUnixFileMode(chain.Directory.Path) | UnixFileMode.OtherWrite);
+        Assert.All<Action>(
+            [() => chain.Backup(), () => chain.Directory.List(), () => chain.Directory.Keep(1, made)],
+            use => Assert.Contains("chmod o-w", Assert.Throws<BackupException>(use).Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_backup_that_was_just_verified_stays_whatever_heights_others_state()
+    {
+        using var chain = new BackedUpChain(1);
+        var made = chain.Backup();
+        chain.Commit(2);
+        chain.Backup();
+        chain.Directory.Keep(1, made);
+        Assert.Equal(made.Path, Assert.Single(chain.Directory.List()).Path);
+    }
+
     [Fact]
     public void One_that_is_cut_off_leaves_nothing_that_looks_whole_and_goes_with_the_next()
     {
@@ -266,7 +290,7 @@ public sealed class BackupFolderTests
             return chain.Backup().Path;
         }).ToList();
 
-        Assert.Equal(3, chain.Directory.Keep(2));
+        Assert.Equal(3, chain.Directory.Keep(2, chain.Directory.List()[0]));
 
         Assert.Equal([all[4], all[3]], chain.Directory.List().Select(folder => folder.Path));
         Assert.Equal(2, Directory.GetFileSystemEntries(chain.Directory.Path).Length);
@@ -280,7 +304,7 @@ public sealed class BackupFolderTests
         chain.Commit(1);
         var newest = chain.Backup().Path;
 
-        Assert.Equal(1, chain.Directory.Keep(1));
+        Assert.Equal(1, chain.Directory.Keep(1, chain.Directory.List()[0]));
 
         Assert.Equal(newest, Assert.Single(chain.Directory.List()).Path);
     }

@@ -11,24 +11,41 @@ public sealed class FileLostException(string message) : IOException(message);
 public sealed class HeldFile
 {
     private readonly FileStatus? held;
+    private readonly HeldFile? log;
+    private readonly bool mayBeEmptied;
 
     /// <param name="path">Of the file, which is there and open.</param>
     public HeldFile(string path)
+        : this(path, log: null, mayBeEmptied: false)
+    {
+    }
+
+    private HeldFile(string path, HeldFile? log, bool mayBeEmptied)
     {
         Path = System.IO.Path.GetFullPath(path);
         held = OperatingSystem.IsLinux() ? FileStatus.Of(Path) : null;
+        this.log = log;
+        this.mayBeEmptied = mayBeEmptied;
     }
 
     public string Path { get; }
+
+    /// <summary>A SQLite database with its write-ahead log, which holds the newest commits. SQLite itself empties the log.</summary>
+    /// <param name="path">Of the database. A connection to it must stay open: the last one deletes the log.</param>
+    public static HeldFile OfDatabase(string path)
+    {
+        var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+        return new HeldFile(path, new HeldFile(target + "-wal", log: null, mayBeEmptied: true), mayBeEmptied: false);
+    }
 
     /// <summary>What has become of the file, in a sentence without the path; null while the path leads to it.</summary>
     public string? Loss()
     {
         var name = System.IO.Path.GetFileName(Path);
-        if (held is not { } before) return File.Exists(Path) ? null : $"{name} was deleted while the node runs";
+        if (held is not { } before) return File.Exists(Path) ? log?.Loss() : $"{name} was deleted while the node runs";
         if (FileStatus.Of(Path) is not { } now) return $"{name} was deleted while the node runs";
         if (now.Identity != before.Identity) return $"{name} was replaced while the node runs";
-        return now.Length == 0 && before.Length > 0 ? $"{name} was emptied while the node runs" : null;
+        return now.Length == 0 && before.Length > 0 && !mayBeEmptied ? $"{name} was emptied while the node runs" : log?.Loss();
     }
 
     /// <summary>To be called after a write, before anybody is told that it is durable.</summary>

@@ -18,7 +18,7 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
 {
     // The actor is named as its plugin is, vivim-journals.GROUP.
     private readonly string journal = Context.Self.Path.Name.Split('.')[^1];
-    private readonly HeldFile? file = config.GetString("held-file", "") is { Length: > 0 } path ? new HeldFile(path) : null;
+    private readonly HeldFile? file = config.GetString("held-file", "") is { Length: > 0 } path ? HeldFile.OfDatabase(path) : null;
 
     protected override bool AroundReceive(Receive receive, object message)
     {

@@ -21,7 +21,7 @@ public sealed class SqliteSignerStore : ISignerStore, IDisposable
     {
         connection = SqliteDatabase.OpenWriter(path, Schema);
         PageScrub.Require(path);
-        file = new HeldFile(path);
+        file = HeldFile.OfDatabase(path);
     }
 
     public SignerRow? Load(PublicKey key)

@@ -49,6 +49,9 @@ internal abstract class NodeDatabase : IDisposable
     {
         private readonly SqliteSignerStore signers = new(folder.SignerDatabase);
 
+        // A connection to each journal keeps its log in place, so that a log which is gone was taken away.
+        private readonly List<IDisposable> journals = [];
+
         public override ISignerStore Signers => signers;
 
         public override string SignerPlace => folder.SignerDatabase;
@@ -59,13 +62,17 @@ internal abstract class NodeDatabase : IDisposable
                 throw new StartException($"{missing} is missing, although the node has made blocks: {FileRemedy.Of(missing)}");
         }
 
-        public override void Dispose() => signers.Dispose();
+        public override void Dispose()
+        {
+            journals.ForEach(journal => journal.Dispose());
+            signers.Dispose();
+        }
 
         protected override Config PlaceOf(string group)
         {
             var file = folder.JournalDatabase(group);
             // The plugin opens the file itself. What is a property of the file must be set before: its write-ahead log, and the room for checksums.
-            SqliteDatabase.OpenWriter(file, SqliteJournal.Schema).Dispose();
+            journals.Add(SqliteDatabase.OpenWriter(file, SqliteJournal.Schema));
             // An actor whose journal cannot be read would be tried again and again, and say why to nobody.
             PageScrub.Require(file);
             return ConfigurationFactory.ParseString($"""

@@ -245,17 +245,17 @@ internal sealed class RunningNode : IAsyncDisposable
 
     /// <summary>The SQLite files that a node writes.</summary>
     private static List<string> Databases(NodeSettings settings, NodeFolder folder) =>
-        [folder.ChainDatabase, folder.StateDatabase, .. settings.Database is DatabaseSettings.PostgreSql ? [] : NodeDatabase.JournalGroups.Select(folder.JournalDatabase).Append(folder.SignerDatabase)];
+        [folder.ChainDatabase, folder.StateDatabase, .. folder.StoresOf(settings.Database)];
 
     /// <summary>What the node needs from its start on; what it hosts comes later.</summary>
     private static Probe[] Probes(NodeSettings settings, GenesisFile genesis, NodeFolder folder, NodeActors actors, TimeProvider clock)
     {
-        string[] files = [folder.Lock, folder.ChainDatabase, folder.StateDatabase, .. folder.StoresOf(settings.Database)];
+        HeldFile[] files = [.. Databases(settings, folder).Select(HeldFile.OfDatabase), new(folder.Lock)];
         return
         [
             NodeProbes.Ledger(actors.Ledger),
             NodeProbes.Disk(folder.FullPath),
-            NodeProbes.Files(actors.System, [.. files.Select(file => new HeldFile(file))]),
+            NodeProbes.Files(actors.System, files),
             new ChainProbe(actors.Sync, actors.StateSync, actors.Heights, TimeSpan.FromMilliseconds(genesis.Parameters.EmptyBlockIntervalMs), clock).Probe,
         ];
     }

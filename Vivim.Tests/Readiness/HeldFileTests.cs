@@ -42,15 +42,17 @@ public sealed class HeldFileTests : IDisposable
         }
     }
 
-    [LinuxFact]
-    public void A_block_counts_as_committed_only_while_its_file_is_there()
+    [LinuxTheory]
+    [InlineData("chain.db")]
+    [InlineData("chain.db-wal")]
+    public void A_block_counts_as_committed_only_while_its_file_is_there(string name)
     {
         using var store = new SqliteChainStore(ChainFile);
         var chain = new TestChain(chain: store);
         chain.Commit(new Person("ann").Register());
-        File.Delete(ChainFile);
+        File.Delete(folder.PathOf(name));
 
-        Assert.Contains("chain.db was deleted", Assert.Throws<FileLostException>(() => chain.Commit(new Person("bob").Register())).Message, StringComparison.Ordinal);
+        Assert.Contains($"{name} was deleted", Assert.Throws<FileLostException>(() => chain.Commit(new Person("bob").Register())).Message, StringComparison.Ordinal);
         Assert.Equal(1UL, chain.Ledger.Tip.Height);
     }
 

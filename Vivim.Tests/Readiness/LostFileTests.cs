@@ -11,6 +11,7 @@ public sealed class LostFileTests
     [LinuxTheory]
     [InlineData("chain.db", false)]
     [InlineData("journal-pool.db", true)]
+    [InlineData("journal-pool.db-wal", false)]
     [InlineData("signer.db", false)]
     public async Task A_node_whose_file_is_taken_away_ends_with_its_name(string name, bool isReplaced)
     {
@@ -24,7 +25,8 @@ public sealed class LostFileTests
         var exit = await node.ExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
 
         Assert.Equal(1, exit.Code);
-        Assert.Contains($"{name} was {(isReplaced ? "replaced" : "deleted")} while the node runs ({path})", exit.Error, StringComparison.Ordinal);
+        var database = Path.ChangeExtension(path, "db");
+        Assert.Contains($"{name} was {(isReplaced ? "replaced" : "deleted")} while the node runs ({database})", exit.Error, StringComparison.Ordinal);
     }
 
     [RootFact]

@@ -35,7 +35,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
     {
         connection = SqliteDatabase.OpenWriter(path, Schema);
         reader = new SqliteChainReader(path);
-        file = new HeldFile(path);
+        file = HeldFile.OfDatabase(path);
         using var command = connection.Statement("SELECT hash FROM genesis", 0);
         Genesis = command.ReadBlob() is { } hash ? new Hash256(hash) : null;
     }

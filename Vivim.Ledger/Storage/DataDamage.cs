@@ -22,8 +22,8 @@ public static class DataDamage
     /// <summary>The damaged files in a folder; not those in the folders below it.</summary>
     public static IReadOnlyList<DataDamagedException> In(string folder)
     {
-        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
-        var found = Reports.Values.Where(report => Path.GetDirectoryName(report.File) == full);
+        var real = WithoutLinks(folder);
+        var found = Reports.Values.Where(report => WithoutLinks(Path.GetDirectoryName(report.File)!) == real);
         return [.. found.OrderBy(report => report.File, StringComparer.Ordinal)];
     }
 
@@ -41,8 +41,18 @@ public static class DataDamage
     internal static DataDamagedException Report(string file, string part)
     {
         var report = new DataDamagedException(Path.GetFullPath(file), part);
-        if (Reports.TryAdd(report.File, report)) ThreadPool.QueueUserWorkItem(_ => Tell(report));
+        if (Reports.TryAdd(WithoutLinks(file), report)) ThreadPool.QueueUserWorkItem(_ => Tell(report));
         return report;
+    }
+
+    /// <summary>SQLite names a file by its real path, the node by the path in its settings.</summary>
+    private static string WithoutLinks(string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (Path.GetDirectoryName(full) is not { } parent) return full;
+        var target = Directory.Exists(full) ? new DirectoryInfo(full).LinkTarget : null;
+        var resolved = Path.Combine(WithoutLinks(parent), target ?? Path.GetFileName(full));
+        return target is null ? resolved : WithoutLinks(resolved);
     }
 
     private static void Tell(DataDamagedException report)

@@ -35,6 +35,37 @@ public sealed class DatabaseDamageTests : IDisposable
         Assert.StartsWith($"{File} is damaged: its page 1", DataDamage.Of(failure)!.Message, StringComparison.Ordinal);
     }
 
+    [LinuxFact]
+    public void A_page_of_zeros_that_a_table_needs_is_found_also_behind_a_link()
+    {
+        using (var database = SqliteDatabase.OpenWriter(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
+        var bytes = System.IO.File.ReadAllBytes(File);
+        Page(bytes, 10).Clear();
+        System.IO.File.WriteAllBytes(File, bytes);
+        var link = Directory.CreateSymbolicLink(folder.PathOf("link"), ".");
+
+        var damage = Assert.Throws<DataDamagedException>(() => PageScrub.Require(File));
+        Assert.Equal("its page 10 is not as it was written", damage.Part);
+        Assert.Equal([damage], DataDamage.In(link.FullName));
+    }
+
+    [Fact]
+    public void A_torn_page_whose_good_copy_is_in_the_log_is_no_damage()
+    {
+        var afterPowerLoss = folder.PathOf("copy.db");
+        SqliteDatabase.OpenWriter(File, Table).Dispose();
+        var bytes = System.IO.File.ReadAllBytes(File);
+        using var database = SqliteDatabase.OpenWriter(File, Table);
+        Run(database, "INSERT INTO t VALUES (1, 'kept')");
+        Page(bytes, 3)[..512].Fill(1);
+        System.IO.File.WriteAllBytes(afterPowerLoss, bytes);
+        System.IO.File.Copy(File + "-wal", afterPowerLoss + "-wal");
+
+        using var again = SqliteDatabase.OpenWriter(afterPowerLoss, Table);
+        PageScrub.Require(afterPowerLoss);
+        Assert.Equal("kept", Run(again, "SELECT data FROM t"));
+    }
+
     [Theory]
     [InlineData("CREATE TRIGGER evil AFTER INSERT ON t BEGIN DELETE FROM t; END", "it has the trigger evil, which this program has not made")]
     [InlineData("CREATE VIEW v AS SELECT * FROM t", "it has the view v, which this program has not made")]

@@ -14,11 +14,15 @@ public sealed class PageScrub : IDisposable
     /// <summary>A page that is being written while it is read looks damaged, for a moment.</summary>
     private const int Tries = 4;
 
+    /// <summary>SQLite never writes the page at 1 GiB (its file format, §1.4).</summary>
+    private const long LockBytePage = (1L << 30) / PageSize;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly SqliteConnection connection;
     private readonly string path;
     private readonly byte[] page = new byte[PageSize];
+    private bool? isStructureSound;
 
     /// <exception cref="SqliteException">The file cannot be opened as a database.</exception>
     public PageScrub(string path)
@@ -64,6 +68,20 @@ public sealed class PageScrub : IDisposable
             Thread.Sleep(Pause);
         }
 
-        return true;
+        // Zeros are a page that was never written, or one that the disk has lost. Only the tables' structure tells which.
+        return page.AsSpan().ContainsAnyExcept((byte)0) || number == LockBytePage || (isStructureSound ??= CheckStructure());
+    }
+
+    private bool CheckStructure()
+    {
+        try
+        {
+            using var check = connection.Statement("PRAGMA quick_check(1)", 0);
+            return check.ExecuteScalar() is "ok";
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_CORRUPT)
+        {
+            return false;
+        }
     }
 }

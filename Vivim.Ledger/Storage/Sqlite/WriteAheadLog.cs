@@ -20,7 +20,8 @@ public static class WriteAheadLog
     public static void Require(string database)
     {
         var path = database + "-wal";
-        if (!File.Exists(path)) return;
+        // SQLite drops the log of an empty database: an operator has put that in the place of a damaged one.
+        if (!File.Exists(path) || new FileInfo(database) is { Exists: true, Length: 0 }) return;
         using var log = RegularFile.Open(path);
         if (FirstLost(log) is not { } frame) return;
         throw DataDamage.Report(database, $"frame {frame} of its log {Path.GetFileName(path)} is not as it was written, and commits follow it");

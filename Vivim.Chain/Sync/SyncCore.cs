@@ -25,6 +25,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
     /// <summary>Ticks for which a peer is not asked again for a block that it does not have.</summary>
     private const int LackTicks = 20;
 
+    /// <summary>Ticks after which no answer is expected from a peer that has stopped telling its height.</summary>
+    private const int SilentTicks = 20;
+
     /// <summary>Requests of one peer answered in a tick.</summary>
     private const int MaxServed = 16;
 
@@ -71,7 +74,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         {
             if (tip is null) return false;
             var next = tip.Height + 1;
-            var ahead = peers.Values.Where(peer => peer.Height > next).ToList();
+            var ahead = peers.Values.Where(peer => peer.Height > next && ticks - peer.HeardAt < SilentTicks).ToList();
             return ahead.Count > 0 && ahead.TrueForAll(peer => peer.Lacks == next);
         }
     }
@@ -82,6 +85,8 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
         /// <summary>The block that it was asked for last and did not have.</summary>
         public ulong Lacks { get; set; }
+
+        public int HeardAt { get; set; }
 
         public int AskedAt { get; set; }
 
@@ -102,7 +107,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
                 OnTip(reached.Tip);
                 break;
             case SyncInput.Received { Message: SyncMessage.Tip message } from:
-                if (PeerOf(from.From) is { } peer) peer.Height = message.Height;
+                if (PeerOf(from.From) is { } peer) (peer.Height, peer.HeardAt) = (message.Height, ticks);
                 // One block is about to come by consensus; more are missing.
                 if (tip is not null && message.Height > tip.Height + 1) Ask();
                 break;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Vivim.Actors;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Pool;
 using Vivim.Protocol;
 
 namespace Vivim.Gateway.Health;
@@ -16,36 +15,11 @@ internal static class NodeProbes
     /// </summary>
     private const int LeastSpace = 4 << 20;
 
-    /// <summary>A question to a partition may be lost where it moves or its node has died: it is put again.</summary>
-    private static readonly TimeSpan PoolPatience = TimeSpan.FromSeconds(2);
-
-    private static readonly TimeSpan PoolLimit = 2 * PoolPatience;
-
     /// <summary>The ledger executes blocks and answers reads.</summary>
     public static Probe Ledger(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>
     {
         await ledger.Read(read => read.Tip.Height, cancellation);
         return null;
-    });
-
-    /// <summary>Each partition of the pool answers, wherever it runs.</summary>
-    public static Probe Pool(IActorRef pool) => new("pool", "the pool does not answer", async cancellation =>
-    {
-        var silent = (await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(IsSilent))).Index().Where(partition => partition.Item).Select(partition => partition.Index).ToList();
-        return silent.Count == 0 ? null : $"{silent.Count} of {PoolPartitions.Count} partitions of the pool do not answer ({string.Join(", ", silent)}): transactions of their senders are not taken";
-
-        async Task<bool> IsSilent(int partition)
-        {
-            try
-            {
-                await pool.AskPool<PendingCount>(new CountPending(partition), PoolLimit, cancellation, PoolPatience);
-                return false;
-            }
-            catch (AskTimeoutException)
-            {
-                return true;
-            }
-        }
     });
 
     /// <summary>Those entities of a region answer that this node hosts; each has a shard of its own.</summary>

@@ -209,7 +209,7 @@ internal sealed class RunningNode : IAsyncDisposable
         List<IActorRef> hosts = [.. regions.Select(ClusterSharding.Get(System).ShardRegion)];
         System.ActorOf(Props.Create(() => new EssentialActors(hosts)), "essential-regions");
         await Health.Watch(
-            NodeProbes.Pool(pool),
+            new PoolProbe(pool, clock).Probe,
             NodeProbes.Stores(ownName is null ? new StoreWrites(storeFiles).Prove : ownName.ProveWrite),
             NodeProbes.Entities(System, NodeEntities.BlockMakerRegion, "block maker"),
             NodeProbes.Entities(System, ValidatorDelivery.Region, "validator"));

@@ -23,5 +23,10 @@ public sealed class SyncCoreTests
         Assert.True(core.Progress.IsCutOff);
         core.Apply(new SyncInput.Received(new PeerId("another"), new SyncMessage.Tip(246)));
         Assert.False(core.Progress.IsCutOff);
+
+        // The second peer dies before it has answered.
+        for (var tick = 0; tick < 20; tick++) core.Apply(new SyncInput.Tick());
+        core.Apply(new SyncInput.Received(peer, new SyncMessage.Tip(247)));
+        Assert.True(core.Progress.IsCutOff);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Client;
+using Vivim.Protocol;
 using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
@@ -13,6 +14,9 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Where a node that was started in this folder has written its operator's key.</summary>
     private static readonly string NodesOperatorKey = Path.Combine(".", "data", "keys", "operator.key");
+
+    /// <summary>Where that node has written its host and port for gRPC.</summary>
+    private static readonly string NodesAddress = Path.Combine(".", "data", "address");
 
     private readonly Lazy<VivimClient> client;
     private readonly CancellationToken readerGone;
@@ -48,7 +52,7 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>
     /// Reads the operator's key: the one that --key names, else the file of VIVIM_OPERATOR_KEY, else the one of VIVIM_KEY, else the one named
-    /// <c>operator</c>, else, for a node on this machine, that of the data folder here (docs/decisions/0025). The caller disposes it.
+    /// <c>operator</c>, else, that of the data folder here, for its own node (docs/decisions/0025). The caller disposes it.
     /// </summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
     public SigningKey OpenOperatorKey()
@@ -57,7 +61,7 @@ internal sealed class CommandContext : IDisposable
         if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file) return KeyStore.OpenFile(file);
         if (GlobalOptions.KeyOfEnvironment is not null) return OpenKey();
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
-        if (Node.IsLoopback && File.Exists(NodesOperatorKey)) return KeyStore.OpenFile(NodesOperatorKey);
+        if (IsNodeOfFolder() && File.Exists(NodesOperatorKey)) return KeyStore.OpenFile(NodesOperatorKey);
         throw new CommandFailedException(
             "OPERATOR_KEY_NOT_FOUND",
             "only the node's operator may do this: repeat the command in the folder in which you started the node, "
@@ -106,4 +110,8 @@ internal sealed class CommandContext : IDisposable
     {
         if (client.IsValueCreated) client.Value.Dispose();
     }
+
+    /// <summary>Another user may listen on another port of this machine, and would use the token at this folder's node.</summary>
+    private bool IsNodeOfFolder() =>
+        Node.IsLoopback && File.Exists(NodesAddress) && RegularFile.ReadText(NodesAddress, maxBytes: 64) == $"{Node.Host}:{Node.Port}";
 }

@@ -27,6 +27,9 @@ public sealed class VivimCommand
     /// <summary>Nobody read the output any more: what a shell says of a program that has ended by SIGPIPE.</summary>
     public const int ReaderGone = 141;
 
+    /// <summary>The parser would take "@name" for a file of arguments, read it without a limit, and quote it in errors.</summary>
+    private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };
+
     private readonly KeyStore keys;
     private readonly TextWriter output;
     private readonly TextWriter error;
@@ -80,10 +83,10 @@ public sealed class VivimCommand
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
-        var parsed = root.Parse(arguments);
+        var parsed = root.Parse(arguments, NoResponseFiles);
         var configuration = new InvocationConfiguration { Output = PrintableWriter.Of(output), Error = PrintableWriter.Of(error), EnableDefaultExceptionHandler = false };
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0;
-        if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"]);
+        if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);
         if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction) return Misused(parsed);
         try
         {

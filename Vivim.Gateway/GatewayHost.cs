@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Vivim.Gateway.Configuration;
@@ -31,6 +29,14 @@ internal static class GatewayHost
     /// <returns>The exit code: 0 after a stop that was asked for, 1 when the node could not start or go on.</returns>
     public static async Task<int> Run(NodeSettings settings)
     {
+        if (await Serve(settings) is not { } fault) return 0;
+        await NodeConsole.Fail(fault);
+        return Failed;
+    }
+
+    /// <returns>Why the node could not start or go on; null after a stop that was asked for. The log has ended by then.</returns>
+    private static async Task<string?> Serve(NodeSettings settings)
+    {
         await using var app = Build(settings);
         try
         {
@@ -38,34 +44,35 @@ internal static class GatewayHost
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            return await Fail($"a port cannot be bound: {e.Message.TrimEnd('.')}: stop what is using it, or start with other --http-port and --grpc-port");
+            return $"a port cannot be bound: {e.Message.TrimEnd('.')}: stop what is using it, or start with other --http-port and --grpc-port";
         }
 
         var host = app.Services.GetRequiredService<NodeHost>();
         try
         {
             await host.Start(app.Lifetime.ApplicationStopping);
+            NodeFolder.NoteAddress(settings.Data, new Uri(app.Urls.Last()));
         }
         catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
         {
-            return 0;
+            return null;
         }
         catch (StartException e)
         {
             await app.StopAsync(CancellationToken.None);
-            return await Fail(e.Message);
+            return e.Message;
         }
 
         Greet(app, host.Node, settings);
         await app.WaitForShutdownAsync();
         await host.DisposeAsync();
-        return host.Fault is { } fault ? await Fail(fault) : 0;
+        return host.Fault;
     }
 
     private static WebApplication Build(NodeSettings settings)
     {
-        var builder = WebApplication.CreateSlimBuilder();
         // An appsettings.json in the folder of the command could open other ports. The node's settings are in HOCON only.
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Configuration.Sources.Clear();
         builder.AddNodeLogging(settings);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -140,7 +147,7 @@ internal static class GatewayHost
 
     private static void Greet(WebApplication app, RunningNode node, NodeSettings settings)
     {
-        var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.ToList();
+        var addresses = app.Urls.ToList();
         if (settings.Logging.Json)
         {
             app.Logger.LogInformation("the node of the chain {ChainId} is ready: HTTP {Http} gRPC {Grpc}", node.Genesis.ChainId, addresses[0], addresses[1]);
@@ -160,11 +167,5 @@ internal static class GatewayHost
               ./vivim events
 
             """);
-    }
-
-    private static async Task<int> Fail(string reason)
-    {
-        await NodeConsole.Fail(reason);
-        return Failed;
     }
 }

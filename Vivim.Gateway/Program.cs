@@ -32,8 +32,10 @@ command.Subcommands.Add(healthCheck);
 // Whoever can open a node's file can lock it, and so stop the node.
 FileMask.KeepToOwner();
 
+var parsed = command.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+
 // The host hears SIGTERM and SIGINT itself, and may need longer for an orderly stop than the parser would give it.
-return await command.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
+return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
 {

@@ -80,6 +80,25 @@ internal sealed class NodeFolder : IDisposable
         }
     }
 
+    /// <summary>Tells the command line at which address it may use this folder's operator key unasked (docs/decisions/0025).</summary>
+    /// <param name="grpc">Where the node listens.</param>
+    /// <exception cref="StartException">The folder cannot be written.</exception>
+    public static void NoteAddress(string folder, Uri grpc)
+    {
+        var host = grpc.Host is "0.0.0.0" or "[::]" ? "127.0.0.1" : grpc.Host;
+        try
+        {
+            var file = Path.Combine(folder, "address");
+            // It may be a link.
+            File.Delete(file);
+            File.WriteAllText(file, $"{host}:{grpc.Port}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NotWritable(Path.GetFullPath(folder), e);
+        }
+    }
+
     public void Dispose() => heldLock.Dispose();
 
     private static NodeFolder TakeLock(string full)
@@ -96,9 +115,12 @@ internal sealed class NodeFolder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException($"the data folder {full} cannot be written: {e.Message.TrimEnd('.')}: let the node write there, or start with another --data");
+            throw NotWritable(full, e);
         }
     }
+
+    private static StartException NotWritable(string full, Exception e) =>
+        new($"the data folder {full} cannot be written: {e.Message.TrimEnd('.')}: let the node write there, or start with another --data");
 
     /// <summary>
     /// Takes other users' access to the node's files away, which a copy may have given them: a lock on a database that they can open stops the node.

@@ -50,6 +50,16 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
         Assert.Contains("repeat the command in the folder in which you started the node, or add --key FOLDER/data/keys/operator.key", elsewhere, StringComparison.Ordinal);
         var (_, away) = await ShellAsync("vivim cluster show --node http://vivim.invalid:8081");
         Assert.Equal(elsewhere, away);
+        var (_, neighbour) = await ShellAsync("vivim cluster show --node http://127.0.0.1:9");
+        Assert.Equal(elsewhere, neighbour);
+    }
+
+    [LinuxFact]
+    public async Task An_argument_that_begins_with_an_at_sign_names_no_file()
+    {
+        var (_, error) = await ShellAsync("echo hidden > words; vivim status @words");
+        Assert.Contains("@words", error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);
     }
 
     /// <summary>Runs a script in which <c>vivim</c> is the program that was built with the tests, in the node's folder, with keys of its own.</summary>

@@ -13,6 +13,8 @@ internal static class DatabaseRefusal
     {
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification => "check vivim.database.user, and vivim.database.password-file or the environment variable VIVIM_DATABASE_PASSWORD",
         PostgresErrorCodes.InvalidCatalogName => "check vivim.database.name: the database must exist",
+        _ when failure.Message.Contains("authentication method", StringComparison.Ordinal) =>
+            "set the method scram-sha-256 for this user in PostgreSQL's pg_hba.conf",
         _ => "check vivim.database.host and vivim.database.port, and that PostgreSQL runs there",
     };
 }

@@ -42,7 +42,7 @@ internal sealed class WorkerSection(SettingsReader reader, string type)
         {
             // From a fixed time on, so that a setting is either always possible or never.
             if (ScheduleTimes.Parse(text) is var times && times.NextAfter(0) is not null) return times;
-            throw reader.Wrong(Key("schedule"), text, "times that come: these never do");
+            throw reader.Wrong(key, text, "times that come: these never do");
         }
         catch (FormatException)
         {

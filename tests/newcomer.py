@@ -211,6 +211,17 @@ def check_launcher(steps, home):
     return all(results)
 
 
+def check_build_lock(checkout, home):
+    """A build leaves the compiler's server behind, which must not keep the next build waiting."""
+    start, folder = time.monotonic(), home / "lingering"
+    folder.mkdir()
+    shutil.copy2(checkout / "vivim", folder)
+    (folder / "dotnet").write_text('#!/bin/sh\n[ "$1" != build ] || { sleep 30 & }\n')
+    (folder / "dotnet").chmod(0o755)
+    done = subprocess.run('PATH="$PWD:$PATH" ./vivim && flock -n artifacts/vivim.lock true', shell=True, cwd=folder, capture_output=True)
+    return report("a build gives its lock back", start, "the lock is still held" if done.returncode else None)
+
+
 def require_free_ports():
     for port in PORTS:
         with socket.socket() as probe:
@@ -235,7 +246,7 @@ def main():
         finally:
             start = time.monotonic()
             ended = report("Ctrl+C ends the node", start, steps.end())
-        return passed and ended
+        return passed and ended and (not shutil.which("flock") or check_build_lock(checkout, home))
 
 
 if __name__ == "__main__":

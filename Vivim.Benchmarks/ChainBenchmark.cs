@@ -34,7 +34,8 @@ internal static class ChainBenchmark
     private static readonly TimeSpan PacedDuration = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    public static async Task<ChainReport> Run(CancellationToken cancellation)
+    /// <param name="pacedPerSecond">The rate at which latency is measured; null for half of saturation.</param>
+    public static async Task<ChainReport> Run(double? pacedPerSecond, CancellationToken cancellation)
     {
         var verifyPerSecond = VerifyLimit.Measure(Environment.ProcessorCount);
         var folder = Directory.CreateTempSubdirectory("vivim-bench-").FullName;
@@ -53,7 +54,7 @@ internal static class ChainBenchmark
             var perSecond = await Saturate(client, crowd, watch, SaturatingTransactions, WarmUpTransactions, cancellation);
             var bytesPerTx = (FolderSize(folder) - bytesBefore) / (double)SaturatingTransactions;
 
-            var (p50, p99, interval) = await Paced(client, crowd, watch, perSecond / 2, WarmUpTransactions + SaturatingTransactions, cancellation);
+            var (p50, p99, interval) = await Paced(client, crowd, watch, pacedPerSecond ?? perSecond / 2, WarmUpTransactions + SaturatingTransactions, cancellation);
             var peak = PeakRssMb(node.ProcessId);
             var fsyncs = await SyncsPerBlock(node, client, crowd, watch, cancellation);
             return new ChainReport(Round(perSecond), Round(verifyPerSecond), Math.Round(perSecond / verifyPerSecond, 3), Round(p50), Round(p99), Round(interval), Round(peak), Round(bytesPerTx), fsyncs, Round(startToReady), Environment.ProcessorCount);

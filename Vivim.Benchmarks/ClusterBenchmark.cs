@@ -43,7 +43,8 @@ internal static class ClusterBenchmark
     private static readonly TimeSpan KillDuration = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    public static async Task<ClusterReport> Run(CancellationToken cancellation)
+    /// <param name="pacedPerSecond">The rate at which latency is measured; null for half of saturation.</param>
+    public static async Task<ClusterReport> Run(double? pacedPerSecond, CancellationToken cancellation)
     {
         await WorkFolder.RemoveStaleAsync();
         await using var folder = await WorkFolder.CreateAsync();
@@ -58,7 +59,7 @@ internal static class ClusterBenchmark
         var perSecond = await Saturate(nodes, cancellation);
         await using var watch = new BlockWatch(nodes);
         await watch.ReachesAsync((await nodes[0].GetStatusAsync(cancellation)).Height, Limit, cancellation);
-        var (p50, p99) = await Paced(nodes, watch, genesis.ChainId, perSecond / 2, cancellation);
+        var (p50, p99) = await Paced(nodes, watch, genesis.ChainId, pacedPerSecond ?? perSecond / 2, cancellation);
         var rss = cluster.Nodes.Max(node => ChainBenchmark.PeakRssMb(node.ProcessId));
         var (pause, failover) = await Kill(cluster, watch, genesis, cancellation);
         return new ClusterReport(Math.Round(perSecond), p50, p99, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss), Environment.ProcessorCount);

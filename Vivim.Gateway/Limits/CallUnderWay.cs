@@ -36,6 +36,15 @@ internal sealed class CallUnderWay(
         return new HeldBytes(this, taken);
     }
 
+    /// <summary>Takes bytes for the call's request, at once or not at all. They are given back when the call is over.</summary>
+    public bool TryTake(long size)
+    {
+        var isTaken = bytes.TryTakeForCall(address, size);
+        if (isTaken) Hold(size);
+        else tally.Call(LimitRefusal.Answers.Reason);
+        return isTaken;
+    }
+
     /// <summary>Charges the call with bytes of its answer that are made already.</summary>
     public void Charge(long size)
     {

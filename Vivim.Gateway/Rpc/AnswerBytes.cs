@@ -28,8 +28,10 @@ internal static class AnswerBytes
     /// <returns>To be disposed when the message is written; otherwise the bytes are held until the call is over.</returns>
     /// <exception cref="RpcException">ANSWERS_LIMITED: there were not enough in time.</exception>
     public static async Task<IDisposable> TakeBytes(this ServerCallContext context, long size) =>
-        await Call(context).Take(Factor(context) * size, context.CancellationToken)
-        ?? throw RpcErrors.TryLater(LimitRefusal.Answers.Reason, LimitRefusal.Answers.Message, LimitRefusal.RetryAfter);
+        await Call(context).Take(Factor(context) * size, context.CancellationToken) ?? throw Limited();
+
+    /// <summary>ANSWERS_LIMITED.</summary>
+    public static RpcException Limited() => RpcErrors.TryLater(LimitRefusal.Answers.Reason, LimitRefusal.Answers.Message, LimitRefusal.RetryAfter);
 
     /// <summary>
     /// Charges an operator's call with bytes of its answer, without a wait: an operator is served also where others have used the budget

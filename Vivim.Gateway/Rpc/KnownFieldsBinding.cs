@@ -3,14 +3,16 @@ using Google.Protobuf;
 using Grpc.AspNetCore.Server;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Rpc;
 
 /// <summary>
 /// Binds a gRPC service so that its requests keep no fields that this version does not know. Google.Protobuf otherwise makes an object of
-/// each of them: a request of 128 KiB would occupy ten megabytes, for as long as its call lasts.
+/// each of them: a request of 128 KiB would occupy ten megabytes, for as long as its call lasts. Known fields can grow tenfold too,
+/// so a call is charged with what its decoded request occupies.
 /// </summary>
-internal sealed class KnownFieldsBinding<TService> : IServiceMethodProvider<TService>
+internal sealed class KnownFieldsBinding<TService>(IHttpContextAccessor calls) : IServiceMethodProvider<TService>
     where TService : class
 {
     public void OnServiceMethodDiscovery(ServiceMethodProviderContext<TService> context)
@@ -21,10 +23,10 @@ internal sealed class KnownFieldsBinding<TService> : IServiceMethodProvider<TSer
         var generated = type.GetCustomAttribute<BindServiceMethodAttribute>(inherit: false)!;
         var bind = generated.BindType.GetMethod(generated.BindMethodName, [typeof(ServiceBinderBase), type])
             ?? throw new InvalidOperationException($"{generated.BindType} has no method {generated.BindMethodName}");
-        bind.Invoke(null, [new Binder(context), null]);
+        bind.Invoke(null, [new Binder(context, calls), null]);
     }
 
-    private sealed class Binder(ServiceMethodProviderContext<TService> context) : ServiceBinderBase
+    private sealed class Binder(ServiceMethodProviderContext<TService> context, IHttpContextAccessor calls) : ServiceBinderBase
     {
         public override void AddMethod<TRequest, TResponse>(
             Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
@@ -62,14 +64,26 @@ internal sealed class KnownFieldsBinding<TService> : IServiceMethodProvider<TSer
         private static MethodInfo OwnMethod(string name, params Type[] parameters) =>
             typeof(TService).GetMethod(name, parameters) ?? throw new InvalidOperationException($"{typeof(TService)} has no method {name}");
 
-        private static Method<TRequest, TResponse> Reading<TRequest, TResponse>(Method<TRequest, TResponse> method)
+        private Method<TRequest, TResponse> Reading<TRequest, TResponse>(Method<TRequest, TResponse> method)
             where TRequest : class
             where TResponse : class
         {
             var parser = ((MessageParser)typeof(TRequest).GetProperty("Parser")!.GetValue(null)!).WithDiscardUnknownFields(true);
+            // A stream of requests keeps only its last one; its service takes bytes for what it keeps beyond that.
+            var isKept = method.Type is MethodType.Unary or MethodType.ServerStreaming;
             var reading = new Marshaller<TRequest>(
-                method.RequestMarshaller.ContextualSerializer, message => (TRequest)Parse(parser, message));
+                method.RequestMarshaller.ContextualSerializer,
+                message => (TRequest)(isKept ? ParseCharged(parser, message) : Parse(parser, message)));
             return new Method<TRequest, TResponse>(method.Type, method.ServiceName, method.Name, reading, method.ResponseMarshaller);
+        }
+
+        private IMessage ParseCharged(MessageParser parser, DeserializationContext message)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var request = Parse(parser, message);
+            var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            if (bytes <= LimitPipeline.SmallMessageBytes || calls.HttpContext?.Features.Get<CallUnderWay>() is not { } call) return request;
+            return call.TryTake(bytes) ? request : throw AnswerBytes.Limited();
         }
 
         private static IMessage Parse(MessageParser parser, DeserializationContext message)
@@ -104,6 +118,7 @@ internal static class KnownFields
             service.ServiceType == typeof(IServiceMethodProvider<>)
             && service.ImplementationType?.Assembly == typeof(GrpcServiceOptions).Assembly);
         foreach (var provider in ofGrpc.ToList()) services.Remove(provider);
+        services.AddHttpContextAccessor();
         services.AddSingleton(typeof(IServiceMethodProvider<>), typeof(KnownFieldsBinding<>));
     }
 }

@@ -34,6 +34,8 @@ internal readonly record struct SubmittedMessage(TransactionEnvelope? Envelope, 
         await foreach (var request in requests.ReadAllAsync(cancellation))
         {
             var message = Of(request.Transaction);
+            // The reader keeps its request during the wait for bytes.
+            request.Transaction = null;
             yield return message with { Held = await take((message.Envelope?.Body.Length ?? 0) + BesideBody) };
         }
     }

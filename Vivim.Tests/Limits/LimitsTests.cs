@@ -148,6 +148,20 @@ public sealed class LimitsTests
         }
     }
 
+    /// <summary>Each request has 15 KB on the wire and 250 KB in memory, and no service sees it before it ends.</summary>
+    [Fact]
+    public async Task A_call_is_charged_with_what_its_decoded_request_occupies()
+    {
+        using var files = new NodeFiles();
+        await using var node = await NodeProcess.StartAsync(files, Scarce);
+        using var caller = await RawCaller.ConnectAsync(node.Grpc, window: 65_535, Callers.Stranger(1));
+        var request = new V1.SubscribeEventsRequest { Authors = { Enumerable.Repeat("a", 5_000) } };
+        for (var i = 0; i < 12; i++) caller.Call(SubscribeEvents, request, ends: false);
+
+        await Eventually.Async(() => Task.FromResult(caller.Ended >= 6));
+        await Eventually.Async(async () => await FigureAsync(node, "vivim_calls_refused_total{reason=\"ANSWERS_LIMITED\"}") >= 6);
+    }
+
     /// <summary>Each connection has one call with an unfinished message, and they grow step by step to many times what there is.</summary>
     [Fact]
     public async Task Messages_that_an_address_does_not_finish_keep_nobody_from_being_served()

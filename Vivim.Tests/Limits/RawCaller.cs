@@ -51,14 +51,15 @@ internal sealed class RawCaller : IDisposable
 
     /// <summary>Makes a gRPC call, and reads nothing of it.</summary>
     /// <param name="missing">Bytes of the request that are announced and not sent.</param>
+    /// <param name="ends">False where the end of the request never follows its message.</param>
     /// <returns>The stream.</returns>
-    public int Call(string method, IMessage request, int missing = 0)
+    public int Call(string method, IMessage request, int missing = 0, bool ends = true)
     {
         var message = request.ToByteArray();
         var body = new byte[5 + message.Length];
         BinaryPrimitives.WriteInt32BigEndian(body.AsSpan(1), message.Length + missing);
         message.CopyTo(body, 5);
-        return Begin(method, "application/grpc", body, missing == 0);
+        return Begin(method, "application/grpc", body, ends && missing == 0);
     }
 
     /// <summary>Begins a call by JSON, whose body does not end.</summary>

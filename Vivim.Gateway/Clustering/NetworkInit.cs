@@ -12,6 +12,10 @@ namespace Vivim.Gateway.Clustering;
 /// </summary>
 internal static class NetworkInit
 {
+    private const string NoChecksums =
+        "Warning: this PostgreSQL has no data checksums, so damage in journals and signer rows would go unnoticed. "
+        + "Stop it and run: pg_checksums --enable";
+
     /// <summary>Prepares the network, or checks that it is. A second run adds only the certificates that are missing or near their end.</summary>
     /// <returns>What was done, for people.</returns>
     /// <exception cref="StartException">The folder or the database cannot be used, or do not belong together.</exception>
@@ -28,13 +32,14 @@ internal static class NetworkInit
         network.RequireSignerRows(signers, database.SignerPlace);
         var hosts = new NodeCertificates(settings.Network, clock).Issue(genesis.ChainId, Hosts(settings.Cluster));
         var place = $"{Path.GetFullPath(settings.Network)} and {database.Place}";
-        return (isNew, hosts.Count) switch
+        var done = (isNew, hosts.Count) switch
         {
             (true, 0) => $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
             (true, _) => $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, with certificates for {string.Join(", ", hosts)}. Start its nodes.",
             (false, 0) => $"The network {genesis.ChainId} is already prepared in {place}: nothing was changed.",
             (false, _) => $"The network {genesis.ChainId} is already prepared in {place}. New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
         };
+        return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
     });
 
     /// <summary>Makes the key of one more validator, with its signer row.</summary>
@@ -51,6 +56,13 @@ internal static class NetworkInit
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>
         [.. cluster.SeedNodes.Select(seed => seed.Host), .. cluster.IsAlone ? [] : new[] { cluster.Address.Host }];
+
+    private static async Task<bool> HasChecksums(DatabaseSettings.PostgreSql database, CancellationToken cancellation)
+    {
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var command = source.CreateCommand("SHOW data_checksums");
+        return await command.ExecuteScalarAsync(cancellation) is "on";
+    }
 
     private static async Task<string> WithDatabase(NodeSettings settings, Func<DatabaseSettings.PostgreSql, ISignerStore, Task<string>> run)
     {

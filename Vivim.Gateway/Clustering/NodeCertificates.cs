@@ -23,8 +23,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
     private const UnixFileMode Secret = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Readable = Secret | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    /// <summary>Clocks differ: a certificate counts a little before it is made.</summary>
-    private static readonly TimeSpan Skew = TimeSpan.FromHours(1);
+    /// <summary>A certificate counts from long before it is made: the clock that dates it may be ahead.</summary>
+    private static readonly DateTimeOffset ValidFrom = DateTimeOffset.UnixEpoch;
 
     private readonly string authorityKey = Path.Combine(Path.GetDirectoryName(TlsSettings.Of(network, "").Authority)!, "authority.key");
 
@@ -71,7 +71,7 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
             request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
             request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
             var now = clock.GetUtcNow();
-            using var made = request.CreateSelfSigned(now - Skew, now.AddYears(AuthorityYears));
+            using var made = request.CreateSelfSigned(ValidFrom, now.AddYears(AuthorityYears));
             // Without its certificate the key is of no use: a run that was cut short between the two makes both anew.
             File.Delete(authorityKey);
             Write(authorityKey, key.ExportPkcs8PrivateKeyPem(), Secret);
@@ -96,7 +96,7 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         var now = clock.GetUtcNow();
         var end = new[] { now.AddDays(NodeDays), new DateTimeOffset(authority.NotAfter) }.Min();
-        using var certificate = request.Create(authority, now - Skew, end, RandomNumberGenerator.GetBytes(SerialNumberSize));
+        using var certificate = request.Create(authority, new DateTimeOffset(authority.NotBefore), end, RandomNumberGenerator.GetBytes(SerialNumberSize));
         var files = TlsSettings.Of(network, host);
         // The certificate last: without it, or with the one before, the next run makes both again.
         File.Delete(files.Certificate);

@@ -21,7 +21,7 @@ internal static class AkkaConfiguration
             .WithFallback(ClusterSharding.DefaultConfig());
     }
 
-    /// <summary>For a system that has a node's journals and talks to nobody.</summary>
+    /// <summary>For a system that makes the tables of a node's journals and talks to nobody.</summary>
     public static Config OfJournals(NodeDatabase database)
     {
         var alone = ConfigurationFactory.ParseString("""
@@ -29,7 +29,8 @@ internal static class AkkaConfiguration
             akka.loglevel = ERROR
             akka.loggers = ["Akka.Event.DefaultLogger"]
             """);
-        return WithJournals(alone, Resource("akka.conf"), database);
+        var making = ConfigurationFactory.ParseString("vivim-journal-defaults.auto-initialize = true");
+        return WithJournals(alone, making.WithFallback(Resource("akka.conf")), database);
     }
 
     private static Config WithJournals(Config first, Config own, NodeDatabase database) =>

@@ -1,6 +1,8 @@
 # The node and the command line. Build from the checkout: docker build -t vivim .
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /src
+# The compiler runs once here: to optimize it for later runs would only take time.
+ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8
 # Packages change seldom: restored from the project files alone, they stay a layer of their own.
 COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
 COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/

@@ -4,8 +4,12 @@
 set -u
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# Hundreds of short processes spend most of their time compiling. These settings make that cheaper; 3e8 is the node's own threshold, 1,000.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_EnableWriteXorExecute=0
 
 passed=0 failed=0 skipped=0
+outcomes=$(mktemp -d)
+trap 'rm -rf "$outcomes"' EXIT
 
 finish() {
   echo "$passed passed, $failed failed, $skipped skipped"
@@ -17,7 +21,7 @@ finish() {
 step() {
   local name=$1
   shift
-  echo "== $name"
+  echo "== $name (at $SECONDS s)"
   "$@"
   case $? in
     0) passed=$((passed + 1)) ;;
@@ -43,18 +47,23 @@ install_programs() {
   fi
 }
 
-format_is_right() {
-  local status=0
-  wait "$format" || status=$?
-  cat "$format_log"
-  rm -f "$format_log"
-  return $status
+# record NAME COMMAND...: runs a check in the background's lane, and keeps what it prints and how it ends.
+record() {
+  "${@:2}" > "$outcomes/$1.log" 2>&1
+  echo $? > "$outcomes/$1.status"
+}
+
+# outcome_of NAME: prints and ends as the recorded check did.
+outcome_of() {
+  wait
+  cat "$outcomes/$1.log"
+  return "$(cat "$outcomes/$1.status")"
 }
 
 run_tests() {
   local log
   log=$(mktemp)
-  dotnet test Vivim.Tests --no-build --nologo 2>&1 | tee "$log"
+  dotnet test Vivim.Tests -c Release --no-build --nologo --logger trx --results-directory artifacts/tests 2>&1 | tee "$log"
   local status=${PIPESTATUS[0]}
   # "Passed!  - Failed: 0, Passed: 60, Skipped: 2, Total: 62, ..."
   read -r f p s < <(sed -nE 's/.*Failed: *([0-9]+), Passed: *([0-9]+), Skipped: *([0-9]+).*/\1 \2 \3/p' "$log" | tail -1)
@@ -72,20 +81,23 @@ if ! dotnet --version > /dev/null 2>&1; then
   finish
 fi
 install_programs
-step "build without warnings" dotnet build Vivim.sln --nologo -v quiet
+step "build without warnings" dotnet build Vivim.sln -c Release --nologo -v quiet
 [ "$failed" -eq 0 ] || finish
 # Beside the tests, which mostly wait.
-format_log=$(mktemp)
-dotnet format Vivim.sln --verify-no-changes --no-restore --severity warn > "$format_log" 2>&1 &
-format=$!
+{
+  record image tests/compose.sh --build-only
+  record newcomer tests/newcomer.py
+  record format env Configuration=Release dotnet format Vivim.sln --verify-no-changes --no-restore --severity warn
+} &
 if command -v gcc > /dev/null && command -v strace > /dev/null && command -v python3 > /dev/null; then
   step "durability tools" tests/tools/selftest.sh
 else
   skipped=$((skipped + 1))
 fi
-echo "== tests"
+echo "== tests (at $SECONDS s)"
 run_tests
-step "format" format_is_right
-step "README.md in a fresh clone" tests/newcomer.py
+step "format" outcome_of format
+step "README.md in a fresh clone" outcome_of newcomer
+step "docker image" outcome_of image
 step "docker compose" tests/compose.sh
 finish

@@ -2,6 +2,7 @@
 # docker-compose.yml as users run it, in a real Docker engine: up, load, verify, lose a node, stop, start, down.
 #
 #   tests/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
+#   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
 # Uses the engine that answers, if it has the base images or can get them. Otherwise, as root, starts one of its own with
@@ -12,9 +13,11 @@ cd "$(dirname "$0")/.."
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests
 tools=$(realpath -m ../shared/tools/docker)
-cli=artifacts/bin/Vivim.Cli/debug/vivim.dll
+cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 with_faults=
 if [ "${1:-}" = --faults ]; then with_faults=yes; shift; fi
+build_only=
+if [ "${1:-}" = --build-only ]; then build_only=yes; shift; fi
 graph=${1:-}
 # Never a cluster that somebody works with.
 export COMPOSE_PROJECT_NAME=vivim-test
@@ -203,9 +206,10 @@ nothing_left() {
 trap clean_up EXIT
 mkdir -p "$cache"
 find_engine
-[ -e "$cli" ] || check "the command line builds" dotnet build Vivim.Cli --nologo -v quiet
+[ -e "$cli" ] || check "the command line builds" dotnet build Vivim.Cli -c Release --nologo -v quiet
 docker compose down --volumes --timeout 5 > /dev/null 2>&1
 check "the image builds" docker compose build
+[ -z "$build_only" ] || exit 0
 check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load

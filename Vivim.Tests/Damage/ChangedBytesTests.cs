@@ -68,7 +68,7 @@ public sealed class FilledDataFolder : IAsyncLifetime, IDisposable
 /// Random bytes and bits of a real data folder are changed, one at a time. Each change is harmless, as all that a node reads is the same, or it is
 /// found and its file named. <c>VIVIM_CHANGED_BYTES</c> sets how many, <c>VIVIM_SEED</c> which.
 /// </summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class ChangedBytesTests(FilledDataFolder folder, ITestOutputHelper output) : IClassFixture<FilledDataFolder>
 {
     [Fact]

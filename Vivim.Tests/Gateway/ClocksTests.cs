@@ -5,7 +5,7 @@ using Vivim.Cli.Keys;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Clocks that were wrong and are set right, of real nodes.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class ClocksTests
 {
     private const string Chain = "genesis { validators = 4, block-interval = 250ms, empty-block-interval = 250ms }";

@@ -4,7 +4,7 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>What was acknowledged survives: the process killed, and the power cut.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class CrashTests
 {
     private const string Quick = "genesis.block-interval = 250ms";

@@ -12,7 +12,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Backups of a real node, made and restored from the command line.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class NodeBackupTests : IDisposable
 {
     private readonly NodeFiles files = new();

@@ -7,7 +7,14 @@ public sealed class NodeCollection
     public const string Name = "nodes";
 }
 
-/// <summary>So do tests that start several nodes.</summary>
+/// <summary>Tests that kill a node or spoil its files run one after another.</summary>
+[CollectionDefinition(Name)]
+public sealed class BrokenNodeCollection
+{
+    public const string Name = "broken nodes";
+}
+
+/// <summary>Tests that start several nodes run one after another.</summary>
 [CollectionDefinition(Name)]
 public sealed class ClusterCollection
 {

@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Another user of the machine who can open a node's databases can lock them, and so stop the chain.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class OwnFilesTests
 {
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute

@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>A database that refuses every write, for a while.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class RefusingDatabaseTests
 {
     private static readonly TimeSpan While = TimeSpan.FromSeconds(15);

@@ -30,7 +30,7 @@ public sealed class UsedDataFolder : IAsyncLifetime, IDisposable
 }
 
 /// <summary>A node that cannot start says why in one sentence, and ends.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedDataFolder>
 {
     private const int CannotRun = 1;

@@ -5,7 +5,7 @@ using Vivim.Protocol.Genesis;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Judges every acknowledgement of a node under strace: its transaction was in the journal and synced before the answer left.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(BrokenNodeCollection.Name)]
 public sealed class SyncTraceTests
 {
     private const int Each = 50;

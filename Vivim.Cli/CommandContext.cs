@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
 using Vivim.Cli.Keys;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -66,6 +68,16 @@ internal sealed class CommandContext : IDisposable
             "OPERATOR_KEY_NOT_FOUND",
             "only the node's operator may do this: repeat the command in the folder in which you started the node, "
             + "or add --key FOLDER/data/keys/operator.key");
+    }
+
+    /// <summary>
+    /// Makes a client for an operator's calls; the caller disposes it. All programs of this machine, a proxy too, share the node's limits
+    /// for 127.0.0.1. So an operator calls from a loopback address of its own, which Linux allows.
+    /// </summary>
+    public VivimClient ConnectAsOperator()
+    {
+        var isShared = OperatingSystem.IsLinux() && Node.Host == "127.0.0.1";
+        return VivimClient.Connect(Node, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
     }
 
     /// <summary>The did:vivim of whom the user named.</summary>

@@ -105,7 +105,8 @@ public sealed class VivimCommand
         Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();
-            await body(open(context.Client, key), context, cancellationToken);
+            using var client = context.ConnectAsOperator();
+            await body(open(client, key), context, cancellationToken);
             return Success;
         });
 

@@ -36,10 +36,23 @@ internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProv
         var current = token;
         if (current is null || now < current.IssuedAt || current.ExpiresAt - now < Reserve.TotalMilliseconds)
         {
-            var chainId = current?.ChainId ?? (await client.GetStatusAsync(cancellationToken)).ChainId;
+            var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken);
             token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), key, now, Lifetime);
         }
 
         return current.ToText();
+    }
+
+    /// <summary>A full node serves only calls with a token. Its refusal names the chain, for which the token must be signed.</summary>
+    private async Task<string> ChainIdAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.GetStatusAsync(cancellationToken)).ChainId;
+        }
+        catch (VivimException e) when (e.ChainId is { } chainId)
+        {
+            return chainId;
+        }
     }
 }

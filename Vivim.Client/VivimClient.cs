@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -59,7 +61,8 @@ public sealed partial class VivimClient : IDisposable
     /// How long reads go on asking a node that does not answer; null means not at all. A node that has no room for a call is asked a few
     /// times more in any case.
     /// </param>
-    public static VivimClient Connect(Uri? node = null, TimeSpan? patience = null, TimeProvider? time = null)
+    /// <param name="source">The address of this machine to call from; null lets the system choose.</param>
+    public static VivimClient Connect(Uri? node = null, TimeSpan? patience = null, TimeProvider? time = null, IPAddress? source = null)
     {
         node ??= DefaultNode;
         var handler = new SocketsHttpHandler
@@ -69,6 +72,7 @@ public sealed partial class VivimClient : IDisposable
             KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
             EnableMultipleHttp2Connections = true,
             UseProxy = !node.IsLoopback,
+            ConnectCallback = source is null ? null : (to, cancellationToken) => OpenAsync(source, to.DnsEndPoint, cancellationToken),
         };
         var options = new GrpcChannelOptions
         {
@@ -278,6 +282,22 @@ public sealed partial class VivimClient : IDisposable
                 if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) continue;
                 if (!failure.IsNoRoom || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) throw failure;
             }
+        }
+    }
+
+    private static async ValueTask<Stream> OpenAsync(IPAddress source, EndPoint node, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(source.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            socket.Bind(new IPEndPoint(source, 0));
+            await socket.ConnectAsync(node, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
         }
     }
 }

@@ -32,6 +32,9 @@ public sealed class VivimException : Exception
     /// <summary>True when the node had no room for the call, and has done nothing of it.</summary>
     internal bool IsNoRoom => NoRoom.Contains(Reason);
 
+    /// <summary>The node's chain, where a limit has refused the call; else null.</summary>
+    internal string? ChainId { get; private init; }
+
     /// <summary>Reads a failed call's status and its google.rpc.ErrorInfo.</summary>
     /// <param name="node">Whom the call went to.</param>
     internal static VivimException From(RpcException e, Uri node)
@@ -40,7 +43,12 @@ public sealed class VivimException : Exception
         if (status?.GetDetail<Google.Rpc.ErrorInfo>() is { } info)
         {
             var delay = NoRoom.Contains(info.Reason) ? status.GetDetail<Google.Rpc.RetryInfo>()?.RetryDelay?.ToTimeSpan() : null;
-            return new VivimException(info.Reason, e.Status.Detail, e) { OutcomeUnknown = IsUnknown(e), RetryAfter = delay };
+            return new VivimException(info.Reason, e.Status.Detail, e)
+            {
+                OutcomeUnknown = IsUnknown(e),
+                RetryAfter = delay,
+                ChainId = info.Metadata.GetValueOrDefault("chainId"),
+            };
         }
 
         return e.StatusCode == StatusCode.Unavailable

@@ -34,7 +34,8 @@ internal static class BackupCommands
         return vivim.Run(new Command("create", "Have a running node make a backup now and verify it by restoring (for operators)") { on }, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();
-            var operation = context.Client.OperateWorkers(key);
+            using var client = context.ConnectAsOperator();
+            var operation = client.OperateWorkers(key);
             var worker = context.Arguments.GetValue(on) is { } name ? $"{Worker}-{name}" : await OnlyWorkerAsync(operation, cancellationToken);
             var id = $"{Job}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
             var task = (await operation.SubmitTaskAsync(worker, id, Job, cancellationToken: cancellationToken)).Task;

@@ -4,6 +4,7 @@ using Google.Protobuf.Reflection;
 using Google.Rpc;
 using Grpc.Core;
 using Vivim.Gateway.Limits;
+using Vivim.Gateway.Node;
 
 namespace Vivim.Gateway.Rpc;
 
@@ -19,10 +20,11 @@ internal static class LimitAnswers
     /// <summary>Writes errors as JSON.</summary>
     public static JsonFormatter Json { get; } = new(JsonFormatter.Settings.Default.WithTypeRegistry(ErrorDetails));
 
-    /// <summary>Answers the call.</summary>
+    /// <summary>Answers the call. It names the chain: an operator needs that for a token, which gets past the limits.</summary>
     public static Task Write(HttpContext http, LimitRefusal refusal)
     {
-        var status = RpcErrors.TryLater(refusal.Reason, refusal.Message, LimitRefusal.RetryAfter).GetRpcStatus()!;
+        var chainId = http.RequestServices.GetService<NodeHost>() is { IsReady: true } host ? host.Node.Genesis.ChainId : null;
+        var status = RpcErrors.TryLater(refusal.Reason, refusal.Message, LimitRefusal.RetryAfter, chainId).GetRpcStatus()!;
         if (!IsGrpc(http))
         {
             http.Response.StatusCode = StatusCodes.Status429TooManyRequests;

@@ -22,12 +22,18 @@ internal static class RpcErrors
     }.ToRpcException();
 
     /// <summary>RESOURCE_EXHAUSTED, with google.rpc.RetryInfo saying when it is worth another call.</summary>
-    public static RpcException TryLater(string reason, string message, TimeSpan delay) => new Google.Rpc.Status
+    /// <param name="chainId">For the ErrorInfo's metadata; null for none.</param>
+    public static RpcException TryLater(string reason, string message, TimeSpan delay, string? chainId = null)
     {
-        Code = (int)StatusCode.ResourceExhausted,
-        Message = message,
-        Details = { Any.Pack(new ErrorInfo { Domain = Domain, Reason = reason }), Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }), Request() },
-    }.ToRpcException();
+        var info = new ErrorInfo { Domain = Domain, Reason = reason };
+        if (chainId is not null) info.Metadata["chainId"] = chainId;
+        return new Google.Rpc.Status
+        {
+            Code = (int)StatusCode.ResourceExhausted,
+            Message = message,
+            Details = { Any.Pack(info), Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }), Request() },
+        }.ToRpcException();
+    }
 
     /// <summary>The id under which the node logs about the call.</summary>
     private static Any Request() => Any.Pack(new RequestInfo { RequestId = Correlation.Id });

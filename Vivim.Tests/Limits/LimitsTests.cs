@@ -4,6 +4,7 @@ using System.Text;
 using Google.Rpc;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vivim.Client;
 using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
@@ -141,6 +142,11 @@ public sealed class LimitsTests
 
             await node.Client.GetStatusAsync();
             Assert.Single((await ShowAsync(node, files, Callers.Stranger(101))).Members);
+
+            // The client library does not know the chain yet, and its question for that is refused.
+            using var key = SigningKey.ReadFrom(Path.Combine(files.Data, "keys", "operator.key"));
+            using var client = VivimClient.Connect(node.Grpc, source: Callers.Stranger(102));
+            Assert.Single((await client.Operate(key).ShowAsync()).Members);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using Vivim.Gateway;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
@@ -33,6 +34,11 @@ command.Subcommands.Add(healthCheck);
 FileMask.KeepToOwner();
 
 var parsed = command.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+if (parsed.Action is ParseErrorAction)
+{
+    await NodeConsole.Fail($"{parsed.Errors[0].Message} See --help.");
+    return 2;
+}
 
 // The host hears SIGTERM and SIGINT itself, and may need longer for an orderly stop than the parser would give it.
 return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });

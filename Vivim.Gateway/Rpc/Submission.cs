@@ -159,7 +159,10 @@ internal sealed class Submission(RunningNode node, string origin)
         var height = node.Heights.Current;
         var answer = await Ask(height);
         var isEarly = answer.Outcomes.Any(outcome => outcome.Refusal is { } refusal && EarlyReasons.Contains(refusal.Reason));
-        return isEarly && await node.Known.Reach(height + 1, cancellation) ? await Ask(height + 1) : answer;
+        if (!isEarly || !await node.Known.Reach(height + 1, cancellation)) return answer;
+        var again = await Ask(height + 1);
+        // A partition that is busy by now refuses also what it has admitted.
+        return new SubmitOutcomes([.. answer.Outcomes.Zip(again.Outcomes, (first, second) => first.Refusal is null ? first : second)]);
 
         Task<SubmitOutcomes> Ask(ulong seen) =>
             node.Pool.AskPool<SubmitOutcomes>(new SubmitTransactions(partition, envelopes, seen) { TraceParent = trace, Origin = origin }, PoolLimit, cancellation);

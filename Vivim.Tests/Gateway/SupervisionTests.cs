@@ -67,13 +67,13 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
         Assert.DoesNotContain(before, e => e.GetProperty("kind").GetString() is "started" or "passivated");
         Assert.DoesNotContain(before, e => e.GetProperty("detail").GetString() == "initialized -> starting");
 
-        await fixture.DoAsync("workers", "restart", "txpool-5");
+        await fixture.DoAsync("workers", "restart", "gc-local");
         string[] seen = [];
         await Eventually.Async(async () => (seen = Details(await LastAsync("--last", "1000"))) is [.., "starting -> running"]);
         Assert.Equal(["running -> stopping", "stopping -> stopped", "stopped -> starting", "starting -> running"], seen);
 
         static string[] Details(IReadOnlyList<JsonElement> events) =>
-            [.. events.Where(e => e.GetProperty("entity").GetString() == "txpool-5").Select(e => e.GetProperty("detail").GetString()!)];
+            [.. events.Where(e => e.GetProperty("entity").GetString() == "gc-local").Select(e => e.GetProperty("detail").GetString()!)];
     }
 
     [Fact]

@@ -15,6 +15,9 @@ internal sealed class CatchUp(ActorSystem system, IActorRef sync, IActorRef stat
 {
     private const int LogPolls = 40;
 
+    /// <summary>Polls for which a first height of a peer is awaited. Nobody knows how many peers there are, and one node starts first.</summary>
+    private const int PeerPolls = 40;
+
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(20);
 
@@ -24,7 +27,7 @@ internal sealed class CatchUp(ActorSystem system, IActorRef sync, IActorRef stat
     /// <param name="tell">Is told what the node waits for, again and again.</param>
     public async Task Wait(Action<string> tell, CancellationToken cancellation)
     {
-        for (var polls = 1; await Missing(cancellation) is { } missing; polls++)
+        for (var polls = 1; await Missing(polls, cancellation) is { } missing; polls++)
         {
             tell(missing);
             if (polls % LogPolls == 0) system.Log.Warning("{0}", missing);
@@ -45,7 +48,7 @@ internal sealed class CatchUp(ActorSystem system, IActorRef sync, IActorRef stat
     }
 
     /// <summary>What the node waits for; null where it has all.</summary>
-    private async Task<string?> Missing(CancellationToken cancellation)
+    private async Task<string?> Missing(int polls, CancellationToken cancellation)
     {
         var others = Others();
         if (others == 0 && !hasPeers) return null;
@@ -55,6 +58,7 @@ internal sealed class CatchUp(ActorSystem system, IActorRef sync, IActorRef stat
             return $"this node looks for a snapshot of the state: {snapshots.Phase}, {snapshots.Missing} chunks to come";
         // Each that can be reached tells its height twice a second. Who has heard of one alone may have heard of another newcomer.
         if (progress.Peers < others) return $"{others - progress.Peers} of {others} other nodes have not told how long their chain is";
+        if (progress.Peers == 0 && polls < PeerPolls) return "no peer has told how long its chain is";
         return progress.IsLevel ? null : Describe(progress, snapshots);
     }
 

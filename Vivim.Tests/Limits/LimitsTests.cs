@@ -13,7 +13,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Limits;
 
 /// <summary>What one caller cannot do to others, on real nodes, by callers that do what no client library does.</summary>
-[Collection(NodeCollection.Name)]
 public sealed class LimitsTests
 {
     private const string GetStatus = "/vivim.v1.Chain/GetStatus";

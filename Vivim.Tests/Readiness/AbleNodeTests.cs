@@ -9,7 +9,6 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Readiness;
 
 /// <summary>A whole node but for its ports, on which things fail from within.</summary>
-[Collection(BrokenNodeCollection.Name)]
 public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder folder = new();

@@ -5,7 +5,6 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Readiness;
 
 /// <summary>What happens to the files of a real node, seen from outside.</summary>
-[Collection(BrokenNodeCollection.Name)]
 public sealed class LostFileTests
 {
     [LinuxTheory]

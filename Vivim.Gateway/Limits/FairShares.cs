@@ -68,7 +68,8 @@ internal sealed class FairShares(long total, long negligible = 0)
         else held[address] = left;
     }
 
-    private static long Weight(CallerAddress address) => address.IsOwnMachine ? OwnWeight : 1;
+    /// <summary>How many times a stranger's share an address may have.</summary>
+    public static long Weight(CallerAddress address) => address.IsOwnMachine ? OwnWeight : 1;
 
     /// <summary>What is free for an address; less than 0 where more is held than there is.</summary>
     private long Free(CallerAddress address) => total - Used - (address.IsOwnMachine ? 0 : total / Kept);

@@ -1,3 +1,4 @@
+using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Vivim.Gateway.Configuration;
@@ -44,6 +45,9 @@ internal static class LimitPipeline
         builder.Services.AddSingleton(services =>
             new BytesInFlight(settings.MaxBytesInFlight, services.GetRequiredService<TimeProvider>()));
         builder.Services.AddSingleton<ConnectionLimiter>();
+        builder.Services.AddSingleton<InputLimiter>();
+        // A compressed request of 200 bytes can be 128 KiB to decode, and the limits count what is on the wire.
+        builder.Services.PostConfigure<GrpcServiceOptions>(grpc => grpc.CompressionProviders.Clear());
         builder.Services.AddSingleton<CallLimiter>();
         builder.Services.AddHostedService<LimitSweep>();
     }
@@ -71,6 +75,8 @@ internal static class LimitPipeline
         listen.Protocols = protocol;
         var limiter = listen.ApplicationServices.GetRequiredService<ConnectionLimiter>();
         listen.Use(next => connection => limiter.Serve(connection, next));
+        var input = listen.ApplicationServices.GetRequiredService<InputLimiter>();
+        listen.Use(next => connection => input.Serve(connection, protocol, next));
     }
 
     /// <summary>Serves calls within the limits.</summary>
@@ -78,6 +84,7 @@ internal static class LimitPipeline
     /// <param name="isOperators">Whether a call is an operator's.</param>
     public static void UseLimits(this WebApplication app, Func<HttpContext, LimitRefusal, Task> refuse, Func<HttpContext, bool> isOperators)
     {
+        app.Use(app.Services.GetRequiredService<InputLimiter>().Serve);
         var limiter = app.Services.GetRequiredService<CallLimiter>();
         app.Use((http, next) => limiter.Serve(http, next, refusal => refuse(http, refusal), () => isOperators(http)));
     }

@@ -153,6 +153,39 @@ public sealed class LimitsTests
         }
     }
 
+    [Fact]
+    public async Task An_address_that_opens_streams_far_beyond_its_calls_loses_connections()
+    {
+        using var files = new NodeFiles();
+        await using var node = await NodeProcess.StartAsync(files, Patient);
+        var callers = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => RawCaller.ConnectAsync(node.Grpc, 65_535, Callers.Stranger(1))));
+        try
+        {
+            foreach (var caller in callers)
+            {
+                // A connection that the node has ended takes no more.
+                for (var i = 0; i < 190; i++) Record.Exception(() => caller.Call(GetStatus, new V1.GetStatusRequest(), ends: false));
+            }
+
+            await Eventually.Async(async () => await FigureAsync(node, "vivim_connections_refused_total{reason=\"streams\"}") > 0);
+            Assert.Null(await RefusedOrNullAsync(node, Callers.Stranger(2)));
+        }
+        finally
+        {
+            Array.ForEach(callers, caller => caller.Dispose());
+        }
+    }
+
+    [Fact]
+    public async Task A_compressed_request_is_not_unpacked()
+    {
+        using var files = new NodeFiles();
+        await using var node = await NodeProcess.StartAsync(files);
+        var gzip = new Metadata { { "grpc-internal-encoding-request", "gzip" } };
+        using var call = new V1.Chain.ChainClient(node.Channel).GetBlockAsync(new V1.GetBlockRequest { Height = 1 }, gzip);
+        Assert.Equal(StatusCode.Unimplemented, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync)).StatusCode);
+    }
+
     /// <summary>Each request has 15 KB on the wire and 250 KB in memory, and no service sees it before it ends.</summary>
     [Fact]
     public async Task A_call_is_charged_with_what_its_decoded_request_occupies()

@@ -100,7 +100,7 @@ internal sealed class RawCaller : IDisposable
         return stream;
     }
 
-    private static byte[] Frame(byte type, byte flags, int stream, byte[] payload)
+    public static byte[] Frame(byte type, byte flags, int stream, byte[] payload)
     {
         var frame = new byte[9 + payload.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, payload.Length << 8 | type);

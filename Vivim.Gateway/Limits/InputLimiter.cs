@@ -1,0 +1,123 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Vivim.Gateway.Configuration;
+
+namespace Vivim.Gateway.Limits;
+
+/// <summary>
+/// Bounds what a caller's bytes cost before they are a call (docs/decisions/0026). It keeps each address to the <see cref="ReadingPace"/>,
+/// and ends a connection that opens more streams than its address may have.
+/// </summary>
+internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, TimeProvider clock)
+{
+    /// <summary>Streams for each place of a call: a caller who is a little beyond its calls gets refusals, and keeps its connection.</summary>
+    private const int StreamsPerCall = 4;
+
+    private const int LeastStreams = 8_192;
+
+    /// <summary>Streams of a connection that are not counted, so that an operator's call always gets to the places kept for it.</summary>
+    private const int FreeStreams = 2;
+
+    /// <summary>An address may have one in so many of the free streams.</summary>
+    private const long Divisor = 8;
+
+    private readonly Lock gate = new();
+    private readonly ReadingPace pace = new(clock);
+    private readonly FairShares shares = new(Math.Max(LeastStreams, (long)StreamsPerCall * settings.MaxCalls));
+    private readonly Dictionary<StreamBook, (CallerAddress Address, int Streams)> charged = [];
+    private readonly long begun = clock.GetTimestamp();
+
+    private TimeSpan Now => clock.GetElapsedTime(begun);
+
+    /// <summary>Serves a connection that has its place.</summary>
+    public async Task Serve(ConnectionContext connection, HttpProtocols protocol, ConnectionDelegate next)
+    {
+        var address = connection.Features.GetRequiredFeature<ConnectionPlace>().Address;
+        var book = new StreamBook();
+        lock (gate) charged[book] = (address, 0);
+        connection.Features.Set(book);
+        connection.Transport = new WatchedInput(connection.Transport, Watch, clock);
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            // Not at an abort: the server keeps the streams until their calls are over.
+            lock (gate)
+            {
+                TryCharge(book, 0);
+                charged.Remove(book);
+            }
+        }
+
+        TimeSpan Watch(ReadOnlySequence<byte> bytes)
+        {
+            var pause = pace.Charge(address, bytes.Length);
+            if (protocol != HttpProtocols.Http2 || TryRead(book, bytes)) return pause;
+            tally.Connection("streams");
+            var reason = new ConnectionAbortedException("the address has opened too many streams");
+            connection.Abort(reason);
+            throw reason;
+        }
+    }
+
+    /// <summary>Serves a call, and tells its connection's book of it.</summary>
+    public async Task Serve(HttpContext http, RequestDelegate next)
+    {
+        if (http.Features.Get<IHttp2StreamIdFeature>() is not { StreamId: var id })
+        {
+            await next(http);
+            return;
+        }
+
+        var book = http.Features.GetRequiredFeature<StreamBook>();
+        lock (gate) book.BeginCall(id);
+        try
+        {
+            await next(http);
+        }
+        finally
+        {
+            lock (gate) book.EndCall(id, Now);
+        }
+    }
+
+    /// <summary>Gives back the streams that the server has dropped.</summary>
+    public void Sweep()
+    {
+        pace.Sweep();
+        lock (gate)
+        {
+            foreach (var book in charged.Keys.ToList())
+            {
+                book.Sweep(Now);
+                TryCharge(book, book.Kept);
+            }
+        }
+    }
+
+    private bool TryRead(StreamBook book, ReadOnlySequence<byte> bytes)
+    {
+        lock (gate)
+        {
+            book.Read(bytes, Now);
+            return TryCharge(book, book.Kept);
+        }
+    }
+
+    private bool TryCharge(StreamBook book, int kept)
+    {
+        if (!charged.TryGetValue(book, out var before)) return false;
+        var streams = Math.Max(0, kept - FreeStreams);
+        // One by one: an address that holds nothing could otherwise take all at once.
+        var held = before.Streams;
+        while (held < streams && shares.TryTake(before.Address, 1, Divisor)) held++;
+        if (held > streams) shares.Give(before.Address, held - streams);
+        charged[book] = (before.Address, Math.Min(held, streams));
+        return held >= streams;
+    }
+}

@@ -1,0 +1,61 @@
+using System.Buffers;
+using System.Net;
+using FsCheck;
+using FsCheck.Xunit;
+using Vivim.Gateway.Limits;
+
+namespace Vivim.Tests.Limits;
+
+/// <summary>What is counted of a caller's bytes before they are a call.</summary>
+public sealed class InputTests
+{
+    private const byte Data = 0, Headers = 1, Reset = 3, EndStream = 1;
+
+    private static readonly byte[] Preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8];
+
+    [Property]
+    public void Streams_are_counted_wherever_the_bytes_are_cut(byte[] payloadLengths, PositiveInt cut)
+    {
+        var book = new StreamBook();
+        var frames = payloadLengths.SelectMany((length, i) => RawCaller.Frame(Headers, 0, (2 * i) + 1, [.. Enumerable.Repeat(Headers, length)]));
+        foreach (var part in Preface.Concat(frames).Chunk(cut.Get)) book.Read(new ReadOnlySequence<byte>(part), TimeSpan.Zero);
+        Assert.Equal(payloadLengths.Length, book.Kept);
+    }
+
+    [Theory]
+    [InlineData(Data, EndStream, 1)]
+    [InlineData(Reset, 0, 1)]
+    [InlineData(Data, 0, 100)]
+    public void A_stream_counts_until_its_call_and_its_request_are_over_or_the_server_drops_it(byte type, byte flags, int kept)
+    {
+        var book = new StreamBook();
+        book.Read(new ReadOnlySequence<byte>(Preface), TimeSpan.Zero);
+        for (var id = 1; id < 200; id += 2)
+        {
+            byte[] request = [.. RawCaller.Frame(Headers, 0, id, []), .. RawCaller.Frame(type, flags, id, [])];
+            book.Read(new ReadOnlySequence<byte>(request), TimeSpan.Zero);
+            book.BeginCall(id);
+            if (id < 199) book.EndCall(id, TimeSpan.Zero);
+        }
+
+        book.Sweep(StreamBook.Linger);
+        Assert.Equal(kept, book.Kept);
+        book.Sweep(2 * StreamBook.Linger);
+        Assert.Equal(1, book.Kept);
+    }
+
+    [Fact]
+    public void An_address_that_sends_too_fast_waits_and_no_other_does()
+    {
+        var clock = new VirtualTime();
+        var pace = new ReadingPace(clock);
+        var (flood, other) = (CallerAddress.Of(IPAddress.Parse("192.0.2.1")), CallerAddress.Of(IPAddress.Parse("192.0.2.2")));
+        clock.Advance(TimeSpan.FromHours(1));
+        Assert.Equal(0.75, pace.Charge(flood, ReadingPace.BytesPerSecond).TotalSeconds);
+        pace.Sweep();
+        Assert.Equal(1.75, pace.Charge(flood, ReadingPace.BytesPerSecond).TotalSeconds);
+        Assert.True(pace.Charge(other, 128 << 10) < TimeSpan.Zero);
+        clock.Advance(TimeSpan.FromSeconds(2));
+        Assert.True(pace.Charge(flood, 128 << 10) < TimeSpan.Zero);
+    }
+}

@@ -45,12 +45,20 @@ internal static class BackupCommands
                 task = (await operation.SubmitTaskAsync(worker, id, Job, cancellationToken: cancellationToken)).Task;
                 // A node tries again by itself; who waits is told at once.
                 if (task is { Phase: V1.TaskPhase.Intended, Outcome.Length: > 0 }) throw new CommandFailedException("BACKUP_FAILED", $"{worker}: {task.Outcome}; it tries again: vivim workers tasks {worker}");
+                if (task.Phase == V1.TaskPhase.Intended) await RequireUnbrokenAsync(operation, worker, cancellationToken);
             }
 
             if (task.Phase != V1.TaskPhase.Done) throw new CommandFailedException("BACKUP_FAILED", $"{worker}: {task.Outcome}");
             context.Terminal.ShowLine(new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAt - task.IntendedAt) / 1_000.0 }, $"{task.Outcome}");
             return VivimCommand.Success;
         });
+    }
+
+    /// <summary>A worker that cannot start begins no task, so no task would say why.</summary>
+    private static async Task RequireUnbrokenAsync(WorkerOperator operation, string worker, CancellationToken cancellationToken)
+    {
+        if ((await operation.ShowAsync(worker, cancellationToken)).Worker is { State: V1.WorkerState.Failed } failed)
+            throw new CommandFailedException("BACKUP_FAILED", $"{worker} has failed, and the backup waits for it: {failed.Note}");
     }
 
     private static async Task<string> OnlyWorkerAsync(WorkerOperator operation, CancellationToken cancellationToken)

@@ -38,13 +38,16 @@ internal static class NodeProbes
     {
         var options = new FileStreamOptions
         {
-            Mode = FileMode.Create,
+            Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
             Options = FileOptions.DeleteOnClose,
             PreallocationSize = LeastSpace,
             BufferSize = 0,
         };
-        using var file = new FileStream(Path.Combine(folder, "health-check"), options);
+        var path = Path.Combine(folder, "health-check");
+        // A kill may have left the file, or another user a link in its place.
+        File.Delete(path);
+        using var file = new FileStream(path, options);
         file.WriteByte(1);
         file.Flush(flushToDisk: true);
         return Task.FromResult<string?>(null);

@@ -47,7 +47,8 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     /// <exception cref="BackupException">It cannot be written.</exception>
     public void RequireWritable() => Guarded(() =>
     {
-        Directory.CreateDirectory(Path);
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(Path);
+        else Directory.CreateDirectory(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         RequireClosedToOthers();
         // A name that nobody knows before, and a file that must be new: a link here may lead to a file of the node.
         var probe = System.IO.Path.Combine(Path, $".{chainId}-{node}-{Guid.NewGuid():n}");
@@ -124,10 +125,11 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     /// <summary>Whoever can write here can feign newer backups, and the node would delete its real ones.</summary>
     private void RequireClosedToOthers()
     {
-        if (OperatingSystem.IsWindows() || !File.GetUnixFileMode(Path).HasFlag(UnixFileMode.OtherWrite)) return;
+        const UnixFileMode ofOthers = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+        if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(Path) & ofOthers) == UnixFileMode.None) return;
         throw new BackupException(
             BackupProblem.FolderUnusable,
-            $"every user can write in the backup directory {Path}: run chmod o-w on it, or name another in vivim.workers.backup.directory");
+            $"others can write in the backup directory {Path}: run chmod go-w on it, or name another in vivim.workers.backup.directory");
     }
 
     private static long LengthOf(string file) => new FileInfo(file) is { Exists: true } found ? found.Length : 0;

@@ -224,23 +224,25 @@ public sealed class BackupFolderTests
         var key = chain.PathOf("validator.key");
         File.WriteAllText(key, "key");
         var directory = new BackupDirectory(chain.PathOf("shared"), "c", "n");
-        Directory.CreateDirectory(directory.Path);
+        directory.RequireWritable();
         File.CreateSymbolicLink(Path.Combine(directory.Path, ".c-n-probe"), key);
         directory.RequireWritable();
         Assert.Equal("key", File.ReadAllText(key));
         Assert.Single(Directory.GetFileSystemEntries(directory.Path));
     }
 
-    [LinuxFact]
+    [LinuxTheory]
+    [InlineData(UnixFileMode.GroupWrite)]
+    [InlineData(UnixFileMode.OtherWrite)]
     [SupportedOSPlatform("linux")]
-    public void A_directory_in_which_everybody_can_write_is_neither_read_nor_written()
+    public void A_directory_in_which_others_can_write_is_neither_read_nor_written(UnixFileMode others)
     {
         using var chain = new BackedUpChain(1);
         var made = chain.Backup();
-        File.SetUnixFileMode(chain.Directory.Path, File.GetUnixFileMode(chain.Directory.Path) | UnixFileMode.OtherWrite);
+        File.SetUnixFileMode(chain.Directory.Path, File.GetUnixFileMode(chain.Directory.Path) | others);
         Assert.All<Action>(
             [() => chain.Backup(), () => chain.Directory.List(), () => chain.Directory.Keep(1, made)],
-            use => Assert.Contains("chmod o-w", Assert.Throws<BackupException>(use).Message, StringComparison.Ordinal));
+            use => Assert.Contains("chmod go-w", Assert.Throws<BackupException>(use).Message, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -148,6 +148,7 @@ public sealed class NodeBackupTests : IDisposable
         await File.WriteAllTextAsync(Backups, "a file");
         await using var node = await StartAsync();
         await Eventually.Async(async () => (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray().Any(worker => Text(worker, "worker") == "backup-local" && Text(worker, "note").Contains("cannot be used", StringComparison.Ordinal)));
+        Assert.Contains("cannot be used", await FailAsync(node, "backup", "create"), StringComparison.Ordinal);
         Assert.True(await node.IsReadyAsync());
     }
 

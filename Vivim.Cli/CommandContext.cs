@@ -54,7 +54,7 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>
     /// Reads the operator's key: the one that --key names, else the file of VIVIM_OPERATOR_KEY, else the one of VIVIM_KEY, else the one named
-    /// <c>operator</c>, else, that of the data folder here, for its own node (docs/decisions/0025). The caller disposes it.
+    /// <c>operator</c>, else the key in ./data where that folder's node is called (docs/decisions/0025). The caller disposes it.
     /// </summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
     public SigningKey OpenOperatorKey()
@@ -63,11 +63,12 @@ internal sealed class CommandContext : IDisposable
         if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file) return KeyStore.OpenFile(file);
         if (GlobalOptions.KeyOfEnvironment is not null) return OpenKey();
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
-        if (IsNodeOfFolder() && File.Exists(NodesOperatorKey)) return KeyStore.OpenFile(NodesOperatorKey);
+        var own = File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
+        // Another user may listen on another port of this machine, and would use the token at this folder's node.
+        if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey)) return KeyStore.OpenFile(NodesOperatorKey);
+        var remedy = own is null ? "repeat the command in the folder in which you started the node" : $"call this folder's node at http://{own}";
         throw new CommandFailedException(
-            "OPERATOR_KEY_NOT_FOUND",
-            "only the node's operator may do this: repeat the command in the folder in which you started the node, "
-            + "or add --key FOLDER/data/keys/operator.key");
+            "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key");
     }
 
     /// <summary>
@@ -122,8 +123,4 @@ internal sealed class CommandContext : IDisposable
     {
         if (client.IsValueCreated) client.Value.Dispose();
     }
-
-    /// <summary>Another user may listen on another port of this machine, and would use the token at this folder's node.</summary>
-    private bool IsNodeOfFolder() =>
-        Node.IsLoopback && File.Exists(NodesAddress) && RegularFile.ReadText(NodesAddress, maxBytes: 64) == $"{Node.Host}:{Node.Port}";
 }

@@ -53,6 +53,6 @@ public sealed class HeldFile
     public void Require()
     {
         if (Loss() is not { } loss) return;
-        throw new FileLostException($"{loss} ({Path}): what was written since is lost, so put it back from a copy and start the node again");
+        throw new FileLostException($"{loss} ({Path}): move it back if you can, and start the node again; it names what it lacks");
     }
 }

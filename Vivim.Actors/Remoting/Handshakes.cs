@@ -64,6 +64,7 @@ internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
     private static IPAddress NetworkOf(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6) return NetworkOf(address.MapToIPv4());
+        if (address.Equals(IPAddress.IPv6Loopback)) return IPAddress.Loopback;
         // Any program of this machine may call from each address of 127.0.0.0/8.
         if (IPAddress.IsLoopback(address)) return address.Equals(IPAddress.Loopback) ? address : IPAddress.None;
         if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;

@@ -15,7 +15,7 @@ internal sealed class CatchUp(ActorSystem system, IActorRef sync, IActorRef stat
 {
     private const int LogPolls = 40;
 
-    /// <summary>Polls for which a first height of a peer is awaited. Nobody knows how many peers there are, and one node starts first.</summary>
+    /// <summary>How many polls the node waits for a peer's height. The first node of a network would wait in vain.</summary>
     private const int PeerPolls = 40;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);

@@ -3,7 +3,7 @@ namespace Vivim.Gateway.Node;
 /// <summary>What an operator does about a file of the data folder that is damaged or gone; docs/operations.md says more.</summary>
 internal static class FileRemedy
 {
-    private const string FromCopy = "remove its files -wal and -shm, then put back a copy";
+    private const string FromCopy = "remove it with its -wal and -shm files; then put back a copy";
 
     /// <summary>A sentence without its end.</summary>
     public static string Of(string file) => Path.GetFileName(file) switch

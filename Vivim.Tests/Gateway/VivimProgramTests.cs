@@ -49,9 +49,9 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
         var (_, elsewhere) = await ShellAsync("cd / && vivim cluster show");
         Assert.Contains("repeat the command in the folder in which you started the node, or add --key FOLDER/data/keys/operator.key", elsewhere, StringComparison.Ordinal);
         var (_, away) = await ShellAsync("vivim cluster show --node http://vivim.invalid:8081");
-        Assert.Equal(elsewhere, away);
+        Assert.Contains($"call this folder's node at {fixture.Node.Grpc.OriginalString}, or add --key", away, StringComparison.Ordinal);
         var (_, neighbour) = await ShellAsync("vivim cluster show --node http://127.0.0.1:9");
-        Assert.Equal(elsewhere, neighbour);
+        Assert.Equal(away, neighbour);
     }
 
     [LinuxFact]

@@ -56,6 +56,24 @@ public sealed class HeldFileTests : IDisposable
         Assert.Equal(1UL, chain.Ledger.Tip.Height);
     }
 
+    [LinuxFact]
+    public void Only_SQLite_may_empty_a_log()
+    {
+        using var database = SqliteDatabase.OpenWriter(ChainFile, "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
+        var held = HeldFile.OfDatabase(ChainFile);
+        Assert.Null(LossAfter("PRAGMA wal_checkpoint(TRUNCATE)"));
+        Assert.Null(LossAfter("INSERT INTO entry VALUES (1)"));
+        File.WriteAllBytes(ChainFile + "-wal", []);
+        Assert.Equal("chain.db-wal was emptied while the node runs", LossAfter("INSERT INTO entry VALUES (2)"));
+
+        string? LossAfter(string statement)
+        {
+            using var command = new SqliteCommand(statement, database);
+            command.ExecuteNonQuery();
+            return held.Loss();
+        }
+    }
+
     [Fact]
     public async Task A_database_is_written_to_see_whether_it_takes_writes_unless_its_owner_has_just_written()
     {

@@ -15,6 +15,9 @@ internal sealed record LimitSettings
     /// <summary>Bytes that calls and answers under way may occupy.</summary>
     public required long MaxBytesInFlight { get; init; }
 
+    /// <summary>Bytes that are read from one address in a second.</summary>
+    public required long BytesPerSecond { get; init; }
+
     /// <summary>Bytes of one request message.</summary>
     public required int MaxMessageBytes { get; init; }
 
@@ -31,6 +34,7 @@ internal sealed record LimitSettings
         MaxCalls = (int)reader.Number("limits.max-calls", 16, 100_000),
         MaxStreamsPerConnection = (int)reader.Number("limits.max-streams-per-connection", 1, 10_000),
         MaxBytesInFlight = reader.Number("limits.max-bytes-in-flight", 4 << 20, 64L << 30),
+        BytesPerSecond = reader.Number("limits.bytes-per-second", 1 << 20, 64L << 30),
         MaxMessageBytes = (int)reader.Number("limits.max-message-bytes", 65_536, 64 << 20),
         FirstCallWithin = reader.Duration("limits.first-call-within", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
         StalledAfter = reader.Duration("limits.stalled-after", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),

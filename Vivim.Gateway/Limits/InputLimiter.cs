@@ -25,7 +25,7 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
     private const long Divisor = 8;
 
     private readonly Lock gate = new();
-    private readonly ReadingPace pace = new(clock);
+    private readonly ReadingPace pace = new(settings.BytesPerSecond, clock);
     private readonly FairShares shares = new(Math.Max(LeastStreams, (long)StreamsPerCall * settings.MaxCalls));
     private readonly Dictionary<StreamBook, (CallerAddress Address, int Streams)> charged = [];
     private readonly long begun = clock.GetTimestamp();
@@ -39,7 +39,7 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         var book = new StreamBook();
         lock (gate) charged[book] = (address, 0);
         connection.Features.Set(book);
-        connection.Transport = new WatchedInput(connection.Transport, Watch, clock);
+        connection.Transport = new WatchedInput(connection.Transport, Pause, Watch);
         try
         {
             await next(connection);
@@ -54,10 +54,23 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
             }
         }
 
-        TimeSpan Watch(ReadOnlySequence<byte> bytes)
+        async ValueTask Pause()
         {
-            var pause = pace.Charge(address, bytes.Length);
-            if (protocol != HttpProtocols.Http2 || TryRead(book, bytes)) return pause;
+            try
+            {
+                await pace.Wait(address, connection.ConnectionClosed);
+            }
+            catch (OperationCanceledException e)
+            {
+                // The server logs any other exception.
+                throw new ConnectionAbortedException("the connection has ended during a pause", e);
+            }
+        }
+
+        void Watch(ReadOnlySequence<byte> bytes)
+        {
+            pace.Charge(address, bytes.Length);
+            if (protocol != HttpProtocols.Http2 || TryRead(book, bytes)) return;
             tally.Connection("streams");
             var reason = new ConnectionAbortedException("the address has opened too many streams");
             connection.Abort(reason);
@@ -65,11 +78,14 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         }
     }
 
-    /// <summary>Serves a call, and tells its connection's book of it.</summary>
+    /// <summary>Serves a call, charges its address, and tells its connection's book of it.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
     {
+        pace.Charge(http.Features.GetRequiredFeature<ConnectionPlace>().Address, ReadingPace.CallBytes);
         if (http.Features.Get<IHttp2StreamIdFeature>() is not { StreamId: var id })
         {
+            // The server would answer all pipelined requests of HTTP/1.1 without giving its thread up.
+            await Task.Yield();
             await next(http);
             return;
         }

@@ -4,10 +4,14 @@ namespace Vivim.Gateway.Limits;
 /// Bounds the bytes that the node reads from an address in a second. Decoding comes before every other limit, and the costliest megabyte
 /// takes tens of milliseconds. This is the generic cell rate algorithm of ITU-T I.371. Thread-safe.
 /// </summary>
-internal sealed class ReadingPace(TimeProvider clock)
+/// <param name="bytesPerSecond">For one address. The node's own machine has four times as much.</param>
+internal sealed class ReadingPace(long bytesPerSecond, TimeProvider clock)
 {
-    /// <summary>About 13,000 ordinary transactions. The node's own machine has four times as much.</summary>
-    public const long BytesPerSecond = 4 << 20;
+    /// <summary>What a call counts for beside its bytes, also a refused one: a request of 34 bytes is as much work.</summary>
+    public const int CallBytes = 4 << 10;
+
+    /// <summary>Added to each pause: all connections of an address wake at its end, and should find something left.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How far an address may be ahead of its pace.</summary>
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(250);
@@ -16,18 +20,18 @@ internal sealed class ReadingPace(TimeProvider clock)
     private readonly Dictionary<CallerAddress, TimeSpan> paidAt = [];
     private readonly long begun = clock.GetTimestamp();
 
-    /// <summary>Charges an address with bytes that have come.</summary>
-    /// <returns>How long they must wait before they are decoded; zero or less for not at all.</returns>
-    public TimeSpan Charge(CallerAddress address, long bytes)
+    /// <summary>Waits until an address may be read again. To wait costs nothing, so no debt outlasts a flood.</summary>
+    public async ValueTask Wait(CallerAddress address, CancellationToken cancellation)
+    {
+        while (Debt(address) - Burst is { Ticks: > 0 } pause) await Task.Delay(pause + Rest, clock, cancellation);
+    }
+
+    /// <summary>Charges an address with bytes that are decoded now.</summary>
+    public void Charge(CallerAddress address, long bytes)
     {
         var now = clock.GetElapsedTime(begun);
-        var cost = TimeSpan.FromSeconds((double)bytes / (BytesPerSecond * FairShares.Weight(address)));
-        lock (gate)
-        {
-            var from = paidAt.TryGetValue(address, out var paid) && paid > now ? paid : now;
-            paidAt[address] = from + cost;
-            return from + cost - now - Burst;
-        }
+        var cost = TimeSpan.FromSeconds((double)bytes / (bytesPerSecond * FairShares.Weight(address)));
+        lock (gate) paidAt[address] = (paidAt.TryGetValue(address, out var paid) && paid > now ? paid : now) + cost;
     }
 
     /// <summary>Forgets the addresses that owe nothing.</summary>
@@ -38,5 +42,10 @@ internal sealed class ReadingPace(TimeProvider clock)
         {
             foreach (var (address, _) in paidAt.Where(entry => entry.Value <= now).ToList()) paidAt.Remove(address);
         }
+    }
+
+    private TimeSpan Debt(CallerAddress address)
+    {
+        lock (gate) return paidAt.GetValueOrDefault(address) - clock.GetElapsedTime(begun);
     }
 }

@@ -4,8 +4,9 @@ using System.IO.Pipelines;
 namespace Vivim.Gateway.Limits;
 
 /// <summary>A connection whose incoming bytes the limits see once, before the server does.</summary>
-/// <param name="watch">Gets the new bytes, and returns how long the server must wait for them. It throws to end the connection.</param>
-internal sealed class WatchedInput(IDuplexPipe transport, Func<ReadOnlySequence<byte>, TimeSpan> watch, TimeProvider clock)
+/// <param name="pause">Delays a read. It throws to end the connection.</param>
+/// <param name="watch">Gets the new bytes. It throws to end the connection.</param>
+internal sealed class WatchedInput(IDuplexPipe transport, Func<ValueTask> pause, Action<ReadOnlySequence<byte>> watch)
     : PipeReader, IDuplexPipe
 {
     private ReadOnlySequence<byte> buffer;
@@ -20,8 +21,18 @@ internal sealed class WatchedInput(IDuplexPipe transport, Func<ReadOnlySequence<
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
         var result = await transport.Input.ReadAsync(cancellationToken);
-        // Not cancelled: the server must get a read that has succeeded, to give its buffer back.
-        if (Watch(result) is { Ticks: > 0 } pause) await Task.Delay(pause, clock, CancellationToken.None);
+        try
+        {
+            await pause();
+            Watch(result);
+        }
+        catch
+        {
+            transport.Input.AdvanceTo(result.Buffer.End);
+            seenBytes = 0;
+            throw;
+        }
+
         return result;
     }
 
@@ -45,9 +56,9 @@ internal sealed class WatchedInput(IDuplexPipe transport, Func<ReadOnlySequence<
 
     public override void Complete(Exception? exception = null) => transport.Input.Complete(exception);
 
-    private TimeSpan Watch(ReadResult result)
+    private void Watch(ReadResult result)
     {
         buffer = result.Buffer;
-        return buffer.Length > seenBytes ? watch(buffer.Slice(seenBytes)) : TimeSpan.Zero;
+        if (buffer.Length > seenBytes) watch(buffer.Slice(seenBytes));
     }
 }

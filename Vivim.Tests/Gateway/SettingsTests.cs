@@ -29,6 +29,7 @@ public sealed class SettingsTests : IDisposable
         ["limits.max-calls"] = "77",
         ["limits.max-streams-per-connection"] = "3",
         ["limits.max-bytes-in-flight"] = "7000000",
+        ["limits.bytes-per-second"] = "7000000",
         ["limits.max-message-bytes"] = "70000",
         ["limits.first-call-within"] = "7s",
         ["limits.stalled-after"] = "7s",

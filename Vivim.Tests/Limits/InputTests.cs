@@ -45,17 +45,24 @@ public sealed class InputTests
     }
 
     [Fact]
-    public void An_address_that_sends_too_fast_waits_and_no_other_does()
+    public async Task An_address_that_sends_too_fast_waits_and_no_other_does()
     {
         var clock = new VirtualTime();
-        var pace = new ReadingPace(clock);
+        var pace = new ReadingPace(1_000, clock);
         var (flood, other) = (CallerAddress.Of(IPAddress.Parse("192.0.2.1")), CallerAddress.Of(IPAddress.Parse("192.0.2.2")));
         clock.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(0.75, pace.Charge(flood, ReadingPace.BytesPerSecond).TotalSeconds);
+        pace.Charge(flood, 2_000);
+        pace.Charge(other, 200);
         pace.Sweep();
-        Assert.Equal(1.75, pace.Charge(flood, ReadingPace.BytesPerSecond).TotalSeconds);
-        Assert.True(pace.Charge(other, 128 << 10) < TimeSpan.Zero);
-        clock.Advance(TimeSpan.FromSeconds(2));
-        Assert.True(pace.Charge(flood, 128 << 10) < TimeSpan.Zero);
+        Assert.True(pace.Wait(other, CancellationToken.None).AsTask().IsCompletedSuccessfully);
+
+        using var closed = new CancellationTokenSource();
+        var (stays, leaves) = (pace.Wait(flood, CancellationToken.None).AsTask(), pace.Wait(flood, closed.Token).AsTask());
+        await closed.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => leaves.WaitAsync(TimeSpan.FromSeconds(30)));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(stays.IsCompleted);
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await stays.WaitAsync(TimeSpan.FromSeconds(30));
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -22,7 +23,7 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
     private const int FreeStreams = 2;
 
     /// <summary>An address may have one in so many of the free streams.</summary>
-    private const long Divisor = 8;
+    private const long Divisor = 4;
 
     private readonly Lock gate = new();
     private readonly ReadingPace pace = new(settings.BytesPerSecond, clock);
@@ -39,7 +40,9 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         var book = new StreamBook();
         lock (gate) charged[book] = (address, 0);
         connection.Features.Set(book);
-        connection.Transport = new WatchedInput(connection.Transport, Pause, Watch);
+        connection.Transport = new Transport(
+            new WatchedInput(connection.Transport.Input, Pause, Watch),
+            new WatchedOutput(connection.Transport.Output, isClogged => SetClogged(book, isClogged)));
         try
         {
             await next(connection);
@@ -116,6 +119,11 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         }
     }
 
+    private void SetClogged(StreamBook book, bool isClogged)
+    {
+        lock (gate) book.IsClogged = isClogged;
+    }
+
     private bool TryRead(StreamBook book, ReadOnlySequence<byte> bytes)
     {
         lock (gate)
@@ -136,4 +144,6 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         charged[book] = (before.Address, Math.Min(held, streams));
         return held >= streams;
     }
+
+    private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

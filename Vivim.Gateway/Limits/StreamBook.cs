@@ -28,6 +28,9 @@ internal sealed class StreamBook
     /// <summary>The most streams that were there at once in the last <see cref="Linger"/> at least.</summary>
     public int Kept => Math.Max(peak, formerPeak);
 
+    /// <summary>Whether the socket takes no more. The server then keeps every stream, because it cannot write the stream's end.</summary>
+    public bool IsClogged { get; set; }
+
     /// <summary>Takes the next bytes that the caller has sent.</summary>
     public void Read(ReadOnlySequence<byte> bytes, TimeSpan now)
     {
@@ -53,7 +56,9 @@ internal sealed class StreamBook
     /// <summary>Forgets what the server has dropped by now.</summary>
     public void Sweep(TimeSpan now)
     {
-        foreach (var (id, _) in streams.Where(stream => now - stream.Value.UnusedSince >= Linger).ToList()) streams.Remove(id);
+        if (IsClogged) return;
+        var dropped = streams.Where(stream => stream.Value.IsOver || now - stream.Value.UnusedSince >= Linger).ToList();
+        foreach (var (id, _) in dropped) streams.Remove(id);
         if (now - peakSince >= Linger) (formerPeak, peak, peakSince) = (peak, streams.Count, now);
     }
 
@@ -71,12 +76,15 @@ internal sealed class StreamBook
 
     private void Note(int id, OpenStream stream)
     {
-        if (stream is { IsServed: true, HasEnded: true }) streams.Remove(id);
+        if (stream.IsOver && !IsClogged) streams.Remove(id);
         else streams[id] = stream;
         peak = Math.Max(peak, streams.Count);
     }
 
     /// <param name="UnusedSince">Null during its call.</param>
     /// <param name="HasEnded">The caller has ended its request, or reset the stream.</param>
-    private readonly record struct OpenStream(TimeSpan? UnusedSince, bool IsServed, bool HasEnded);
+    private readonly record struct OpenStream(TimeSpan? UnusedSince, bool IsServed, bool HasEnded)
+    {
+        public bool IsOver => IsServed && HasEnded;
+    }
 }

@@ -3,24 +3,19 @@ using System.IO.Pipelines;
 
 namespace Vivim.Gateway.Limits;
 
-/// <summary>A connection whose incoming bytes the limits see once, before the server does.</summary>
+/// <summary>A connection's input, whose bytes the limits see once, before the server does.</summary>
 /// <param name="pause">Delays a read. It throws to end the connection.</param>
 /// <param name="watch">Gets the new bytes. It throws to end the connection.</param>
-internal sealed class WatchedInput(IDuplexPipe transport, Func<ValueTask> pause, Action<ReadOnlySequence<byte>> watch)
-    : PipeReader, IDuplexPipe
+internal sealed class WatchedInput(PipeReader input, Func<ValueTask> pause, Action<ReadOnlySequence<byte>> watch) : PipeReader
 {
     private ReadOnlySequence<byte> buffer;
 
     // What the server has not consumed comes again at the start of the next read.
     private long seenBytes;
 
-    public PipeReader Input => this;
-
-    public PipeWriter Output => transport.Output;
-
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
-        var result = await transport.Input.ReadAsync(cancellationToken);
+        var result = await input.ReadAsync(cancellationToken);
         try
         {
             await pause();
@@ -28,7 +23,7 @@ internal sealed class WatchedInput(IDuplexPipe transport, Func<ValueTask> pause,
         }
         catch
         {
-            transport.Input.AdvanceTo(result.Buffer.End);
+            input.AdvanceTo(result.Buffer.End);
             seenBytes = 0;
             throw;
         }
@@ -38,7 +33,7 @@ internal sealed class WatchedInput(IDuplexPipe transport, Func<ValueTask> pause,
 
     public override bool TryRead(out ReadResult result)
     {
-        if (!transport.Input.TryRead(out result)) return false;
+        if (!input.TryRead(out result)) return false;
         // The next read that can wait makes up for this one's pause.
         Watch(result);
         return true;
@@ -49,12 +44,12 @@ internal sealed class WatchedInput(IDuplexPipe transport, Func<ValueTask> pause,
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
         seenBytes = buffer.Slice(consumed).Length;
-        transport.Input.AdvanceTo(consumed, examined);
+        input.AdvanceTo(consumed, examined);
     }
 
-    public override void CancelPendingRead() => transport.Input.CancelPendingRead();
+    public override void CancelPendingRead() => input.CancelPendingRead();
 
-    public override void Complete(Exception? exception = null) => transport.Input.Complete(exception);
+    public override void Complete(Exception? exception = null) => input.Complete(exception);
 
     private void Watch(ReadResult result)
     {

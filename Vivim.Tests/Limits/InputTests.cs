@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Net;
 using FsCheck;
 using FsCheck.Xunit;
@@ -42,6 +43,27 @@ public sealed class InputTests
         Assert.Equal(kept, book.Kept);
         book.Sweep(2 * StreamBook.Linger);
         Assert.Equal(1, book.Kept);
+    }
+
+    [Fact]
+    public async Task Streams_count_as_long_as_their_answers_cannot_be_written()
+    {
+        var (book, socket) = (new StreamBook(), new Pipe());
+        var write = new WatchedOutput(socket.Writer, isClogged => book.IsClogged = isClogged).WriteAsync(new byte[1 << 20]).AsTask();
+        book.Read(new ReadOnlySequence<byte>(Preface), TimeSpan.Zero);
+        for (var id = 1; id < 200; id += 2)
+        {
+            book.Read(new ReadOnlySequence<byte>(RawCaller.Frame(Headers, EndStream, id, [])), TimeSpan.Zero);
+            book.EndCall(id, TimeSpan.Zero);
+            book.Sweep(id * StreamBook.Linger);
+        }
+
+        Assert.Equal(100, book.Kept);
+        await socket.Reader.CompleteAsync();
+        await write;
+        book.Sweep(200 * StreamBook.Linger);
+        book.Sweep(201 * StreamBook.Linger);
+        Assert.Equal(0, book.Kept);
     }
 
     [Fact]

@@ -65,8 +65,11 @@ internal sealed class CommandContext : IDisposable
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
         var own = File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
         // Another user may listen on another port of this machine, and would use the token at this folder's node.
-        if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey)) return KeyStore.OpenFile(NodesOperatorKey);
-        var remedy = own is null ? "repeat the command in the folder in which you started the node" : $"call this folder's node at http://{own}";
+        if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey))
+            return KeyStore.OpenFile(NodesOperatorKey);
+        var remedy = own is null
+            ? "repeat the command in the folder in which you started the node"
+            : $"call this folder's node at http://{own}";
         throw new CommandFailedException(
             "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key");
     }

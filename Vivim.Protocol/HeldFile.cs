@@ -14,7 +14,7 @@ public sealed class HeldFile
     private readonly HeldFile? log;
     private readonly bool isLog;
 
-    // A power failure may leave a log like that, and SQLite begins it anew.
+    // A power failure may leave a log without its header, and SQLite begins it anew.
     private readonly bool beganWithHole;
 
     /// <param name="path">Of the file, which is there and open.</param>
@@ -61,7 +61,7 @@ public sealed class HeldFile
         throw new FileLostException($"{loss} ({Path}): move it back if you can, and start the node again; it names what it lacks");
     }
 
-    /// <summary>When SQLite empties its log, it writes a new header first. When somebody else does, SQLite writes on behind a hole.</summary>
+    /// <summary>SQLite gives a log that it has emptied a new header. Where somebody else has, it writes on behind a hole.</summary>
     private bool BeginsWithHole()
     {
         using var file = RegularFile.Open(Path);

@@ -14,7 +14,7 @@ namespace Vivim.Gateway.Limits;
 /// </summary>
 internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, TimeProvider clock)
 {
-    /// <summary>Streams for each place of a call: a caller who is a little beyond its calls gets refusals, and keeps its connection.</summary>
+    /// <summary>Streams for each place of a call: a caller a little beyond its calls gets refusals, and keeps its connection.</summary>
     private const int StreamsPerCall = 4;
 
     private const int LeastStreams = 8_192;

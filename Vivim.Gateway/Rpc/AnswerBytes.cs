@@ -31,7 +31,8 @@ internal static class AnswerBytes
         await Call(context).Take(Factor(context) * size, context.CancellationToken) ?? throw Limited();
 
     /// <summary>ANSWERS_LIMITED.</summary>
-    public static RpcException Limited() => RpcErrors.TryLater(LimitRefusal.Answers.Reason, LimitRefusal.Answers.Message, LimitRefusal.RetryAfter);
+    public static RpcException Limited() =>
+        RpcErrors.TryLater(LimitRefusal.Answers.Reason, LimitRefusal.Answers.Message, LimitRefusal.RetryAfter);
 
     /// <summary>
     /// Charges an operator's call with bytes of its answer, without a wait: an operator is served also where others have used the budget

@@ -58,11 +58,13 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
         using var hangs = new ManualResetEventSlim();
         var busy = node.Ledger.Read(_ => hangs.Wait(TimeSpan.FromSeconds(15)));
         var (reads, calls) = (0, new List<Task>());
-        for (var i = 0; i < 1_000; i++)
+        for (var i = 0; i < Environment.ProcessorCount + 20; i++)
         {
             using var leaves = new CancellationTokenSource();
             calls.Add(node.ReadState(_ => reads++, new BareCall(leaves.Token)));
             await leaves.CancelAsync();
+            // A call that gave its turn back would end now. A call that keeps its turn ends only with the ledger's answer.
+            await Task.WhenAny(calls[^1], Task.Delay(200));
         }
 
         hangs.Set();

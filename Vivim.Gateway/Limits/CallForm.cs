@@ -6,8 +6,14 @@ namespace Vivim.Gateway.Limits;
 internal static class CallForm
 {
     /// <summary>Whether a call is served as JSON: its endpoint has a gRPC method, and another path than that method's own.</summary>
-    public static bool IsJson(HttpContext http) =>
-        http.GetEndpoint() is RouteEndpoint endpoint
-        && endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } method
-        && endpoint.RoutePattern.RawText?.TrimStart('/') != method.Method.FullName.TrimStart('/');
+    public static bool IsJson(HttpContext http) => HasMethodsOwnPath(http) == false;
+
+    /// <summary>Whether a call is served as gRPC, by a method that exists.</summary>
+    public static bool IsGrpc(HttpContext http) => HasMethodsOwnPath(http) == true;
+
+    /// <returns>Null where the endpoint has no gRPC method.</returns>
+    private static bool? HasMethodsOwnPath(HttpContext http) =>
+        http.GetEndpoint() is RouteEndpoint endpoint && endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } method
+            ? endpoint.RoutePattern.RawText?.TrimStart('/') == method.Method.FullName.TrimStart('/')
+            : null;
 }

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Google.Rpc;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
+using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Rpc;
 
@@ -28,6 +29,8 @@ internal static class FrameworkErrors
 
     private static async Task ServeGrpc(HttpContext http, RequestDelegate next)
     {
+        // A method bounds its message by the announced length. The server's bound would race with that one, and gives no reason.
+        if (CallForm.IsGrpc(http)) http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
         await next(http);
         // An answer without a message has its status in the headers.
         var headers = http.Response.HasStarted ? http.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : http.Response.Headers;
@@ -35,7 +38,6 @@ internal static class FrameworkErrors
         if (!int.TryParse(headers[StatusHeader], CultureInfo.InvariantCulture, out var code) || code == (int)StatusCode.OK) return;
         var status = (StatusCode)code != StatusCode.Unknown
             ? WithReason((StatusCode)code, Uri.UnescapeDataString(headers[MessageHeader].ToString()))
-            : IsTooLong(http) ? WithReason(StatusCode.ResourceExhausted, TooLong)
             : WithReason(StatusCode.Internal, "the node has failed at this call");
         headers[StatusHeader] = status.Code.ToString(CultureInfo.InvariantCulture);
         headers[MessageHeader] = Uri.EscapeDataString(status.Message);

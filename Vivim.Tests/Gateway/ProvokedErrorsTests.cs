@@ -103,6 +103,16 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         Assert.Equal("vivim", error.GetProperty("details")[0].GetProperty("domain").GetString());
     }
 
+    [Theory]
+    [InlineData(131_072, "REQUEST_MALFORMED")]
+    [InlineData(131_073, "MESSAGE_TOO_LARGE")]
+    public async Task Only_its_own_length_makes_a_message_too_large(int bytes, string reason)
+    {
+        var seen = await SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", new byte[bytes]));
+
+        Assert.Equal(reason, seen.Reason);
+    }
+
     [Fact]
     public async Task A_stream_that_its_caller_breaks_off_writes_no_stack_trace()
     {

@@ -130,10 +130,11 @@ public sealed class LimitsTests
             for (var i = 1; i <= 64 && refused is null; i++)
             {
                 var stranger = await RawCaller.ConnectAsync(node.Grpc, window: 65_535, Callers.Stranger(i));
-                stranger.Call(SubscribeEvents, new V1.SubscribeEventsRequest { Follow = true });
+                stranger.Call("/grpc.health.v1.Health/Watch", new Grpc.Health.V1.HealthCheckRequest());
                 strangers.Add(stranger);
-                await Eventually.Async(async () => stranger.IsClosed || stranger.Ended > 0 || await FigureAsync(node, "vivim_calls") > strangers.Count);
-                if (stranger.IsClosed || stranger.Ended > 0) refused = await RefusedOrNullAsync(node, Callers.Stranger(100));
+                // Not by the node's figures: the connection that asks for them would take a place, and give it back.
+                await Eventually.Async(() => Task.FromResult(stranger.IsClosed || stranger.Ended > 0 || stranger.Served > 0));
+                if (stranger.Served == 0) refused = await RefusedOrNullAsync(node, Callers.Stranger(100));
             }
 
             Assert.Equal((StatusCode.ResourceExhausted, "CONNECTIONS_LIMITED"), (refused!.Code, refused.Reason));

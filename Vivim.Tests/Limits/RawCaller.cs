@@ -17,6 +17,7 @@ internal sealed class RawCaller : IDisposable
     private readonly Socket socket;
     private readonly ConcurrentDictionary<int, bool> reset = [];
     private readonly ConcurrentDictionary<int, bool> ended = [];
+    private readonly ConcurrentDictionary<int, bool> served = [];
     private readonly Lock sending = new();
     private readonly Task receiving;
     private int next = 1;
@@ -32,6 +33,9 @@ internal sealed class RawCaller : IDisposable
 
     /// <summary>Streams that the node has ended in order.</summary>
     public int Ended => ended.Count;
+
+    /// <summary>Streams on which the node has sent a message.</summary>
+    public int Served => served.Count;
 
     /// <summary>Whether the node has ended the connection.</summary>
     public bool IsClosed => receiving.IsCompleted;
@@ -127,6 +131,7 @@ internal sealed class RawCaller : IDisposable
                 var payload = new byte[BinaryPrimitives.ReadInt32BigEndian(header) >>> 8];
                 await stream.ReadExactlyAsync(payload);
                 var id = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5));
+                if (header[3] == Data && payload.Length > 0) served[id] = true;
                 if (header[3] == Reset) reset[id] = true;
                 else if (header[3] is Data or Headers && (header[4] & EndStream) != 0) ended[id] = true;
                 else if (header[3] is Settings or Ping && (header[4] & Ack) == 0) Send(Frame(header[3], Ack, 0, header[3] == Ping ? payload : []));

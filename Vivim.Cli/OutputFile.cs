@@ -25,5 +25,6 @@ internal static class OutputFile
         DurableFile.Create(file.FullName, content, ForAllToRead);
     }
 
-    private static CommandFailedException Exists(FileInfo file) => new("FILE_EXISTS", $"{file} exists already, and nothing is written over it: name another file, or remove it first");
+    private static CommandFailedException Exists(FileInfo file) =>
+        new("FILE_EXISTS", $"the file {file} exists already, and nothing is written over it: name another file, or remove it first");
 }

@@ -20,6 +20,9 @@ internal static class GatewayHost
 {
     private const int Failed = 1;
 
+    /// <summary>Where the command line looks for a node unless it is told another place.</summary>
+    private const int DefaultGrpcPort = 8081;
+
     /// <summary>How long connections have to end at a stop; then they are broken.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
@@ -154,6 +157,7 @@ internal static class GatewayHost
             return;
         }
 
+        var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
         NodeConsole.Write($"""
 
             VIVIM node of the chain {node.Genesis.ChainId} with {(node.Genesis.Validators.Count == 1 ? "one validator" : $"{node.Genesis.Validators.Count} validators")} is ready.
@@ -161,7 +165,7 @@ internal static class GatewayHost
               gRPC  {addresses[1]}
               data  {Path.GetFullPath(settings.Data)}
 
-            It runs until Ctrl+C. Next, in another terminal:
+            It runs until Ctrl+C. Next, in another terminal:{export}
               ./vivim key new alice
               ./vivim id register --key alice
               ./vivim events

@@ -4,7 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
-using var client = VivimClient.Connect();
+using var client = VivimClient.Connect(new Uri(Environment.GetEnvironmentVariable("VIVIM_NODE") ?? "http://127.0.0.1:8081"));
 using var annsKey = SigningKey.Generate();
 using var bobsKey = SigningKey.Generate();
 var (ann, bob) = (client.As(annsKey), client.As(bobsKey));

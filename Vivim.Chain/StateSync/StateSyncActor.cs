@@ -160,7 +160,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         ended = why;
         if (core?.Installed is { } manifest) result = new StateSyncResult(manifest.Height, manifest.Chunks.Count, reused, bytes, clock.GetElapsedTime(begunAt));
         staging.Clear();
-        log.Info("state sync: {0}", why);
+        if (settings.Fetches) log.Info("state sync: {0}", why);
         Context.System.EventStream.Publish(new StateSyncEnded(why));
     }
 

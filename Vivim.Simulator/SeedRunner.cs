@@ -24,6 +24,7 @@ internal sealed class SeedRunner(RunSettings settings)
     private int disagreements;
     private int culprits;
     private int mostHeld;
+    private ulong traceHash;
 
     /// <param name="progress">Is told how many seeds are done.</param>
     public SeedReport Run(Action<int> progress, CancellationToken cancellation)
@@ -42,7 +43,10 @@ internal sealed class SeedRunner(RunSettings settings)
             }
         });
         var seconds = Math.Round(clock.Elapsed.TotalSeconds, 1);
-        return new SeedReport(done, heights, faults, violatingSeeds.Count, seconds, disagreements, culprits, mostHeld, [.. violatingSeeds.Take(SeedsShown)], violatingSeeds.Count > 0 ? Explain(violatingSeeds.Min) : null);
+        return new SeedReport(done, heights, faults, violatingSeeds.Count, seconds, disagreements, culprits, mostHeld, [.. violatingSeeds.Take(SeedsShown)], violatingSeeds.Count > 0 ? Explain(violatingSeeds.Min) : null)
+        {
+            TraceHash = $"{traceHash:x16}",
+        };
     }
 
     /// <summary>Runs the first seed alone.</summary>
@@ -55,6 +59,7 @@ internal sealed class SeedRunner(RunSettings settings)
         lock (gate)
         {
             done++;
+            traceHash ^= Convert.ToUInt64(result.TraceHash, 16);
             heights += result.Heights;
             faults += result.Faults;
             mostHeld = Math.Max(mostHeld, result.MostHeld);

@@ -8,6 +8,7 @@ COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
 COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/
 COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
 COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/
+COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/

@@ -1,11 +1,11 @@
 using Vivim.Chain.Consensus;
 using Vivim.Ledger;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Benchmarks;
 

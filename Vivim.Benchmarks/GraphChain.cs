@@ -1,12 +1,11 @@
 using Vivim.Cli.Load;
 using Vivim.Client;
 using Vivim.Ledger;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Benchmarks;

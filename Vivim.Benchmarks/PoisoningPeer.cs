@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Vivim.Chain.Sync;
-using Vivim.Ledger.Snapshots;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
 
 namespace Vivim.Benchmarks;
 

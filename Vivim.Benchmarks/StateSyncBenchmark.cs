@@ -2,15 +2,14 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Pool;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Ledger;
-using Vivim.Ledger.Snapshots;
-using Vivim.Ledger.Storage.Sqlite;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Benchmarks;
 

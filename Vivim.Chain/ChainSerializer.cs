@@ -11,6 +11,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain;

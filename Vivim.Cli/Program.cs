@@ -1,5 +1,6 @@
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 
 Console.SetOut(new StandardWriter(Console.Out, isError: false));
 Console.SetError(new StandardWriter(Console.Error, isError: true));

@@ -1,6 +1,6 @@
 using Grpc.Core;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 
 namespace Vivim.Client;
 

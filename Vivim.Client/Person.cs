@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;

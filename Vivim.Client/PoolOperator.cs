@@ -1,4 +1,4 @@
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;

@@ -5,7 +5,6 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;

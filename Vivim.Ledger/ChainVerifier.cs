@@ -1,3 +1,4 @@
+using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;

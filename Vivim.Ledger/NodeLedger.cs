@@ -1,3 +1,4 @@
+using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.State;

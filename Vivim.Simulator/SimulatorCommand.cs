@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Vivim.Simulator.Faults;
 using Vivim.Simulator.Mutants;
+using Vivim.Simulator.Runs;
 
 namespace Vivim.Simulator;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Lets another strategy place shards among the nodes that are able to do their work, and takes shards from one that is not any more, a few

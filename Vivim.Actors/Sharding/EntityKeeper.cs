@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Supervision;
 
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Keeps sharded entities alive: tells each its wake message at once and then at an interval. The first one after a stop starts the entity

@@ -1,4 +1,4 @@
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>What <see cref="EntitySerializer"/> has a form for.</summary>
 public interface IEntityForm;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>The forms of what entities are asked whatever they are.</summary>
 public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)

@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Runs each shard at its home, the member with the shard's role, while that is up; elsewhere while it is not; and brings it back, one at a time.

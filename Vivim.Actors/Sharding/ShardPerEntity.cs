@@ -1,6 +1,6 @@
 using Akka.Cluster.Sharding;
 
-namespace Vivim.Actors;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Gives every entity a shard of its own, of the entity's name: for few entities whose place matters. Each also gets what all entities understand

@@ -1,5 +1,3 @@
-using Vivim.Actors.Workers;
-
 namespace Vivim.Actors.Tasks;
 
 /// <summary>What bounds a worker's tasks.</summary>

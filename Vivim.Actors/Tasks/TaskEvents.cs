@@ -1,5 +1,3 @@
-using Vivim.Actors.Workers;
-
 namespace Vivim.Actors.Tasks;
 
 /// <summary>What a worker's journal holds. Each event carries what is new as a whole, so that a journal reads the same however often it was compacted.</summary>

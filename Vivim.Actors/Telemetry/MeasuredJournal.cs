@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Sql.Journal;
+using Vivim.Actors.Sharding;
 using Vivim.Protocol;
 
 namespace Vivim.Actors.Telemetry;

@@ -1,3 +1,5 @@
+using Vivim.Actors.Tasks;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>Between which bounds, and when, a type of workers grows and shrinks.</summary>

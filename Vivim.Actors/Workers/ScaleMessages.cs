@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 

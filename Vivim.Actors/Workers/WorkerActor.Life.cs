@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 
 namespace Vivim.Actors.Workers;

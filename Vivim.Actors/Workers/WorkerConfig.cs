@@ -1,3 +1,5 @@
+using Vivim.Actors.Tasks;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>A worker's configuration is not possible.</summary>

@@ -3,9 +3,6 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>What <see cref="WorkerSerializer"/> has a form for.</summary>
-public interface IWorkerForm;
-
 /// <summary>A message for one worker.</summary>
 public interface IWorkerMessage : IWorkerForm
 {

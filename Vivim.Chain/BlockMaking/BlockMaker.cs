@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Telemetry;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;

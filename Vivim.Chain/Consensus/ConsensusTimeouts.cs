@@ -1,3 +1,5 @@
+using Vivim.Protocol.Consensus;
+
 namespace Vivim.Chain.Consensus;
 
 /// <summary>How long a step waits (arXiv 1807.04938, L21, L35, L48): the base, and more with every round.</summary>

@@ -1,5 +1,6 @@
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 

@@ -2,13 +2,14 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Chain.Consensus;

@@ -2,6 +2,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 

@@ -1,6 +1,7 @@
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 

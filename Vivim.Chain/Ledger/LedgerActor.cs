@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
-using Vivim.Chain.Pool;
 using Vivim.Ledger;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Chain.Ledger;
 

@@ -4,7 +4,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Ledger;

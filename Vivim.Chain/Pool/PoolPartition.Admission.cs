@@ -7,7 +7,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;

@@ -2,13 +2,13 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 

@@ -1,4 +1,4 @@
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;

@@ -1,5 +1,5 @@
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Vivim.Chain.Ledger;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
-using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.Storage;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
 
 namespace Vivim.Chain.StateSync;
 

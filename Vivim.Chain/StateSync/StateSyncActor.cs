@@ -4,8 +4,9 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.Storage;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
 
 namespace Vivim.Chain.StateSync;
 

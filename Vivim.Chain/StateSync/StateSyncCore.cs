@@ -1,9 +1,8 @@
-using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.StateSync;
 

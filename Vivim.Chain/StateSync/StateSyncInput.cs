@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.StateSync;
 

@@ -2,20 +2,8 @@ using Akka.Actor;
 
 namespace Vivim.Chain.StateSync;
 
-/// <summary>Published on the node's event stream when blocks may be asked for: a snapshot is installed, or none is needed or to be had.</summary>
-public sealed record StateSyncEnded(string Why) : INoSerializationVerificationNeeded;
-
 /// <summary>Other nodes can be reached: begin. Sent once.</summary>
 public sealed record BeginStateSync : INoSerializationVerificationNeeded;
-
-/// <summary>
-/// No other node keeps the next block: get a snapshot, however near it is, and ask until there is one. Ignored while one is being got, and where the
-/// node takes none.
-/// </summary>
-public sealed record NeedSnapshot : INoSerializationVerificationNeeded;
-
-/// <summary>Answered by <see cref="StateSyncEnded"/>, at once, where that has been published.</summary>
-public sealed record HasStateSyncEnded : INoSerializationVerificationNeeded;
 
 /// <summary>What has state sync done and what can it offer? Answered by <see cref="StateSyncStatus"/>.</summary>
 public sealed record ReadStateSync : INoSerializationVerificationNeeded;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Vivim.Chain.Consensus;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Sync;
 

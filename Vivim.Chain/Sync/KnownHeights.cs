@@ -1,4 +1,5 @@
 using Vivim.Chain.Ledger;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Sync;
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.StateSync;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Sync;
 

@@ -1,14 +1,8 @@
 using Akka.Actor;
 using Vivim.Ledger.Execution;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Sync;
-
-/// <summary>Another node, as whoever delivers messages names it.</summary>
-public readonly record struct PeerId(string Value)
-{
-    public override string ToString() => Value;
-}
 
 /// <summary>How far behind its peers a node is.</summary>
 /// <param name="Height">Its own.</param>

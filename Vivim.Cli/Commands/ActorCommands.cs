@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -6,7 +7,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim actor hierarchy</c> and <c>vivim cluster-sharding region-stats</c>, in the words of Petabridge.Cmd.</summary>
 internal static class ActorCommands
 {
-    public static Command Actor(VivimCommand vivim)
+    public static Command Actor(CommandRunner vivim)
     {
         var depth = new Option<uint>("-d", "--depth") { Description = "Levels below the start; 0 for all", HelpName = "DEPTH" };
         var start = new Option<string?>("-s", "--start") { Description = "The path to start at, e.g. /user; the root where it is left out", HelpName = "PATH" };
@@ -21,7 +22,7 @@ internal static class ActorCommands
         return new Command("actor", "The actors of a node, for its operators") { hierarchy };
     }
 
-    public static Command ClusterSharding(VivimCommand vivim)
+    public static Command ClusterSharding(CommandRunner vivim)
     {
         var type = new Option<string>("-r", "--region") { Description = "The type of the shard region: pool, block-makers, validators, workers", HelpName = "TYPE", Required = true };
         var stats = ClusterCommands.Operate(vivim, "region-stats", "Show where the shards of a type are, and how many entities each has", async (operation, context, cancellationToken) =>

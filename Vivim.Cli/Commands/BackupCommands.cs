@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Ledger.Backups;
 using Vivim.Protocol;
+using Vivim.Storage.Backups;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -20,7 +21,7 @@ internal static class BackupCommands
 
     private static readonly Option<bool> Quick = new("--quick") { Description = "Check hashes, databases and the state's root, but do not execute all blocks again" };
 
-    public static Command Build(VivimCommand vivim) => new("backup", "Backups of a node's chain, state and journals; never of private keys or signers' rows")
+    public static Command Build(CommandRunner vivim) => new("backup", "Backups of a node's chain, state and journals; never of private keys or signers' rows")
     {
         Create(vivim),
         List(vivim),
@@ -28,7 +29,7 @@ internal static class BackupCommands
         Restore(vivim),
     };
 
-    private static Command Create(VivimCommand vivim)
+    private static Command Create(CommandRunner vivim)
     {
         var on = new Option<string?>("--on") { Description = "The name of the node to back up; not needed where only one makes backups", HelpName = "NAME" };
         return vivim.Run(new Command("create", "Have a running node make a backup now and verify it by restoring (for operators)") { on }, async (context, cancellationToken) =>
@@ -50,7 +51,7 @@ internal static class BackupCommands
 
             if (task.Phase != V1.TaskPhase.Done) throw new CommandFailedException("BACKUP_FAILED", $"{worker}: {task.Outcome}");
             context.Terminal.ShowLine(new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAt - task.IntendedAt) / 1_000.0 }, $"{task.Outcome}");
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 
@@ -72,7 +73,7 @@ internal static class BackupCommands
         };
     }
 
-    private static Command List(VivimCommand vivim)
+    private static Command List(CommandRunner vivim)
     {
         var directory = new Argument<string>("DIRECTORY") { Description = "Where a node keeps its backups: its vivim.workers.backup.directory" };
         return vivim.Run(new Command("list", "List the whole backups in a directory, newest first") { directory }, (context, _) =>
@@ -82,11 +83,11 @@ internal static class BackupCommands
                 ["height", "made at", "node", "chain", "bytes", "state root", "path"],
                 found.Select(f => (string[])[
                     $"{f.Manifest.Height}", Time(f.Manifest.MadeAt), f.Manifest.Node, f.Manifest.ChainId, f.Manifest.Size.ToString("N0", CultureInfo.InvariantCulture), Short(f.Manifest.StateRoot), f.Path])));
-            return Task.FromResult(VivimCommand.Success);
+            return Task.FromResult(ExitCodes.Success);
         });
     }
 
-    private static Command Verify(VivimCommand vivim)
+    private static Command Verify(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
         return vivim.Run(new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state") { Backup, trusted, Quick }, (context, cancellationToken) =>
@@ -104,7 +105,7 @@ internal static class BackupCommands
             }, null, cancellationToken));
     }
 
-    private static Command Restore(VivimCommand vivim)
+    private static Command Restore(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
         var to = new Option<string>("--to") { Description = "The data folder to make; it must not exist yet, or be empty", HelpName = "FOLDER", Required = true };
@@ -133,7 +134,7 @@ internal static class BackupCommands
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         if (target is not null) context.Terminal.Remark($"The node started with this folder signs nothing with a key that has no signer row: see docs/operations.md, \"Back up and restore a node\".");
-        return VivimCommand.Success;
+        return ExitCodes.Success;
     }
 
     private static string Short(string root) => root.Length > 12 ? root[..12] : root;

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -13,7 +14,7 @@ internal static class ChainCommands
     /// <summary>Milliseconds.</summary>
     private const long MostClocksDiffer = 2_000;
 
-    public static Command Status(VivimCommand vivim) => vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
+    public static Command Status(CommandRunner vivim) => vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
     {
         var status = await context.Client.GetStatusAsync(cancellationToken);
         var view = new
@@ -44,7 +45,7 @@ internal static class ChainCommands
             ("height", $"{status.Height} ({Time(status.BlockTime)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
             ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"), ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
             ("rules", $"version {status.RulesVersion}"), ("validators", status.Validators), ("state", $"{status.StateKeys} keys"), ("oldest height", status.OldestHeight));
-        return VivimCommand.Success;
+        return ExitCodes.Success;
     });
 
     /// <summary>Said only where clocks differ by more than they should.</summary>
@@ -62,7 +63,7 @@ internal static class ChainCommands
         var left => $", catching up to {status.NetworkHeight} in about {TimeSpan.FromMilliseconds(left).TotalSeconds:N0} s",
     };
 
-    public static Command Transaction(VivimCommand vivim)
+    public static Command Transaction(CommandRunner vivim)
     {
         var id = Id("ID", "The transaction's id: 64 hexadecimal digits");
         var show = vivim.Run(new Command("show", "Show what became of a transaction") { id }, async (context, cancellationToken) =>
@@ -76,7 +77,7 @@ internal static class ChainCommands
             context.Terminal.Show(
                 new { id = wanted.ToString(), state, receipt = receipt is null ? null : View(receipt), dropped = dropped is null ? null : new { reason = dropped.Reason, message = dropped.Message } },
                 ("transaction", wanted), ("state", state), ("dropped", dropped is null ? null : $"{dropped.Reason}: {dropped.Message}"), ("result", receipt?.Code), ("block", receipt?.Height), ("index", receipt?.Index), ("events", receipt?.EventCount));
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
         return new Command("tx", "Transactions") { show };
     }
@@ -94,13 +95,13 @@ internal static class ChainCommands
         },
     };
 
-    public static Command Block(VivimCommand vivim)
+    public static Command Block(CommandRunner vivim)
     {
         var height = new Argument<ulong>("HEIGHT") { Description = "The block's height; 0 is the last one" };
         var show = vivim.Run(new Command("show", "Show a block") { height }, async (context, cancellationToken) =>
         {
             ShowBlock(context.Terminal, await context.Client.GetBlockAsync(context.Arguments.GetValue(height), cancellationToken));
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
         return new Command("block", "Blocks") { show };
     }

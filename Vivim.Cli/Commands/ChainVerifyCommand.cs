@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Load;
+using Vivim.Cli.Output;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
@@ -14,7 +15,7 @@ internal static class ChainVerifyCommand
 {
     private sealed record Verified(ChainVerifier Chain, long Transactions, string NodeStateRoot);
 
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
         var verify = vivim.Run(new Command("verify", "Re-execute the whole chain here and compare the state") { trusted }, async (context, cancellationToken) =>
@@ -99,8 +100,8 @@ internal static class ChainVerifyCommand
             view,
             ("chain", genesis.ChainId), ("genesis", $"{genesis.Hash} (from the {genesisFrom})"), ("height", chain.Height), ("block", chain.BlockId), ("state root", chain.StateRoot),
             ("node's root", $"{verified.NodeStateRoot} ({(matches ? "the same" : "NOT the same")})"), ("transactions", verified.Transactions), ("state", $"{chain.KeyCount} keys"), ("seconds", seconds));
-        if (matches) return VivimCommand.Success;
+        if (matches) return ExitCodes.Success;
         terminal.Fail("STATE_ROOT_DIFFERS", $"the blocks give state root {chain.StateRoot} at height {chain.Height}, the node says {verified.NodeStateRoot}; do not trust this node");
-        return VivimCommand.Failure;
+        return ExitCodes.Failure;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
@@ -10,7 +11,7 @@ namespace Vivim.Cli.Commands;
 /// </summary>
 internal static class ClusterCommands
 {
-    public static Command Build(VivimCommand vivim) => new("cluster", "The members of a cluster, for its operators")
+    public static Command Build(CommandRunner vivim) => new("cluster", "The members of a cluster, for its operators")
     {
         Operate(vivim, "show", "List the members", async (operation, context, cancellationToken) => Show(context.Terminal, await operation.ShowAsync(cancellationToken))),
         Operate(vivim, "status", "Show how the node sees itself and the others", async (operation, context, cancellationToken) => ShowStatus(context.Terminal, await operation.GetStatusAsync(cancellationToken))),
@@ -25,7 +26,7 @@ internal static class ClusterCommands
     };
 
     /// <summary>A command that is done with an operator's key.</summary>
-    internal static Command Operate(VivimCommand vivim, string name, string description, Func<ClusterOperator, CommandContext, CancellationToken, Task> body) =>
+    internal static Command Operate(CommandRunner vivim, string name, string description, Func<ClusterOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(new Command(name, description), (client, key) => client.Operate(key), body);
 
     /// <summary>A member as JSON.</summary>
@@ -43,7 +44,7 @@ internal static class ClusterCommands
     /// <summary>As Akka.NET's operators know it: lower case, without separators.</summary>
     internal static string StatusOf(V1.Member member) => member.Status.ToString().ToLowerInvariant();
 
-    private static Command Leave(VivimCommand vivim)
+    private static Command Leave(CommandRunner vivim)
     {
         var address = Address();
         var leave = Operate(vivim, "leave", "Make a member leave in order, and wait until it is gone", async (operation, context, cancellationToken) =>
@@ -56,7 +57,7 @@ internal static class ClusterCommands
         return leave;
     }
 
-    private static Command Down(VivimCommand vivim)
+    private static Command Down(CommandRunner vivim)
     {
         var address = Address();
         var force = new Option<bool>("--force") { Description = "Even a member that is up and can be reached" };

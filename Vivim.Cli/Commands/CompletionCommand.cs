@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 
 namespace Vivim.Cli.Commands;
 
@@ -30,16 +31,16 @@ internal static class CompletionCommand
         compdef _vivim vivim ./vivim
         """;
 
-    public static Command Build(VivimCommand vivim) => new("completion", "Print the script that makes a shell complete vivim's commands")
+    public static Command Build(CommandRunner vivim) => new("completion", "Print the script that makes a shell complete vivim's commands")
     {
         Script(vivim, "bash", Bash, "eval \"$(vivim completion bash)\" in ~/.bashrc"),
         Script(vivim, "zsh", Zsh, "eval \"$(vivim completion zsh)\" in ~/.zshrc"),
     };
 
-    private static Command Script(VivimCommand vivim, string shell, string script, string use) =>
+    private static Command Script(CommandRunner vivim, string shell, string script, string use) =>
         vivim.Run(new Command(shell, $"The script for {shell}: {use}"), (context, _) =>
         {
             context.Terminal.ShowLines(new { shell, script }, [.. script.Split('\n').Select(line => (PrintableLine)$"{line}")]);
-            return Task.FromResult(VivimCommand.Success);
+            return Task.FromResult(ExitCodes.Success);
         });
 }

@@ -1,13 +1,14 @@
 using System.CommandLine;
 using Spectre.Console;
 using Vivim.Cli.Demo;
+using Vivim.Cli.Output;
 
 namespace Vivim.Cli.Commands;
 
 /// <summary><c>vivim demo</c>: see <see cref="DemoRun"/>.</summary>
 internal static class DemoCommand
 {
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim, OpenCommandLine open)
     {
         var gateway = new Option<FileInfo?>("--gateway") { Description = "The gateway to run, Vivim.Gateway.dll or an executable, instead of the one built beside this program", HelpName = "PATH" };
         var command = new Command("demo", "Start a node, load a graph, kill the node, go on, prove what it holds: each step with its command and time") { gateway };
@@ -15,8 +16,8 @@ internal static class DemoCommand
         {
             var file = context.Arguments.GetValue(gateway);
             if (file is { Exists: false }) throw new CommandFailedException("GATEWAY_NOT_FOUND", $"there is no file {file}; build it with: dotnet build Vivim.Gateway");
-            using var demo = new DemoRun(file?.FullName ?? GatewayProcess.Find(), step => Show(context.Terminal, step));
-            return await context.PrintAsync(demo.RunAsync, cancellationToken) ? VivimCommand.Success : VivimCommand.Failure;
+            using var demo = new DemoRun(file?.FullName ?? GatewayProcess.Find(), open, step => Show(context.Terminal, step));
+            return await context.PrintAsync(demo.RunAsync, cancellationToken) ? ExitCodes.Success : ExitCodes.Failure;
         });
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
@@ -11,7 +12,7 @@ internal static class EventsCommand
 {
     private static readonly string[] TypeNames = [.. Enum.GetNames<LedgerEventType>().Select(UpperSnakeCase.Of)];
 
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var from = new Option<EventCursor>("--from")
         {
@@ -49,7 +50,7 @@ internal static class EventsCommand
                 item => Show(context.Terminal, item),
                 isEndless,
                 cancellationToken);
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 
@@ -8,7 +9,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim genesis show</c>: the file that everything else is verified against.</summary>
 internal static class GenesisCommand
 {
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var file = new Option<FileInfo?>("--output", "-o") { Description = "Write the genesis to this file", HelpName = "FILE" };
         var show = vivim.Run(new Command("show", "Show the node's genesis, or save it") { file }, async (context, cancellationToken) =>
@@ -25,7 +26,7 @@ internal static class GenesisCommand
                     if (target is not null) text.Line($"{target.FullName}: genesis of {genesis.ChainId}, hash {genesis.Hash}");
                     else foreach (var line in System.Text.Encoding.UTF8.GetString(json).TrimEnd('\n').Split('\n')) text.Line($"{line}");
                 });
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
         return new Command("genesis", "The chain's genesis") { show };
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Vivim.Protocol.Identity;
+using Vivim.Cli.Output;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -9,11 +10,11 @@ internal static class GraphCommands
 {
     private const uint LargestPage = 1_000;
 
-    public static Command Follow(VivimCommand vivim) => Change(vivim, "follow", "Follow somebody", follow: true);
+    public static Command Follow(CommandRunner vivim) => Change(vivim, "follow", "Follow somebody", follow: true);
 
-    public static Command Unfollow(VivimCommand vivim) => Change(vivim, "unfollow", "No longer follow somebody", follow: false);
+    public static Command Unfollow(CommandRunner vivim) => Change(vivim, "unfollow", "No longer follow somebody", follow: false);
 
-    public static Command Followers(VivimCommand vivim)
+    public static Command Followers(CommandRunner vivim)
     {
         var who = IdentityCommands.Who();
         var limit = new Option<uint>("--limit") { Description = $"Followers a page, 1 to {LargestPage}", HelpName = "N", DefaultValueFactory = static _ => 100 };
@@ -28,11 +29,11 @@ internal static class GraphCommands
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var answer = await context.Client.ListFollowersAsync(did, context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
             ShowFollowers(context.Terminal, did, answer);
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 
-    private static Command Change(VivimCommand vivim, string name, string description, bool follow)
+    private static Command Change(CommandRunner vivim, string name, string description, bool follow)
     {
         var who = IdentityCommands.Who();
         return vivim.Run(new Command(name, description) { who }, async (context, cancellationToken) =>
@@ -44,7 +45,7 @@ internal static class GraphCommands
             context.Terminal.Show(
                 new { follower = person.Did.ToString(), followee = followee.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
                 ("follower", person.Did), (follow ? "follows" : "no longer follows", followee), ("height", receipt.Height), ("transaction", receipt.TransactionId));
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Client;
 
 namespace Vivim.Cli.Commands;
@@ -6,7 +7,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim id register|show</c>: identities on the chain.</summary>
 internal static class IdentityCommands
 {
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var register = new Command("register", "Register the identity of the key that --key names");
         vivim.Run(register, RegisterAsync);
@@ -28,7 +29,7 @@ internal static class IdentityCommands
         context.Terminal.Show(
             new { did = person.Did.ToString(), keyDid = person.KeyDid.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
             ("did", person.Did), ("key", person.KeyDid), ("height", receipt.Height), ("transaction", receipt.TransactionId));
-        return VivimCommand.Success;
+        return ExitCodes.Success;
     }
 
     private static async Task<int> ShowAsync(CommandContext context, string who, CancellationToken cancellationToken)
@@ -36,7 +37,7 @@ internal static class IdentityCommands
         var did = context.People.Find(who);
         var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
         if (!identity.Found) throw new CommandFailedException("NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
-        var account = await context.Client.GetAccountAsync(Protocol.Identity.Did.Parse(identity.Did), cancellationToken);
+        var account = await context.Client.GetAccountAsync(Protocol.Keys.Did.Parse(identity.Did), cancellationToken);
         context.Terminal.Show(
             new
             {
@@ -54,6 +55,6 @@ internal static class IdentityCommands
             ("did", identity.Did), ("signing key", identity.SigningKey), ("rotation keys", identity.RotationKeys),
             ("registered at", identity.RegisteredAt), ("nonce", account.Nonce), ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewsAt}"),
             ("followers", account.Followers), ("following", account.Following));
-        return VivimCommand.Success;
+        return ExitCodes.Success;
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands;
 
@@ -9,7 +10,7 @@ internal static class KeyCommands
 {
     private sealed record KeyView(string Name, string Did, string KeyDid);
 
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var newName = new Argument<string>("NAME") { Description = "Letters, digits, '-', '_' or '.'" };
         var create = new Command("new", "Make a new key") { newName };
@@ -18,7 +19,7 @@ internal static class KeyCommands
             var name = context.Arguments.GetRequiredValue(newName);
             context.Keys.Create(name).Dispose();
             Show(context, name);
-            return Task.FromResult(VivimCommand.Success);
+            return Task.FromResult(ExitCodes.Success);
         });
 
         var shownName = new Argument<string?>("NAME") { Description = "The key's name; without it, the one --key names", Arity = ArgumentArity.ZeroOrOne };
@@ -26,14 +27,14 @@ internal static class KeyCommands
         vivim.Run(show, (context, _) =>
         {
             Show(context, context.Arguments.GetValue(shownName) ?? context.KeyName);
-            return Task.FromResult(VivimCommand.Success);
+            return Task.FromResult(ExitCodes.Success);
         });
 
         var list = new Command("list", "List all keys");
         vivim.Run(list, (context, _) =>
         {
             List(context);
-            return Task.FromResult(VivimCommand.Success);
+            return Task.FromResult(ExitCodes.Success);
         });
         return new Command("key", "Keys on this machine") { create, show, list };
     }

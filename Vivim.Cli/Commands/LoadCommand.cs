@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Load;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 
@@ -10,7 +11,7 @@ internal static class LoadCommand
 {
     private const int ReadAheadBytes = 1 << 16;
 
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var file = new Argument<FileInfo?>("FILE") { Description = "An edge list: each line 'a b' is one follow, a follows b", Arity = ArgumentArity.ZeroOrOne };
         var generate = new Option<SmallWorldGraph?>("--generate")
@@ -70,8 +71,8 @@ internal static class LoadCommand
             result,
             ("identities", result.Identities), ("submitted", result.Submitted), ("committed", result.Committed), ("rejected", result.Rejections is { } reasons ? $"{result.Rejected}: {string.Join(", ", reasons.Select(r => $"{r.Key} {r.Value}"))}" : result.Rejected), ("lost", result.Lost),
             ("seconds", result.Seconds), ("transactions/s", result.TxPerSecond), ("height", result.Height), ("state root", result.StateRoot));
-        if (result.IsComplete) return VivimCommand.Success;
+        if (result.IsComplete) return ExitCodes.Success;
         context.Terminal.Fail("NO_PROGRESS", "the node has committed nothing for five minutes; look at its log, then run the same command again to go on");
-        return VivimCommand.Failure;
+        return ExitCodes.Failure;
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Spectre.Console;
+using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -16,9 +17,9 @@ internal static class LogCommands
 
     private static readonly string[] LevelNames = ["debug", "info", "warning", "error"];
 
-    public static Command Build(VivimCommand vivim) => new("log", "What the nodes of a cluster log, for its operators") { Tail(vivim) };
+    public static Command Build(CommandRunner vivim) => new("log", "What the nodes of a cluster log, for its operators") { Tail(vivim) };
 
-    private static Command Tail(VivimCommand vivim)
+    private static Command Tail(CommandRunner vivim)
     {
         var node = new Option<string?>("--node-name") { Description = "Only records of this node, by its name in 'vivim nodes list'; by default of all nodes", HelpName = "NAME" };
         var level = new Option<string?>("--level") { Description = $"Only records of this level or above: {string.Join(", ", LevelNames)}", HelpName = "LEVEL" };

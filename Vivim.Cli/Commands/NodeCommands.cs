@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -6,7 +7,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim nodes list</c>: the nodes of a cluster and what runs on them.</summary>
 internal static class NodeCommands
 {
-    public static Command Build(VivimCommand vivim) => new("nodes", "The nodes of a cluster, for its operators")
+    public static Command Build(CommandRunner vivim) => new("nodes", "The nodes of a cluster, for its operators")
     {
         ClusterCommands.Operate(vivim, "list", "List the nodes and the validators that run on them", async (operation, context, cancellationToken) =>
             Show(context.Terminal, await operation.ListNodesAsync(cancellationToken))),

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Spectre.Console;
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -11,13 +12,13 @@ internal static class PoolCommands
 {
     private const uint LargestPage = 1_000;
 
-    public static Command Build(VivimCommand vivim) => new("pool", "The senders of waiting transactions, for the operators of a cluster")
+    public static Command Build(CommandRunner vivim) => new("pool", "The senders of waiting transactions, for the operators of a cluster")
     {
         Senders(vivim),
         Drop(vivim),
     };
 
-    private static Command Senders(VivimCommand vivim)
+    private static Command Senders(CommandRunner vivim)
     {
         var limit = new Option<int>("--limit", "-n") { Description = "Senders to list, those with the most places", DefaultValueFactory = _ => 50 };
         limit.Validators.Add(result =>
@@ -40,7 +41,7 @@ internal static class PoolCommands
         });
     }
 
-    private static Command Drop(VivimCommand vivim)
+    private static Command Drop(CommandRunner vivim)
     {
         var sender = new Argument<string>("DID") { Description = "The sender, as 'vivim pool senders' prints it" };
         sender.Validators.Add(result =>
@@ -56,7 +57,7 @@ internal static class PoolCommands
         });
     }
 
-    private static Command Operate(VivimCommand vivim, Command command, Func<PoolOperator, CommandContext, CancellationToken, Task> body) =>
+    private static Command Operate(CommandRunner vivim, Command command, Func<PoolOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(command, (client, key) => client.OperatePool(key), body);
 
     private static void Show(Terminal terminal, List<V1.PoolSender> senders, uint silent)

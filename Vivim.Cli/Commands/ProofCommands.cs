@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
@@ -10,9 +11,9 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim proof follow|verify</c>: fetch a proof of the graph, and check one without any node.</summary>
 internal static class ProofCommands
 {
-    public static Command Build(VivimCommand vivim) => new("proof", "Proofs that need no trust in a node") { Follow(vivim), Verify(vivim) };
+    public static Command Build(CommandRunner vivim) => new("proof", "Proofs that need no trust in a node") { Follow(vivim), Verify(vivim) };
 
-    private static Command Follow(VivimCommand vivim)
+    private static Command Follow(CommandRunner vivim)
     {
         var follower = IdentityCommands.Who("FOLLOWER");
         var followee = IdentityCommands.Who("FOLLOWEE");
@@ -31,11 +32,11 @@ internal static class ProofCommands
             var file = arguments.GetValue(target);
             if (file is not null) OutputFile.Write(file, edge.Proof.Span);
             ShowProven(context.Terminal, ProofFile.FromBytes(edge.Proof.Span), genesis, file);
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 
-    private static Command Verify(VivimCommand vivim)
+    private static Command Verify(CommandRunner vivim)
     {
         var proof = new Argument<FileInfo>("FILE") { Description = "The proof" };
         var trusted = GenesisCommand.Trusted();
@@ -47,7 +48,7 @@ internal static class ProofCommands
             var bytes = Read(file);
             var verified = await RefuseUnprovenAsync(() => Task.FromResult(Verified(bytes, genesis)));
             ShowProven(context.Terminal, verified, genesis, file: null);
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 

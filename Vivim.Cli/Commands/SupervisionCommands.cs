@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
@@ -15,9 +16,9 @@ internal static class SupervisionCommands
     /// <summary>Events from before that an operator sees who names no number.</summary>
     private const uint DefaultLast = 10;
 
-    public static Command Build(VivimCommand vivim) => new("supervision", "What happens to the actors of a cluster, for its operators") { Watch(vivim) };
+    public static Command Build(CommandRunner vivim) => new("supervision", "What happens to the actors of a cluster, for its operators") { Watch(vivim) };
 
-    private static Command Watch(VivimCommand vivim)
+    private static Command Watch(CommandRunner vivim)
     {
         var kinds = new Option<string[]>("--kind") { Description = $"Only events of this kind: {string.Join(", ", KindNames)}; may be repeated", HelpName = "KIND" };
         kinds.Validators.Add(static result =>

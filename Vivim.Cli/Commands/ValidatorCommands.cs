@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -8,17 +9,17 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim validators list|propose|approve</c>: who decides blocks, and how the authorities change that.</summary>
 internal static class ValidatorCommands
 {
-    public static Command Build(VivimCommand vivim)
+    public static Command Build(CommandRunner vivim)
     {
         var list = vivim.Run(new Command("list", "List the validators of the next heights, the jailed, and open proposals"), async (context, cancellationToken) =>
         {
             Show(context.Terminal, await context.Client.ListValidatorsAsync(cancellationToken));
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
         return new Command("validators", "The validators and their authorities") { list, Propose(vivim), Approve(vivim) };
     }
 
-    private static Command Propose(VivimCommand vivim)
+    private static Command Propose(CommandRunner vivim)
     {
         var validator = new Option<Did>("--validator") { Description = "The validator's did:key", HelpName = "DID", Required = true, CustomParser = static result => ParseKey(result.Tokens[0].Value, result) };
         var power = new Option<ulong>("--power") { Description = "Its voting power to be; 0 removes it", HelpName = "N", Required = true };
@@ -32,11 +33,11 @@ internal static class ValidatorCommands
                 new { proposer = authority.KeyDid.ToString(), proposalId = receipt.TransactionId, validator = subject.ToString(), power = wanted, height = receipt.Height },
                 ("proposer", authority.KeyDid), ("proposal", receipt.TransactionId), ("validator", subject), ("power", wanted), ("height", receipt.Height));
             context.Terminal.Remark($"the other validators approve it with: vivim validators approve {authority.KeyDid} {receipt.TransactionId}");
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 
-    private static Command Approve(VivimCommand vivim)
+    private static Command Approve(CommandRunner vivim)
     {
         var proposer = new Argument<Did>("PROPOSER") { Description = "The did:key of the authority that has proposed", CustomParser = static result => ParseKey(result.Tokens[0].Value, result) };
         var proposal = ChainCommands.Id("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
@@ -49,7 +50,7 @@ internal static class ValidatorCommands
             context.Terminal.Show(
                 new { approver = authority.KeyDid.ToString(), proposalId = id.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
                 ("approver", authority.KeyDid), ("proposal", id), ("height", receipt.Height), ("transaction", receipt.TransactionId));
-            return VivimCommand.Success;
+            return ExitCodes.Success;
         });
     }
 

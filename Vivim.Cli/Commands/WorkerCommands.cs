@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
@@ -15,7 +16,7 @@ internal static class WorkerCommands
 
     private static readonly Argument<string> Worker = new("WORKER") { Description = "The worker, as 'vivim workers list' prints it" };
 
-    public static Command Build(VivimCommand vivim) => new("workers", "The service workers of a cluster and their tasks, for its operators")
+    public static Command Build(CommandRunner vivim) => new("workers", "The service workers of a cluster and their tasks, for its operators")
     {
         Operate(vivim, new Command("list", "List the workers and how they are"), async (operation, context, cancellationToken) => List(context.Terminal, await operation.ListAsync(cancellationToken))),
         Operate(vivim, new Command("show", "Show a worker with its limits, schedules and last changes") { Worker }, async (operation, context, cancellationToken) =>
@@ -41,7 +42,7 @@ internal static class WorkerCommands
         Resolve(vivim),
     };
 
-    private static Command Scale(VivimCommand vivim)
+    private static Command Scale(CommandRunner vivim)
     {
         var type = new Argument<string>("TYPE") { Description = "The type of the workers" };
         var count = new Argument<string>("COUNT") { Description = "How many are to accept tasks; auto leaves it to the load" };
@@ -60,7 +61,7 @@ internal static class WorkerCommands
     /// <summary>0 for what the load asks; null for what is no count.</summary>
     private static uint? CountOf(string? text) => text == Automatic ? 0 : uint.TryParse(text, CultureInfo.InvariantCulture, out var count) && count > 0 ? count : null;
 
-    private static Command Tasks(VivimCommand vivim)
+    private static Command Tasks(CommandRunner vivim)
     {
         var phase = new Option<string?>("--phase") { Description = "Only these: intended, started, done, in-doubt or failed" };
         phase.AcceptOnlyFromAmong("intended", "started", "done", "in-doubt", "failed");
@@ -94,7 +95,7 @@ internal static class WorkerCommands
         });
     }
 
-    private static Command Resolve(VivimCommand vivim)
+    private static Command Resolve(CommandRunner vivim)
     {
         var task = new Argument<string>("TASK") { Description = "The task, as 'vivim workers tasks' prints it" };
         var decision = new Argument<string>("DECISION") { Description = "done: its effect has taken place; again: it has not, or does no harm twice" };
@@ -107,7 +108,7 @@ internal static class WorkerCommands
         });
     }
 
-    private static Command Operate(VivimCommand vivim, Command command, Func<WorkerOperator, CommandContext, CancellationToken, Task> body) =>
+    private static Command Operate(CommandRunner vivim, Command command, Func<WorkerOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(command, (client, key) => client.OperateWorkers(key), body);
 
     private static void List(Terminal terminal, V1.ListWorkersResponse answer) => terminal.Show(

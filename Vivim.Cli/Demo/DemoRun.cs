@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Load;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Proofs;
@@ -28,13 +29,15 @@ internal sealed class DemoRun : IDisposable
 
     private readonly string folder;
     private readonly GatewayProcess node;
+    private readonly OpenCommandLine open;
     private readonly Action<DemoStep> show;
     private Task<Outcome>? load;
     private string stateRoot = "";
 
     /// <param name="show">Called after each step.</param>
-    public DemoRun(string gateway, Action<DemoStep> show)
+    public DemoRun(string gateway, OpenCommandLine open, Action<DemoStep> show)
     {
+        this.open = open;
         this.show = show;
         folder = Directory.CreateTempSubdirectory("vivim-demo-").FullName;
         node = new GatewayProcess(gateway, folder);
@@ -166,7 +169,7 @@ internal sealed class DemoRun : IDisposable
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(TamperedPath, bytes, cancellationToken);
         var outcome = await CommandAsync(["proof", "verify", TamperedPath, "--genesis", GenesisPath], cancellationToken);
-        return outcome.ExitCode == VivimCommand.Failure
+        return outcome.ExitCode == ExitCodes.Failure
             ? outcome.Message
             : throw new CommandFailedException("NOT_REFUSED", $"the proof with its last byte changed was accepted");
     }
@@ -184,15 +187,15 @@ internal sealed class DemoRun : IDisposable
     }
 
     private static Outcome Succeeded(Outcome outcome) =>
-        outcome.ExitCode == VivimCommand.Success ? outcome : throw new CommandFailedException("COMMAND_FAILED", $"exit code {outcome.ExitCode}: {outcome.Message}");
+        outcome.ExitCode == ExitCodes.Success ? outcome : throw new CommandFailedException("COMMAND_FAILED", $"exit code {outcome.ExitCode}: {outcome.Message}");
 
     /// <summary>Runs a command line of this program against the node, as a shell would.</summary>
     private async Task<Outcome> CommandAsync(string[] command, CancellationToken cancellationToken)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var vivim = new VivimCommand(new KeyStore(Path.Combine(folder, "cli-keys")), output, error);
-        var exitCode = await vivim.RunAsync([.. command, "--json", "--node", node.Node.OriginalString], cancellationToken);
+        var vivim = open(new KeyStore(Path.Combine(folder, "cli-keys")), output, error);
+        var exitCode = await vivim([.. command, "--json", "--node", node.Node.OriginalString], cancellationToken);
         return new Outcome(exitCode, output.ToString(), error.ToString());
     }
 }

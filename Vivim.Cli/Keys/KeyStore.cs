@@ -1,3 +1,4 @@
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 

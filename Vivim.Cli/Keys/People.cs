@@ -1,5 +1,6 @@
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Keys;
 

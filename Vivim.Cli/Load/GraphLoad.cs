@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Vivim.Client;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Load;

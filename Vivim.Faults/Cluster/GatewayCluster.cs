@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Faults.Cluster;

@@ -1,3 +1,5 @@
+using Vivim.Faults.Processes;
+
 namespace Vivim.Faults.Cluster;
 
 /// <summary>The gateway that was built with this program.</summary>

@@ -1,6 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Faults.Judging;

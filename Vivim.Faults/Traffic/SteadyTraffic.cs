@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Vivim.Client;
+using Vivim.Faults.Processes;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 

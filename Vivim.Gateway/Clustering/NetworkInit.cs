@@ -1,8 +1,9 @@
 using Npgsql;
-using Vivim.Chain.Consensus;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
-using Vivim.Protocol.Identity;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Keys;
+using Vivim.Storage.Postgres;
 
 namespace Vivim.Gateway.Clustering;
 

@@ -1,7 +1,7 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Workers;
-using Vivim.Ledger.Backups;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Gateway.Configuration;
 

@@ -1,7 +1,7 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Workers;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Configuration;
 

@@ -4,8 +4,9 @@ using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Consensus;
 using Vivim.Gateway.Node;
-using Vivim.Ledger.Backups;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Gateway.Configuration;
 

@@ -2,8 +2,8 @@ using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
 using Vivim.Gateway.Node;
 using Vivim.Gateway.Workers;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Gateway.Configuration;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.Ledger;
 using Vivim.Protocol;
 

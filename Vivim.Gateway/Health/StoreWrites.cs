@@ -1,4 +1,4 @@
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Health;
 

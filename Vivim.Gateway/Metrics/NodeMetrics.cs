@@ -3,9 +3,9 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Vivim.Chain.Pool;
 using Vivim.Gateway.Node;
-using Vivim.Ledger.Backups;
-using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Metrics;
 

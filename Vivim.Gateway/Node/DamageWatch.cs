@@ -1,4 +1,5 @@
 using Vivim.Ledger.Storage;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
-using Vivim.Chain.Consensus;
 using Vivim.Gateway.Configuration;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Node;

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Vivim.Chain.Ledger;
 using Vivim.Gateway.Configuration;
-using Vivim.Ledger.Backups;
-using Vivim.Ledger.Storage.Sqlite;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 

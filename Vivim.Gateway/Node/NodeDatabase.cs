@@ -1,9 +1,10 @@
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Vivim.Actors.Workers;
-using Vivim.Chain.Consensus;
 using Vivim.Gateway.Configuration;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Ledger.Storage;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 

@@ -1,12 +1,13 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Node;

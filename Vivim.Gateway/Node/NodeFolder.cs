@@ -1,7 +1,7 @@
 using Vivim.Gateway.Configuration;
-using Vivim.Ledger.Backups;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 

@@ -21,12 +21,12 @@ using Vivim.Gateway.Workers;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 

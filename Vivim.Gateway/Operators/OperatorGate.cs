@@ -2,7 +2,8 @@ using System.Net;
 using Grpc.Core;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 
 namespace Vivim.Gateway.Operators;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Operators;
 

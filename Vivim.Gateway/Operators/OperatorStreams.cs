@@ -1,6 +1,6 @@
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Operators;
 

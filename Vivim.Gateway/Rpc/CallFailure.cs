@@ -4,6 +4,7 @@ using Akka.Streams;
 using Grpc.Core;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Storage;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Rpc;
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vivim.Gateway.Node;
 using Vivim.Ledger;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 

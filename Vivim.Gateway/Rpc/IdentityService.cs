@@ -3,7 +3,7 @@ using Vivim.Gateway.Node;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 

@@ -3,10 +3,9 @@ using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Vivim.Actors;
 using Vivim.Chain.Consensus;
-using Vivim.Chain.Sync;
 using Vivim.Gateway.Node;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;

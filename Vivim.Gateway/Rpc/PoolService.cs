@@ -4,7 +4,7 @@ using Grpc.Core;
 using Vivim.Chain.Pool;
 using Vivim.Gateway.Node;
 using Vivim.Gateway.Operators;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,5 +1,5 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Gateway.Rpc;
@@ -10,7 +10,7 @@ internal static class RequestValues
     /// <summary>Digits of the id of a W3C trace.</summary>
     private const int CorrelationIdLength = 32;
 
-    public static Did Did(string text) => Protocol.Identity.Did.TryParse(text, out var did) ? did : throw RpcErrors.InvalidArgument("a DID is did:vivim:b… or did:key:z6Mk… (Ed25519)");
+    public static Did Did(string text) => Protocol.Keys.Did.TryParse(text, out var did) ? did : throw RpcErrors.InvalidArgument("a DID is did:vivim:b… or did:key:z6Mk… (Ed25519)");
 
     public static Did RegisteredDid(string text) => Did(text) is { Method: DidMethod.Vivim } did ? did : throw RpcErrors.InvalidArgument("a did:vivim is needed here, not a did:key");
 

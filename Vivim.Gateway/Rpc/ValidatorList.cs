@@ -1,7 +1,6 @@
 using Vivim.Ledger;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;

@@ -2,7 +2,6 @@ using System.Globalization;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Node;
-using Vivim.Ledger.Backups;
 
 namespace Vivim.Gateway.Workers;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Gateway.Workers;

@@ -1,5 +1,5 @@
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Workers;
 

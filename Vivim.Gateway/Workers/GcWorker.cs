@@ -1,8 +1,7 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Configuration;
-using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Workers;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
-using Vivim.Ledger.Storage;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Events;

@@ -1,7 +1,6 @@
 using Vivim.Ledger.State;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;

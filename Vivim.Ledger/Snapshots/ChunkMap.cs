@@ -1,6 +1,6 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
 
 namespace Vivim.Ledger.Snapshots;

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
@@ -6,6 +7,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using NSec.Cryptography;
-using Vivim.Protocol.Identity;
 
 namespace Vivim.Protocol.Keys;
 

@@ -1,6 +1,5 @@
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 

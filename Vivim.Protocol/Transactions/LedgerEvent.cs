@@ -1,6 +1,6 @@
 using System.Globalization;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions;
 

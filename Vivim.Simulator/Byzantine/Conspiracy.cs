@@ -1,6 +1,7 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using Vivim.Simulator.Faults;
 using Vivim.Simulator.Nodes;
 

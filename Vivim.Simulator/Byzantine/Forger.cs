@@ -2,7 +2,9 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Simulator.Nodes;
+using Vivim.Simulator.Time;
 
 namespace Vivim.Simulator.Byzantine;
 

@@ -1,8 +1,10 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using Vivim.Simulator.Faults;
 using Vivim.Simulator.Nodes;
+using Vivim.Simulator.Time;
 
 namespace Vivim.Simulator.Byzantine;
 
@@ -10,7 +12,7 @@ namespace Vivim.Simulator.Byzantine;
 /// A node that lies. It runs the same cores as others, so that it knows what is going on, but says something else, and what it says is bound by
 /// nothing but its key. What it does is a list of <see cref="Fault"/>s, all at once.
 /// </summary>
-internal sealed class Traitor
+internal sealed class Traitor : ITraitor
 {
     private const int TickInterval = 300;
 
@@ -37,18 +39,19 @@ internal sealed class Traitor
     /// <summary>Makes liars of those whom the plan calls so.</summary>
     public static void Assign(World world, FaultPlan plan)
     {
+        var traitors = new Dictionary<int, Traitor>();
         foreach (var liar in plan.Liars)
         {
             var lying = world.Nodes[liar];
             var traitor = new Traitor(world, lying, [.. plan.Faults.Where(fault => fault.IsByzantine && fault.Node == liar)]);
-            lying.Traitor = traitor;
+            lying.Traitor = traitors[liar] = traitor;
             world.Oracle.Distrust(liar, lying.Key.PublicKey);
             world.Agenda.After(traitor.random.Between(0, TickInterval), traitor.Tick);
         }
 
         if (plan.Faults.FirstOrDefault(fault => fault.Kind == FaultKind.Fork) is not { } fork) return;
         var conspiracy = new Conspiracy(world, fork);
-        foreach (var fault in plan.Faults.Where(fault => fault.Kind == FaultKind.Fork)) world.Nodes[fault.Node].Traitor!.Conspiracy = conspiracy;
+        foreach (var fault in plan.Faults.Where(fault => fault.Kind == FaultKind.Fork)) traitors[fault.Node].Conspiracy = conspiracy;
     }
 
     /// <summary>What the node's own cores want said.</summary>

@@ -1,5 +1,7 @@
 using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Nodes;
+using Vivim.Simulator.Time;
+using Vivim.Simulator.Transactions;
 
 namespace Vivim.Simulator.Clients;
 

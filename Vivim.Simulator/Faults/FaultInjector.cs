@@ -1,3 +1,4 @@
+using Vivim.Simulator.Nodes;
 using Vivim.Simulator.Storage;
 
 namespace Vivim.Simulator.Faults;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vivim.Simulator.Transactions;
 
 namespace Vivim.Simulator.Faults;
 
@@ -21,7 +22,7 @@ internal enum Honesty
 internal sealed record FaultPlan(int Validators, ulong Heights, long WildTime, Honesty Honesty, IReadOnlyList<Fault> Faults)
 {
     /// <summary>All nodes: the validators of the genesis, and those that join.</summary>
-    public int Nodes => Validators + (SetChange is null ? 0 : Clients.Authorities.Guests);
+    public int Nodes => Validators + (SetChange is null ? 0 : Authorities.Guests);
 
     /// <summary>When the set begins to change; null when it stays.</summary>
     public Fault? SetChange => Faults.FirstOrDefault(fault => fault.Kind == FaultKind.SetChange);

@@ -1,4 +1,6 @@
 using Vivim.Simulator.Oracle;
+using Vivim.Simulator.Time;
+using Vivim.Simulator.Transactions;
 
 namespace Vivim.Simulator.Faults;
 
@@ -41,7 +43,7 @@ internal static class PlanMaker
         }
 
         if (setChanges || (honesty != Honesty.TooManyLiars && validators is >= 4 and <= 10 && random.Chance(60))) faults.Add(new Fault(FaultKind.SetChange, random.Between(500, 2_000), 0, 0, 0));
-        var nodes = validators + (faults.Exists(fault => fault.Kind == FaultKind.SetChange) ? Clients.Authorities.Guests : 0);
+        var nodes = validators + (faults.Exists(fault => fault.Kind == FaultKind.SetChange) ? Authorities.Guests : 0);
 
         // Long troubles make many rounds, and only in these the rules about locks matter.
         if (!forks && random.Chance(300))

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Vivim.Simulator.Faults;
 using Vivim.Simulator.Oracle;
+using Vivim.Simulator.Runs;
 
 namespace Vivim.Simulator.Mutants;
 
@@ -12,7 +13,8 @@ internal sealed class MutantRunner : IDisposable
     private const int Validators = 4;
     private const ulong Heights = 20;
 
-    private static readonly string[] Projects = ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Actors", "Vivim.Chain", "Vivim.Simulator"];
+    private static readonly string[] Projects =
+        ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Simulator"];
     private static readonly string[] BuildFiles = ["Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig"];
     private static readonly JsonSerializerOptions JsonForm = new(JsonSerializerDefaults.Web);
 

@@ -7,7 +7,7 @@ internal static class MutantTable
     private const string Validator = "Vivim.Chain/Consensus/ValidatorCore.cs";
     private const string Proposals = "Vivim.Chain/Consensus/ValidatorCore.Proposals.cs";
     private const string Votes = "Vivim.Chain/Consensus/VoteKeeper.cs";
-    private const string Row = "Vivim.Chain/Consensus/SignerRow.cs";
+    private const string Row = "Vivim.Protocol/Consensus/SignerRow.cs";
     private const string Sync = "Vivim.Chain/Sync/SyncCore.cs";
     private const string Pool = "Vivim.Chain/Pool/PoolCore.cs";
     private const string Evidence = "Vivim.Ledger/Execution/EvidenceRules.cs";

@@ -4,7 +4,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Oracle;
 using Vivim.Simulator.Storage;

@@ -1,9 +1,9 @@
-using Vivim.Chain.Sync;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
-using Vivim.Simulator.Byzantine;
 using Vivim.Simulator.Keys;
 using Vivim.Simulator.Storage;
+using Vivim.Simulator.Time;
 
 namespace Vivim.Simulator.Nodes;
 
@@ -23,7 +23,7 @@ internal sealed class Node
         Key = key;
         random = world.Stream(100 + (ulong)index);
         Disk = new Disk(world.Agenda, random, PowerFails);
-        SignerFile.Create(key.PublicKey, Vivim.Chain.Consensus.SignerRow.Initial);
+        SignerFile.Create(key.PublicKey, SignerRow.Initial);
     }
 
     public int Index { get; }
@@ -52,7 +52,7 @@ internal sealed class Node
     public int TimerSpeed { get; set; } = 1_000;
 
     /// <summary>Takes over what the node says, when it lies.</summary>
-    public Traitor? Traitor { get; set; }
+    public ITraitor? Traitor { get; set; }
 
     public LedgerShell Ledger { get; private set; } = null!;
 

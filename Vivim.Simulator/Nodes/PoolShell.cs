@@ -2,7 +2,7 @@ using Vivim.Chain.Pool;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Storage;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Simulator.Nodes;
 

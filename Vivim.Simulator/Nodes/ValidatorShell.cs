@@ -2,8 +2,10 @@ using Vivim.Chain.Consensus;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Simulator.Oracle;
 using Vivim.Simulator.Storage;
+using Vivim.Simulator.Time;
 
 namespace Vivim.Simulator.Nodes;
 

@@ -1,4 +1,5 @@
-using Vivim.Chain.Consensus;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Simulator.Storage;

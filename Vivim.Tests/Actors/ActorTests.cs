@@ -2,16 +2,14 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.TestKit.Xunit2;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Pool;
 using Vivim.Ledger;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 

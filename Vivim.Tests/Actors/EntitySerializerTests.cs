@@ -1,4 +1,4 @@
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 
 namespace Vivim.Tests.Actors;
 

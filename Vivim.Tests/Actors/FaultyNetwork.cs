@@ -3,6 +3,7 @@ using Vivim.Chain.Consensus;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Actors;
 

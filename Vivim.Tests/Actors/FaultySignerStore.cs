@@ -1,4 +1,4 @@
-using Vivim.Chain.Consensus;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 
 namespace Vivim.Tests.Actors;

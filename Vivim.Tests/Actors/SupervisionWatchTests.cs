@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.TestKit.Xunit2;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Tests.Gateway;
 

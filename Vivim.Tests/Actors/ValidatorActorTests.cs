@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Actors;
 

@@ -1,7 +1,7 @@
-using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Actors;
 

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Microsoft.Data.Sqlite;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Actors;
 

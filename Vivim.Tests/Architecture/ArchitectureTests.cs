@@ -10,7 +10,11 @@ namespace Vivim.Tests.Architecture;
 public sealed class ArchitectureTests
 {
     /// <summary>From the top: a project may reference only those above it.</summary>
-    private static readonly string[] Layers = ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Actors", "Vivim.Chain", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults"];
+    private static readonly string[] Layers =
+    [
+        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Gateway", "Vivim.Cli",
+        "Vivim.Simulator", "Vivim.Faults",
+    ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
 
@@ -30,7 +34,8 @@ public sealed class ArchitectureTests
     {
         var above = project switch
         {
-            "Vivim.Cli" or "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
+            "Vivim.Cli" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage"],
+            "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
             _ => Layers.TakeWhile(name => name != project),
         };
@@ -101,8 +106,8 @@ public sealed class ArchitectureTests
     public void Nothing_is_printed_past_the_place_that_makes_it_printable()
     {
         string[] outputs = ["System.Console", "System.IO.TextWriter", "Spectre.Console.AnsiConsole", "Spectre.Console.IAnsiConsole", "Spectre.Console.AnsiConsoleExtensions", "Spectre.Console.Markup"];
-        string[] places = ["Vivim.Cli.Terminal", "Vivim.Cli.Page", "Vivim.Cli.PrintableWriter", "Vivim.Cli.StandardWriter", "Vivim.Cli.ProgressBars", "Vivim.Cli.VivimCommand", "Program"];
-        var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.FullName)).ToList();
+        string[] places = ["Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program"];
+        var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.Name)).ToList();
         Assert.Contains(commands, t => t.FullName == "Vivim.Cli.Commands.EventsCommand");
         Assert.Empty(commands.SelectMany(t => UsesOf(t, outputs)));
 
@@ -123,7 +128,7 @@ public sealed class ArchitectureTests
             "System.Security.Cryptography.X509Certificates.X509CertificateLoader.LoadPkcs12FromFile",
             "System.Security.Cryptography.X509Certificates.X509Certificate2.CreateFromPemFile",
         ];
-        string[] projects = ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Actors", "Vivim.Chain", "Vivim.Gateway", "Vivim.Cli"];
+        var projects = Layers.Except(["Vivim.Simulator", "Vivim.Faults"]);
         Assert.NotEmpty(UsesOf(Types("Vivim.Protocol").Single(t => t.FullName == "Vivim.Protocol.RegularFile"), readers));
         Assert.Empty(projects.SelectMany(Types).Where(t => t.FullName != "Vivim.Protocol.RegularFile").SelectMany(t => UsesOf(t, readers)));
     }

@@ -1,8 +1,8 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger;
-using Vivim.Ledger.Backups;
 using Vivim.Ledger.State;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Backups;

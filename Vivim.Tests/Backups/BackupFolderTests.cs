@@ -2,8 +2,8 @@ using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using FsCheck.Xunit;
-using Vivim.Ledger.Backups;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Backups;
 

@@ -3,7 +3,7 @@ using Akka.Cluster;
 using Akka.TestKit.Xunit2;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Sync;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Gateway;
 

@@ -2,7 +2,6 @@ using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;

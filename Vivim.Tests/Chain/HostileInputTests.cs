@@ -6,8 +6,8 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain;

@@ -1,6 +1,6 @@
 using Vivim.Chain.Pool;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 

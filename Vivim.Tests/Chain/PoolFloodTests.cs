@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Xunit;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Ledger;

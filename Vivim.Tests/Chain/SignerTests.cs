@@ -2,10 +2,12 @@ using FsCheck;
 using FsCheck.Fluent;
 using FsCheck.Xunit;
 using Vivim.Chain.Consensus;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Chain;
 

@@ -1,6 +1,6 @@
 using Vivim.Chain.Sync;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain;

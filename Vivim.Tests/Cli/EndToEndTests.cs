@@ -2,11 +2,12 @@ using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Tests.Gateway;
@@ -40,7 +41,7 @@ public sealed class NodeFixture : IAsyncLifetime
     public async Task<JsonElement> DoAsync(string command)
     {
         var (exitCode, output, error) = await RunAsync(command);
-        Assert.True(exitCode == VivimCommand.Success, $"{command}: exit code {exitCode}, {error}");
+        Assert.True(exitCode == ExitCodes.Success, $"{command}: exit code {exitCode}, {error}");
         return JsonDocument.Parse(output).RootElement;
     }
 
@@ -48,7 +49,7 @@ public sealed class NodeFixture : IAsyncLifetime
     public async Task<string?> ReasonOfAsync(string command)
     {
         var (exitCode, output, error) = await RunAsync(command);
-        Assert.Equal((VivimCommand.Failure, ""), (exitCode, output));
+        Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
         return JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString();
     }
 
@@ -259,7 +260,7 @@ public sealed class DemoTests
     public async Task Every_step_of_the_demonstration_passes()
     {
         var steps = new List<DemoStep>();
-        using var demo = new DemoRun(GatewayProcess.Find(), steps.Add);
+        using var demo = new DemoRun(GatewayProcess.Find(), VivimCommand.Open, steps.Add);
 
         Assert.True(await demo.RunAsync(CancellationToken.None), steps.LastOrDefault()?.Detail);
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Tests.Gateway;
@@ -67,14 +68,14 @@ public sealed class FourValidatorsTests : IDisposable
 
         await node.KillAsync();
         await stop.CancelAsync();
-        Assert.Equal(VivimCommand.Failure, (await load).ExitCode);
+        Assert.Equal(ExitCodes.Failure, (await load).ExitCode);
         return height;
     }
 
     private async Task<JsonElement> DoAsync(NodeProcess node, string command)
     {
         var (exitCode, output, error) = await RunAsync(node, command, CancellationToken.None);
-        Assert.True(exitCode == VivimCommand.Success, $"{command}: exit code {exitCode}, {error}");
+        Assert.True(exitCode == ExitCodes.Success, $"{command}: exit code {exitCode}, {error}");
         return JsonDocument.Parse(output).RootElement;
     }
 

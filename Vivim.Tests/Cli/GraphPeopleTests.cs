@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Vivim.Cli.Load;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Cli;

@@ -3,9 +3,10 @@ using System.Text;
 using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
-using Vivim.Ledger.Backups;
+using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
+using Vivim.Storage.Backups;
 using Vivim.Tests.Ledger;
 using Vivim.Tests.Protocol;
 
@@ -45,7 +46,7 @@ public sealed class HostileFileTests : IDisposable
 
         var (exitCode, output, error) = await RunAsync([.. line.Split(' '), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
 
-        Assert.Equal((VivimCommand.Failure, ""), (exitCode, output));
+        Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
         Assert.Contains(file, error, StringComparison.Ordinal);
         Assert.Contains(kind != "large" ? $"is a {kind}, not a regular file" : command.StartsWith("load", StringComparison.Ordinal) ? "line 1: a line has at most" : "has more than ", error, StringComparison.Ordinal);
     }
@@ -61,7 +62,7 @@ public sealed class HostileFileTests : IDisposable
 
         var (exitCode, _, error) = await RunAsync([.. command.Replace("FILE", file, StringComparison.Ordinal).Split(' '), "--node", Nowhere]);
 
-        Assert.Equal(VivimCommand.Failure, exitCode);
+        Assert.Equal(ExitCodes.Failure, exitCode);
         Assert.Contains($"{file} has mode 0640, so that others can use it too: make it yours alone with: chmod 600 {file}", error, StringComparison.Ordinal);
     }
 
@@ -88,7 +89,7 @@ public sealed class HostileFileTests : IDisposable
         var line = command.Replace("FILE", file, StringComparison.Ordinal).Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
         var (exitCode, _, error) = await RunAsync([.. line.Split(' '), "--node", node.Address]);
 
-        Assert.Equal(VivimCommand.Failure, exitCode);
+        Assert.Equal(ExitCodes.Failure, exitCode);
         Assert.Contains($"{file} exists already", error, StringComparison.Ordinal);
         Assert.Equal(before, await File.ReadAllBytesAsync(file));
     }
@@ -98,7 +99,7 @@ public sealed class HostileFileTests : IDisposable
     {
         await using var node = await HostileNode.StartAsync(Hostility.Plausible);
         var file = folder.PathOf("kept");
-        Assert.Equal(VivimCommand.Success, (await RunAsync("genesis", "show", "-o", file, "--node", node.Address)).ExitCode);
+        Assert.Equal(ExitCodes.Success, (await RunAsync("genesis", "show", "-o", file, "--node", node.Address)).ExitCode);
         Assert.Equal(await File.ReadAllBytesAsync(folder.PathOf("genesis")), await File.ReadAllBytesAsync(file));
         Assert.Equal(Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file)), (await RunAsync("genesis", "show", "--node", node.Address)).Output);
     }
@@ -148,7 +149,7 @@ public sealed class HostileFileTests : IDisposable
     public async Task A_password_in_a_nodes_address_is_refused_and_not_repeated(string address)
     {
         var (exitCode, _, error) = await RunAsync("status", "--node", address);
-        Assert.Equal(VivimCommand.Usage, exitCode);
+        Assert.Equal(ExitCodes.Usage, exitCode);
         Assert.DoesNotContain("secret", error, StringComparison.Ordinal);
     }
 
@@ -158,7 +159,7 @@ public sealed class HostileFileTests : IDisposable
         foreach (var line in (string[][])[["status", HostileNode.Text], ["key", "show", HostileNode.Text], ["load", "graph", HostileNode.Text], ["events", "--type", HostileNode.Text], ["status", "--node", HostileNode.Text]])
         {
             var (exitCode, output, error) = await RunAsync(line);
-            Assert.NotEqual(VivimCommand.Success, exitCode);
+            Assert.NotEqual(ExitCodes.Success, exitCode);
             foreach (var printed in (output + error).Split('\n')) Assert.Empty(ForbiddenCharacters.In(printed));
         }
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Tests.Protocol;
 
 namespace Vivim.Tests.Cli;
@@ -99,7 +100,7 @@ public sealed class HostileNodeTests : IDisposable
             AssertHarmless(command, output);
             AssertHarmless(command, error);
             if (json) Assert.All(output.Split('\n', StringSplitOptions.RemoveEmptyEntries), printed => JsonDocument.Parse(printed));
-            if (hostility == Hostility.Refusing) Assert.True(exitCode == VivimCommand.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
+            if (hostility == Hostility.Refusing) Assert.True(exitCode == ExitCodes.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
             if (hostility == Hostility.Plausible && Showing.Contains(command)) Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
         }));
     }
@@ -115,7 +116,7 @@ public sealed class HostileNodeTests : IDisposable
 
         var (exitCode, output, error) = await RunAsync(keys, [.. command.Split(' '), "--key", "me", "--node", node.Address, "--json"], Patience);
 
-        Assert.True(exitCode == VivimCommand.Success, error);
+        Assert.True(exitCode == ExitCodes.Success, error);
         Assert.InRange(JsonDocument.Parse(output).RootElement.GetProperty(list).GetArrayLength(), most, most + 1);
     }
 

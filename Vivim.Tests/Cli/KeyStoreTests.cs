@@ -1,7 +1,7 @@
-using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Cli;
 

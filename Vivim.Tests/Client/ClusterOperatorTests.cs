@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Ledger;
 using Vivim.Tests.Protocol;

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Vivim.Client;
 using Vivim.Ledger;
-using Vivim.Ledger.Snapshots;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Snapshots;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using Xunit.Abstractions;
 

@@ -7,11 +7,11 @@ using Vivim.Ledger;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Snapshots;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Damage;

@@ -2,8 +2,8 @@ using Microsoft.Data.Sqlite;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Blocks;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Damage;

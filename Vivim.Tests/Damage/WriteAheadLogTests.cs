@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Damage;
 

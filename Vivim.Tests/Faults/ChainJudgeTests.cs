@@ -1,7 +1,7 @@
 using Vivim.Faults.Judging;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Ledger;
 

@@ -5,7 +5,7 @@ using Google.Rpc;
 using Grpc.Core;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
-using Vivim.Protocol.Identity;
+using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -327,7 +327,7 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         using var error = new StringWriter();
         var exitCode = await new VivimCommand(new KeyStore("no-keys"), TextWriter.Null, error).RunAsync(["chain", "verify", "--json", "--node", nodes.Fast.Grpc.OriginalString]);
         var told = JsonDocument.Parse(error.ToString()).RootElement.GetProperty("error");
-        Assert.Equal((VivimCommand.Failure, "BLOCK_PRUNED"), (exitCode, told.GetProperty("reason").GetString()));
+        Assert.Equal((ExitCodes.Failure, "BLOCK_PRUNED"), (exitCode, told.GetProperty("reason").GetString()));
         Assert.Contains("name a node that has them with --node", told.GetProperty("message").GetString(), StringComparison.Ordinal);
     }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Vivim.Faults;
 using Vivim.Faults.Postgres;
+using Vivim.Faults.Processes;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;

@@ -5,9 +5,10 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway;
@@ -59,7 +60,7 @@ public sealed class AdministeredNode : IAsyncLifetime, IDisposable
     internal async Task<string> DoAsync(params string[] command)
     {
         var (exitCode, output, error) = await RunAsync([.. command, "--key", OwnKeyFile]);
-        Assert.True(exitCode == VivimCommand.Success, $"{string.Join(' ', command)}: exit code {exitCode}, {error}");
+        Assert.True(exitCode == ExitCodes.Success, $"{string.Join(' ', command)}: exit code {exitCode}, {error}");
         return output;
     }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Grpc.Core;
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Tokens;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Tests.Gateway;

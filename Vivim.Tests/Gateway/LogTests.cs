@@ -3,6 +3,7 @@ using Google.Rpc;
 using Grpc.Core;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -140,7 +141,7 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         using var output = new StringWriter();
         using var error = new StringWriter();
         var code = await new VivimCommand(new KeyStore(Path.GetTempPath()), output, error).RunAsync(["log", "tail", .. options, "--json", "--key", KeyFile, "--node", node.Grpc.OriginalString]);
-        Assert.True(code == VivimCommand.Success, error.ToString());
+        Assert.True(code == ExitCodes.Success, error.ToString());
         return [.. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
     }
 }

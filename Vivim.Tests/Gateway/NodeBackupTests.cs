@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.Json;
-using Vivim.Chain.Consensus;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
-using Vivim.Ledger.Backups;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway;
@@ -201,7 +202,7 @@ public sealed class NodeBackupTests : IDisposable
     private async Task<JsonElement> RunAsync(NodeProcess? node, params string[] command)
     {
         var (exitCode, output, error) = await CommandAsync(node, command);
-        Assert.True(exitCode == VivimCommand.Success, $"{string.Join(' ', command)}: {error}");
+        Assert.True(exitCode == ExitCodes.Success, $"{string.Join(' ', command)}: {error}");
         return JsonDocument.Parse(output).RootElement;
     }
 
@@ -210,7 +211,7 @@ public sealed class NodeBackupTests : IDisposable
     private async Task<string> FailAsync(NodeProcess? node, params string[] command)
     {
         var (exitCode, _, error) = await CommandAsync(node, command);
-        Assert.Equal(VivimCommand.Failure, exitCode);
+        Assert.Equal(ExitCodes.Failure, exitCode);
         return error;
     }
 

@@ -5,7 +5,7 @@ using Grpc.Reflection.V1Alpha;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;

@@ -4,7 +4,8 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Operators;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 using Vivim.Tests.Ledger;
 using Vivim.Tests.Protocol;
 

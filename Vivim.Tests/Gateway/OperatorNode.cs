@@ -1,14 +1,15 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Ledger.Execution;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Gateway;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Faults.Postgres;
 using Vivim.Protocol.Keys;
 
@@ -69,7 +70,7 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
 
         await Eventually.Async(() => Task.FromResult(output.ToString().Contains("member-removed", StringComparison.Ordinal)));
         await stop.CancelAsync();
-        Assert.Equal(VivimCommand.Success, await watching);
+        Assert.Equal(ExitCodes.Success, await watching);
         var lines = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, lines.Length);
         Assert.Matches($@"^\d\d:\d\d:\d\d\.\d{{3}} node1 +member-up      {address}$", lines[0]);

@@ -5,6 +5,7 @@ using Vivim.Chain.Sync;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Gateway;
 

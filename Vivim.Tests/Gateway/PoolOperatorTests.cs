@@ -1,6 +1,6 @@
 using System.Net;
 using Grpc.Core;
-using Vivim.Cli;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Keys;
@@ -66,7 +66,7 @@ public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<
         }
 
         Assert.Equal(0, (await fixture.DoJsonAsync("pool", "drop", flooder.KeyDid.ToString())).GetProperty("dropped").GetInt32());
-        Assert.Equal(VivimCommand.Usage, (await fixture.RunAsync("pool", "drop", "x")).ExitCode);
+        Assert.Equal(ExitCodes.Usage, (await fixture.RunAsync("pool", "drop", "x")).ExitCode);
         var refusal = await Assert.ThrowsAsync<VivimException>(() => fixture.Node.Client.OperatePool(fixture.Own).ListSendersAsync(1_001));
         Assert.Equal("INVALID_ARGUMENT", refusal.Reason);
         refusal = await Assert.ThrowsAsync<VivimException>(() => fixture.Node.Client.OperatePool(fixture.Own).ListSendersAsync(1, "x"));

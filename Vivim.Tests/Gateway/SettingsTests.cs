@@ -3,7 +3,7 @@ using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Gateway.Configuration;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Tests.Protocol;
 
 namespace Vivim.Tests.Gateway;

@@ -15,8 +15,8 @@ using Vivim.Gateway.Metrics;
 using Vivim.Gateway.Node;
 using Vivim.Gateway.Operators;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway;

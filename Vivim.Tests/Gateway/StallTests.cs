@@ -1,5 +1,4 @@
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Ledger;
 

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Gateway;
 

@@ -4,10 +4,9 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Gateway.Workers;
 using Vivim.Protocol;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.State;
 using Vivim.Tests.Ledger;
 

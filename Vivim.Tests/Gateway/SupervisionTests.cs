@@ -3,7 +3,7 @@ using Grpc.Core;
 using Vivim.Actors.Supervision;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
-using Vivim.Protocol.Identity;
+using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -87,7 +87,7 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
         Assert.Superset(new HashSet<string>(["/", "/system/sharding/pool/3/3"]), all.ToHashSet());
 
         var (exitCode, _, error) = await fixture.RunAsync("actor", "hierarchy", "-s", "/user/nobody", "--key", fixture.OwnKeyFile);
-        Assert.Equal((VivimCommand.Failure, "There is no actor /user/nobody on this node now.\n"), (exitCode, error));
+        Assert.Equal((ExitCodes.Failure, "There is no actor /user/nobody on this node now.\n"), (exitCode, error));
     }
 
     [Fact]
@@ -101,17 +101,17 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
         Assert.Equal(0, node.GetProperty("silent").GetArrayLength());
 
         var (exitCode, _, error) = await fixture.RunAsync("cluster-sharding", "region-stats", "-r", "pols", "--key", fixture.OwnKeyFile);
-        Assert.Equal((VivimCommand.Failure, "This node has no shard region of the type 'pols'; it has: block-makers, pool, validators, workers.\n"), (exitCode, error));
+        Assert.Equal((ExitCodes.Failure, "This node has no shard region of the type 'pols'; it has: block-makers, pool, validators, workers.\n"), (exitCode, error));
     }
 
     [Fact]
     public async Task Requests_that_make_no_sense_are_refused_with_a_sentence()
     {
         var (exitCode, _, error) = await fixture.RunAsync("supervision", "watch", "--last", "1001", "--key", fixture.OwnKeyFile);
-        Assert.Equal(VivimCommand.Failure, exitCode);
+        Assert.Equal(ExitCodes.Failure, exitCode);
         Assert.EndsWith("\n1001 events from before, at most 1000 are allowed.\n", error, StringComparison.Ordinal);
         (exitCode, _, error) = await fixture.RunAsync("supervision", "watch", "--kind", "explosion", "--key", fixture.OwnKeyFile);
-        Assert.Equal(VivimCommand.Usage, exitCode);
+        Assert.Equal(ExitCodes.Usage, exitCode);
         Assert.Contains("'explosion' is not a kind of supervision event", error, StringComparison.Ordinal);
         var operation = fixture.Node.Client.Operate(fixture.Own);
         var refused = await Assert.ThrowsAsync<Vivim.Client.VivimException>(async () =>
@@ -139,7 +139,7 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
         }
 
         await stop.CancelAsync();
-        Assert.Equal(VivimCommand.Success, await watching);
+        Assert.Equal(ExitCodes.Success, await watching);
         return [.. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
     }
 

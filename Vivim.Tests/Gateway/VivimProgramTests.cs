@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Vivim.Cli;
+using Vivim.Cli.Output;
 
 namespace Vivim.Tests.Gateway;
 
@@ -27,16 +27,16 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
         // Head ends when it has its line.
         var (output, error) = await ShellAsync($"vivim {command} | head -n 1 > /dev/null; echo ${{PIPESTATUS[0]}}");
 
-        Assert.Equal(($"{VivimCommand.ReaderGone}\n", ""), (output, error));
+        Assert.Equal(($"{ExitCodes.ReaderGone}\n", ""), (output, error));
     }
 
     [LinuxTheory]
-    [InlineData("status > /dev/full", VivimCommand.Failure, "The output cannot be written: No space left on device.\n")]
-    [InlineData("status --json > /dev/full", VivimCommand.Failure, "{\"error\":{\"reason\":\"IO_ERROR\",\"message\":\"the output cannot be written: No space left on device\"}}\n")]
-    [InlineData("--help > /dev/full", VivimCommand.Failure, "The output cannot be written: No space left on device.\n")]
-    [InlineData("status >&-", VivimCommand.Failure, "The output cannot be written: Bad file descriptor.\n")]
-    [InlineData("bogus 2>&-", VivimCommand.Usage, "")]
-    [InlineData("bogus 2> /dev/full", VivimCommand.Usage, "")]
+    [InlineData("status > /dev/full", ExitCodes.Failure, "The output cannot be written: No space left on device.\n")]
+    [InlineData("status --json > /dev/full", ExitCodes.Failure, "{\"error\":{\"reason\":\"IO_ERROR\",\"message\":\"the output cannot be written: No space left on device\"}}\n")]
+    [InlineData("--help > /dev/full", ExitCodes.Failure, "The output cannot be written: No space left on device.\n")]
+    [InlineData("status >&-", ExitCodes.Failure, "The output cannot be written: Bad file descriptor.\n")]
+    [InlineData("bogus 2>&-", ExitCodes.Usage, "")]
+    [InlineData("bogus 2> /dev/full", ExitCodes.Usage, "")]
     public async Task An_output_that_cannot_be_written_is_told_in_one_sentence(string command, int exitCode, string error) =>
         Assert.Equal(($"{exitCode}\n", error), await ShellAsync($"vivim {command}; echo $?"));
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Grpc.Core;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -205,14 +206,14 @@ public sealed class WorkersTests : IDisposable
     private async Task<string> RunAsync(NodeProcess node, params string[] command)
     {
         var (exitCode, output, error) = await CommandAsync(node, command);
-        Assert.True(exitCode == VivimCommand.Success, $"{string.Join(' ', command)}: {error}");
+        Assert.True(exitCode == ExitCodes.Success, $"{string.Join(' ', command)}: {error}");
         return output;
     }
 
     private async Task<string> FailAsync(NodeProcess node, params string[] command)
     {
         var (exitCode, _, error) = await CommandAsync(node, [.. command, "--json"]);
-        Assert.Equal(VivimCommand.Failure, exitCode);
+        Assert.Equal(ExitCodes.Failure, exitCode);
         return error;
     }
 

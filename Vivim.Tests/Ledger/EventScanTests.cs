@@ -2,13 +2,13 @@ using FsCheck.Xunit;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
 

@@ -1,9 +1,9 @@
 using FsCheck.Xunit;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Proofs;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
 

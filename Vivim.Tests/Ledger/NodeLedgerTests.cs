@@ -1,9 +1,9 @@
 using FsCheck.Xunit;
 using Vivim.Ledger;
+using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -11,6 +11,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;

@@ -2,7 +2,7 @@ using FsCheck.Xunit;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 

@@ -1,6 +1,5 @@
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
@@ -8,6 +7,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
 

@@ -5,8 +5,8 @@ using Google.Rpc;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vivim.Client;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 

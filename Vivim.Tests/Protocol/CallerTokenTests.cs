@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using FsCheck;
 using FsCheck.Xunit;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Identity;
+using Vivim.Protocol.Tokens;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Protocol;

@@ -3,7 +3,6 @@ using System.Text.Json;
 using FsCheck.Xunit;
 using SimpleBase;
 using Vivim.Protocol;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Protocol;

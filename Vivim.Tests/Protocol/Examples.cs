@@ -7,11 +7,11 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
+using Vivim.Protocol.Tokens;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Ledger;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Protocol;

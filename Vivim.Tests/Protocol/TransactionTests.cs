@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Ledger;

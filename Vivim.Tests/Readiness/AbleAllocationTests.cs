@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Vivim.Actors;
+using Vivim.Actors.Sharding;
 
 namespace Vivim.Tests.Readiness;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
 using Vivim.Gateway.Node;
 using Vivim.Gateway.Rpc;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Readiness;

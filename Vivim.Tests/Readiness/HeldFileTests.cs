@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Gateway.Health;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Readiness;

@@ -1,5 +1,6 @@
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Readiness;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Vivim.Chain.StateSync;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identity;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Ledger;

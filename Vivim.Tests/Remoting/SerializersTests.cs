@@ -7,6 +7,7 @@ using Akka.DistributedData;
 using Akka.Serialization;
 using Vivim.Actors.Remoting;
 using Vivim.Actors.Serialization;
+using Vivim.Actors.Sharding;
 using Vivim.Tests.Actors;
 
 namespace Vivim.Tests.Remoting;
@@ -91,7 +92,7 @@ public sealed class SerializersTests : SerializerTests
     public void A_failure_comes_along_as_its_sentence()
     {
         var read = Assert.IsType<Status.Failure>(Again(new Status.Failure(new FileNotFoundException("the file is gone"))));
-        Assert.Equal("the file is gone", Assert.IsType<Vivim.Actors.RemoteFailureException>(read.Cause).Message);
+        Assert.Equal("the file is gone", Assert.IsType<RemoteFailureException>(read.Cause).Message);
         Assert.InRange(Assert.IsType<Status.Failure>(Again(new Status.Failure(new IOException(new string('x', 1 << 20))))).Cause.Message.Length, 1, 1_000);
     }
 

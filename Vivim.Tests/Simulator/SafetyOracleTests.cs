@@ -3,10 +3,11 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
-using Vivim.Simulator.Clients;
 using Vivim.Simulator.Keys;
 using Vivim.Simulator.Oracle;
+using Vivim.Simulator.Transactions;
 
 namespace Vivim.Tests.Simulator;
 

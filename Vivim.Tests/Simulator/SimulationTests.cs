@@ -1,6 +1,5 @@
-using Vivim.Simulator;
 using Vivim.Simulator.Faults;
-using Vivim.Simulator.Shrinking;
+using Vivim.Simulator.Runs;
 
 namespace Vivim.Tests.Simulator;
 

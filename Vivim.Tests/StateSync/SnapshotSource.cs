@@ -1,8 +1,9 @@
 using Vivim.Ledger.Snapshots;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.StateSync;

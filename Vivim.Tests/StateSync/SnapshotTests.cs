@@ -3,12 +3,13 @@ using FsCheck.Xunit;
 using Vivim.Ledger;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.State;
-using Vivim.Ledger.Storage.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Snapshots;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.StateSync;

@@ -1,9 +1,8 @@
 using FsCheck.Xunit;
 using Vivim.Chain.StateSync;
-using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
-
-using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Peers;
+using Vivim.Storage.Snapshots;
 
 namespace Vivim.Tests.StateSync;
 

@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Workers;
-using Vivim.Ledger.Storage.Sqlite;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Workers;

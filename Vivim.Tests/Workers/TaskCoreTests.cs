@@ -1,5 +1,4 @@
 using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Workers;
 

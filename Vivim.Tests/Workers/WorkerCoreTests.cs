@@ -1,4 +1,5 @@
 using FsCheck.Xunit;
+using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Workers;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Vivim.Actors;
 using Vivim.Actors.Messaging;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Tests.Actors;

@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace Vivim.Actors.Sharding;
+
+/// <summary>
+/// How long an entity that fails again and again waits before it begins anew. Its keepers, and everybody who has a message for it, wake it
+/// at once; on a database that refuses writes it would fail several times a second. Thread-safe.
+/// </summary>
+public sealed class RestartPauses(TimeProvider clock) : IExtension
+{
+    /// <summary>No pause is longer. The recovery-event-timeout of the journals leaves room for it.</summary>
+    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
+
+    /// <summary>An entity that has lived for this long begins anew at once when it fails.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, Failures> failed = new(StringComparer.Ordinal);
+
+    private readonly record struct Failures(int InRow, long Last);
+
+    /// <summary>Those of the actor system.</summary>
+    public static RestartPauses Of(ActorSystem system) => system.WithExtension<RestartPauses, Provider>();
+
+    /// <summary>An entity ends because of a failure.</summary>
+    public void Failed(string persistenceId)
+    {
+        var now = clock.GetTimestamp();
+        foreach (var (other, failures) in failed)
+        {
+            if (clock.GetElapsedTime(failures.Last, now) > Memory) failed.TryRemove(other, out _);
+        }
+
+        failed.AddOrUpdate(persistenceId, new Failures(1, now), (_, before) => new Failures(before.InRow + 1, now));
+    }
+
+    /// <summary>How long an entity that begins now has still to wait: nothing after one failure, then 1 s, 2 s, and so on.</summary>
+    public TimeSpan Left(string persistenceId)
+    {
+        if (!failed.TryGetValue(persistenceId, out var failures) || failures.InRow < 2) return TimeSpan.Zero;
+        var seconds = Math.Min(Longest.TotalSeconds, Math.ScaleB(1, Math.Min(failures.InRow, 10) - 2));
+        var left = TimeSpan.FromSeconds(seconds) - clock.GetElapsedTime(failures.Last);
+        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+    }
+
+    private sealed class Provider : ExtensionIdProvider<RestartPauses>
+    {
+        public override RestartPauses CreateExtension(ExtendedActorSystem system) => new(TimeProvider.System);
+    }
+}

@@ -1,0 +1,4 @@
+namespace Vivim.Actors.Tasks;
+
+/// <summary>What <see cref="WorkerSerializer"/> has a form for.</summary>
+public interface IWorkerForm;

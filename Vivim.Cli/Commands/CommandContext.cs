@@ -1,0 +1,130 @@
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using Vivim.Cli.Demo;
+using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>What a command works with: the terminal, the user's keys, and the node, connected to when first used.</summary>
+internal sealed class CommandContext : IDisposable
+{
+    private const string OperatorKey = "operator";
+
+    /// <summary>Where a node that was started in this folder has written its operator's key.</summary>
+    private static readonly string NodesOperatorKey = Path.Combine(".", "data", "keys", "operator.key");
+
+    /// <summary>Where that node has written its host and port for gRPC.</summary>
+    private static readonly string NodesAddress = Path.Combine(".", "data", "address");
+
+    private readonly Lazy<VivimClient> client;
+    private readonly CancellationToken readerGone;
+
+    public CommandContext(ParseResult arguments, Terminal terminal, KeyStore keys, CancellationToken readerGone)
+    {
+        Arguments = arguments;
+        Terminal = terminal;
+        Keys = keys;
+        this.readerGone = readerGone;
+        People = new People(keys);
+        Node = arguments.GetValue(GlobalOptions.Node)!;
+        client = new Lazy<VivimClient>(() => VivimClient.Connect(Node));
+    }
+
+    public ParseResult Arguments { get; }
+
+    public Terminal Terminal { get; }
+
+    public KeyStore Keys { get; }
+
+    public People People { get; }
+
+    public Uri Node { get; }
+
+    public VivimClient Client => client.Value;
+
+    public string KeyName => Arguments.GetValue(GlobalOptions.Key)!;
+
+    /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
+    /// <exception cref="CommandFailedException">There is none.</exception>
+    public SigningKey OpenKey() => KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
+
+    /// <summary>
+    /// Reads the operator's key: the one that --key names, else the file of VIVIM_OPERATOR_KEY, else the one of VIVIM_KEY, else the one named
+    /// <c>operator</c>, else the key in ./data where that folder's node is called (docs/decisions/0025). The caller disposes it.
+    /// </summary>
+    /// <exception cref="CommandFailedException">There is none.</exception>
+    public SigningKey OpenOperatorKey()
+    {
+        if (Arguments.GetResult(GlobalOptions.Key) is { Implicit: false }) return OpenKey();
+        if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file) return KeyStore.OpenFile(file);
+        if (GlobalOptions.KeyOfEnvironment is not null) return OpenKey();
+        if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
+        var own = File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
+        // Another user may listen on another port of this machine, and would use the token at this folder's node.
+        if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey))
+            return KeyStore.OpenFile(NodesOperatorKey);
+        var remedy = own is null
+            ? "repeat the command in the folder in which you started the node"
+            : $"call this folder's node at http://{own}";
+        throw new CommandFailedException(
+            "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key");
+    }
+
+    /// <summary>
+    /// Makes a client for an operator's calls; the caller disposes it. All programs of this machine, a proxy too, share the node's limits
+    /// for 127.0.0.1. So an operator calls from a loopback address of its own, which Linux allows.
+    /// </summary>
+    public VivimClient ConnectAsOperator()
+    {
+        var isShared = OperatingSystem.IsLinux() && Node.Host == "127.0.0.1";
+        return VivimClient.Connect(Node, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
+    }
+
+    /// <summary>The did:vivim of whom the user named.</summary>
+    /// <exception cref="CommandFailedException">Nobody is found.</exception>
+    public Task<Did> ResolveAsync(string who, CancellationToken cancellationToken) => People.ResolveAsync(who, Client, cancellationToken);
+
+    /// <summary>Does what prints as it goes, for as long as somebody reads that.</summary>
+    /// <exception cref="ReaderGoneException">Nobody does any more.</exception>
+    public async Task<T> PrintAsync<T>(Func<CancellationToken, Task<T>> print, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, readerGone);
+        try
+        {
+            return await print(either.Token);
+        }
+        catch (OperationCanceledException) when (readerGone.IsCancellationRequested)
+        {
+            throw new ReaderGoneException();
+        }
+    }
+
+    /// <summary>Shows each item as it comes; as <see cref="PrintAsync"/>.</summary>
+    /// <param name="isEndless">The user ends it: to be stopped is no failure then.</param>
+    public async Task ShowAsync<T>(
+        Func<CancellationToken, IAsyncEnumerable<T>> read, Action<T> show, bool isEndless, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await PrintAsync(async reading =>
+            {
+                await foreach (var item in read(reading)) show(item);
+                return true;
+            }, cancellationToken);
+        }
+        catch (OperationCanceledException) when (isEndless)
+        {
+            Terminal.Remark($"Stopped.");
+        }
+    }
+
+    public void Dispose()
+    {
+        if (client.IsValueCreated) client.Value.Dispose();
+    }
+}

@@ -1,0 +1,73 @@
+using System.CommandLine;
+using Vivim.Cli.Demo;
+using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>What a command does; the result is the exit code.</summary>
+internal delegate Task<int> CommandBody(CommandContext context, CancellationToken cancellationToken);
+
+/// <summary>Runs the bodies of commands, with the user's keys and terminal.</summary>
+/// <param name="readerGone">Cancelled when nobody reads the output any more.</param>
+internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> terminalOf, CancellationToken readerGone)
+{
+    /// <summary>Gives a command a body that calls the node with an operator's key.</summary>
+    public Command Operate<T>(Command command, Func<VivimClient, SigningKey, T> open, Func<T, CommandContext, CancellationToken, Task> body) =>
+        Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenOperatorKey();
+            using var client = context.ConnectAsOperator();
+            await body(open(client, key), context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
+    /// <summary>Gives a command its body, and failures their one sentence and exit code.</summary>
+    public Command Run(Command command, CommandBody body)
+    {
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            var terminal = terminalOf(parsed);
+            using var context = new CommandContext(parsed, terminal, keys, readerGone);
+            try
+            {
+                return await body(context, cancellationToken);
+            }
+            catch (VivimException e)
+            {
+                terminal.Fail(e.Reason, e.Message);
+            }
+            catch (CommandFailedException e)
+            {
+                terminal.Fail(e.Reason, e.Message);
+            }
+            catch (ReaderGoneException)
+            {
+                return ExitCodes.ReaderGone;
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                terminal.Fail("CANCELLED", "stopped before the end");
+            }
+            catch (Exception e) when (e is InvalidDataException or MalformedException)
+            {
+                terminal.Fail("MALFORMED", e.Message);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                terminal.Fail("IO_ERROR", e.Message);
+            }
+            catch (Exception e)
+            {
+                // The runtime would print it with all that it quotes, past the terminal.
+                terminal.Fail("UNEXPECTED", $"this is a fault of vivim, or of the node that answered: {e.GetType().Name}: {e.Message}");
+            }
+
+            return ExitCodes.Failure;
+        });
+        return command;
+    }
+}

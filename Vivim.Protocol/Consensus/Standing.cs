@@ -1,0 +1,23 @@
+namespace Vivim.Protocol.Consensus;
+
+/// <summary>The step of a round (arXiv 1807.04938, Algorithm 1).</summary>
+public enum Step : byte
+{
+    Propose = 1,
+    Prevote = 2,
+    Precommit = 3,
+}
+
+/// <summary>A block id and the round it was locked or valid in.</summary>
+public readonly record struct RoundValue(int Round, Hash256? Value)
+{
+    /// <summary>The paper's -1 and nil.</summary>
+    public static readonly RoundValue None = new(-1, null);
+}
+
+/// <summary>What a validator is locked on, what it holds valid, and the votes on whose ground it stands: the polka of the valid value, and what opened its round.</summary>
+public sealed record Standing(RoundValue Locked, RoundValue Valid, IReadOnlyList<Vote> Grounds)
+{
+    /// <summary>At the beginning of a height.</summary>
+    public static readonly Standing Initial = new(RoundValue.None, RoundValue.None, []);
+}

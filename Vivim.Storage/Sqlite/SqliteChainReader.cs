@@ -1,0 +1,202 @@
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Storage.Sqlite;
+
+/// <summary>
+/// Reads <c>chain.db</c> through its own connection. Thread-safe: one read at a time. What is read of a block for the first time is compared with the
+/// headers that commit to it; the newest block's receipts and events are, when the next one is there.
+/// </summary>
+public sealed class SqliteChainReader : IChainReader, IDisposable
+{
+    /// <summary>More than any header has.</summary>
+    private const int HeaderBytes = 512;
+
+    private readonly Lock gate = new();
+    private readonly VerifiedParts verified = new();
+    private readonly string path;
+    private readonly SqliteConnection connection;
+    private readonly SqliteCommand heights;
+    private readonly SqliteCommand read;
+    private readonly SqliteCommand sizeOf;
+    private readonly SqliteCommand readEvents;
+    private readonly SqliteCommand find;
+    private readonly SqliteCommand findReceipt;
+    private readonly SqliteCommand setChanges;
+    private readonly SqliteCommand blockSummaries;
+    private readonly SqliteCommand sectionSummaries;
+
+    /// <summary>Opens the file, which its writer must have created.</summary>
+    public SqliteChainReader(string path)
+    {
+        this.path = path;
+        connection = SqliteDatabase.OpenReader(path);
+        heights = connection.Statement("SELECT (SELECT min(height) FROM blocks), (SELECT max(height) FROM blocks)", 0);
+        read = connection.Statement("SELECT block, certificate, receipts, events FROM blocks WHERE height = $0", 1);
+        sizeOf = connection.Statement("SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
+        readEvents = connection.Statement("SELECT events FROM blocks WHERE height = $0", 1);
+        find = connection.Statement("SELECT height, position FROM transactions WHERE id = $0", 1);
+        findReceipt = connection.Statement($"""
+            SELECT substr(blocks.receipts, 1 + transactions.position * {Receipt.Size}, {Receipt.Size})
+            FROM transactions JOIN blocks ON blocks.height = transactions.height WHERE transactions.id = $0
+            """, 1);
+        setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height", 1);
+        blockSummaries = connection.Statement("SELECT height, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
+        sectionSummaries = connection.Statement("SELECT section, summary FROM section_summaries WHERE section >= $0 AND section <= $1 ORDER BY section", 2);
+    }
+
+    public (ulong Oldest, ulong Newest) Heights()
+    {
+        lock (gate)
+        {
+            using var row = heights.ExecuteReader();
+            row.Read();
+            return row.IsDBNull(0) ? (0, 0) : ((ulong)row.GetInt64(0), (ulong)row.GetInt64(1));
+        }
+    }
+
+    public BlockRecord? Read(ulong height)
+    {
+        lock (gate)
+        {
+            if (ReadRecord(height) is not { } record) return null;
+            if (verified.Missing(height, BlockParts.Block) != BlockParts.None)
+            {
+                if (CommittedParts.BlockProblem(record) is { } problem) throw Damaged("block", height, problem);
+                verified.Add(height, BlockParts.Block);
+            }
+
+            RequireCommitted(height, record.Receipts, record.Events);
+            return record;
+        }
+    }
+
+    public long? SizeOf(ulong height)
+    {
+        lock (gate) return sizeOf.With((long)height).ExecuteScalar() as long?;
+    }
+
+    public byte[]? ReadEvents(ulong height)
+    {
+        lock (gate)
+        {
+            var events = readEvents.With((long)height).ReadBlob();
+            if (events is not null) RequireCommitted(height, null, events);
+            return events;
+        }
+    }
+
+    public ulong SkipUnmatched(EventFilter filter, ulong from, ulong to)
+    {
+        const ulong blocks = EventSummary.SectionBlocks;
+        lock (gate)
+        {
+            if (from % blocks == 0 && from + blocks - 1 <= to)
+            {
+                var next = Skip(sectionSummaries, filter, from / blocks, (to + 1) / blocks - 1) * blocks;
+                if (next > from) return next;
+            }
+
+            return Skip(blockSummaries, filter, from, Math.Min(to, from - from % blocks + blocks - 1));
+        }
+    }
+
+    public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height)
+    {
+        var changes = new List<ValidatorSetChange>();
+        lock (gate)
+        {
+            using var rows = setChanges.With((long)height).ExecuteReader();
+            while (rows.Read())
+            {
+                var decoder = new CanonicalReader(rows.GetFieldValue<byte[]>(0));
+                changes.Add(ValidatorSetChange.Decode(ref decoder));
+                decoder.End();
+            }
+        }
+
+        return changes;
+    }
+
+    public TransactionPosition? Find(Hash256 transactionId)
+    {
+        lock (gate)
+        {
+            using var row = find.With(transactionId.ToArray()).ExecuteReader();
+            return row.Read() ? new TransactionPosition((ulong)row.GetInt64(0), (uint)row.GetInt64(1)) : null;
+        }
+    }
+
+    public Receipt? FindReceipt(Hash256 transactionId)
+    {
+        lock (gate) return findReceipt.With(transactionId.ToArray()).ReadBlob() is { } stored ? StoredReceipts.At(stored, 0) : null;
+    }
+
+    public void Dispose()
+    {
+        heights.Dispose();
+        read.Dispose();
+        sizeOf.Dispose();
+        readEvents.Dispose();
+        find.Dispose();
+        findReceipt.Dispose();
+        setChanges.Dispose();
+        blockSummaries.Dispose();
+        sectionSummaries.Dispose();
+        connection.Dispose();
+    }
+
+    private BlockRecord? ReadRecord(ulong height)
+    {
+        using var row = read.With((long)height).ExecuteReader();
+        return row.Read() ? new BlockRecord(height, row.GetFieldValue<byte[]>(0), row.GetFieldValue<byte[]>(1), row.GetFieldValue<byte[]>(2), row.GetFieldValue<byte[]>(3)) : null;
+    }
+
+    /// <param name="receipts">Null where only the events are read.</param>
+    private void RequireCommitted(ulong height, byte[]? receipts, byte[] events)
+    {
+        var missing = verified.Missing(height, receipts is null ? BlockParts.Events : BlockParts.Receipts | BlockParts.Events);
+        if (missing == BlockParts.None || ReadHeader(height + 1) is not { } next) return;
+        const string problem = "they are not those that the next block commits to";
+        if (missing.HasFlag(BlockParts.Receipts) && !CommittedParts.HoldsReceipts(receipts, next)) throw Damaged("receipts", height, problem);
+        if (missing.HasFlag(BlockParts.Events) && !CommittedParts.HoldsEvents(events, next)) throw Damaged("events", height, problem);
+        verified.Add(height, missing);
+    }
+
+    /// <summary>The header of a block alone; null where the block is not held.</summary>
+    private BlockHeader? ReadHeader(ulong height)
+    {
+        if (sizeOf.With((long)height).ExecuteScalar() is not long) return null;
+        using var block = new SqliteBlob(connection, "blocks", "block", (long)height, readOnly: true);
+        Span<byte> start = stackalloc byte[(int)Math.Min(HeaderBytes, block.Length)];
+        block.ReadExactly(start);
+        try
+        {
+            var reader = new CanonicalReader(start);
+            return BlockHeader.Decode(ref reader);
+        }
+        catch (MalformedException e)
+        {
+            throw Damaged("block", height, e.Message);
+        }
+    }
+
+    private DataDamagedException Damaged(string what, ulong height, string how) =>
+        DataDamage.Report(path, $"the {what} of height {height} in its table blocks: {how}");
+
+    /// <summary>The first number that may match, or that has no summary.</summary>
+    private static ulong Skip(SqliteCommand summaries, EventFilter filter, ulong from, ulong to)
+    {
+        using var rows = summaries.With((long)from, (long)to).ExecuteReader();
+        // The summary is looked at where SQLite has it: a copy of each would cost more than the look.
+        while (rows.Read() && (ulong)rows.GetInt64(0) == from && !filter.MayMatch(raw.sqlite3_column_blob(rows.Handle, 1))) from++;
+        return from;
+    }
+}

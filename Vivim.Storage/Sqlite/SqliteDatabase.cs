@@ -1,0 +1,112 @@
+using Microsoft.Data.Sqlite;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Storage.Sqlite;
+
+/// <summary>
+/// Opens SQLite files the way everything durable here needs them: a write-ahead log, a sync before every commit returns, and a checksum on every page
+/// (<see cref="PageChecksum"/>).
+/// </summary>
+public static class SqliteDatabase
+{
+    /// <summary>Opens a database for writing; one that is not there, or an empty file, is made.</summary>
+    /// <param name="schema">The statements that make its tables, each with IF NOT EXISTS: it must have these and nothing else.</param>
+    /// <exception cref="InvalidDataException">The file is not such a database, or cannot be written; the message names it.</exception>
+    /// <exception cref="DataDamagedException">It is damaged.</exception>
+    public static SqliteConnection OpenWriter(string path, string schema)
+    {
+        var connection = OpenWriter(path);
+        try
+        {
+            connection.Execute(schema);
+            if (SqliteSchema.Difference(connection, schema) is not { } difference) return connection;
+            throw new InvalidDataException($"{path} cannot be used: {difference}; put back the file as it was before");
+        }
+        catch (Exception e)
+        {
+            connection.Dispose();
+            if (e is SqliteException refused) throw Refusal(path, refused);
+            throw;
+        }
+    }
+
+    /// <summary>Opens a database for writing, whatever tables it has.</summary>
+    /// <exception cref="InvalidDataException">The file is not a database, or cannot be written; the message names it.</exception>
+    /// <exception cref="DataDamagedException">It is damaged.</exception>
+    public static SqliteConnection OpenWriter(string path)
+    {
+        var connection = new SqliteConnection(ConnectionString(path));
+        try
+        {
+            connection.Open();
+            CheckedFiles.ReserveRoom(connection);
+            if (!CheckedFiles.HasRoom(connection))
+                throw new InvalidDataException($"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; start in an empty data folder, or put back a copy");
+            // The first can only be said of a new file, before anything is in it: its free pages can be given back (SqliteSpace).
+            connection.Execute("PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");
+            // A power failure may have torn a page whose good copy is in the log. A scrub would take that for damage.
+            connection.Execute("PRAGMA wal_checkpoint(PASSIVE);");
+            return connection;
+        }
+        catch (Exception e)
+        {
+            connection.Dispose();
+            if (e is SqliteException refused) throw Refusal(path, refused);
+            throw;
+        }
+    }
+
+    /// <summary>Opens an existing database for reading beside its writer.</summary>
+    public static SqliteConnection OpenReader(string path)
+    {
+        var connection = new SqliteConnection(ConnectionString(path, SqliteOpenMode.ReadOnly));
+        connection.Open();
+        connection.Execute("PRAGMA busy_timeout = 10000;");
+        return connection;
+    }
+
+    /// <summary>What a connection to one of our databases is opened with, whoever opens it: what is written without checksums is found damaged.</summary>
+    public static string ConnectionString(string path, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate, bool isPooled = false) =>
+        new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = isPooled, Vfs = CheckedFiles.Name }.ToString();
+
+    /// <summary>Writes to an existing database, durably, a number that it holds already: to see whether it takes writes.</summary>
+    /// <exception cref="SqliteException">It takes none, or another writer has not ended for 5 s.</exception>
+    public static void Rewrite(string path)
+    {
+        const int patience = 5;
+        using var connection = new SqliteConnection(ConnectionString(path, SqliteOpenMode.ReadWrite)) { DefaultTimeout = patience };
+        connection.Open();
+        connection.Execute("PRAGMA synchronous = FULL;");
+        using var version = connection.Statement("PRAGMA user_version", 0);
+        // One statement: who writes beside this waits for no more than that.
+        connection.Execute($"PRAGMA user_version = {version.ExecuteScalar()};");
+    }
+
+    internal static void Execute(this SqliteConnection connection, string sql)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        command.ExecuteNonQuery();
+    }
+
+    /// <summary>A prepared statement with its parameters in order: <c>$0</c>, <c>$1</c>, …</summary>
+    internal static SqliteCommand Statement(this SqliteConnection connection, string sql, int parameters)
+    {
+        var command = connection.CreateCommand();
+        command.CommandText = sql;
+        for (var i = 0; i < parameters; i++) command.Parameters.Add(new SqliteParameter { ParameterName = $"${i}" });
+        command.Prepare();
+        return command;
+    }
+
+    internal static SqliteCommand With(this SqliteCommand command, params ReadOnlySpan<object> values)
+    {
+        for (var i = 0; i < values.Length; i++) command.Parameters[i].Value = values[i];
+        return command;
+    }
+
+    internal static byte[]? ReadBlob(this SqliteCommand command) => command.ExecuteScalar() as byte[];
+
+    private static Exception Refusal(string path, SqliteException e) =>
+        DataDamage.Of(e) ?? (Exception)new InvalidDataException($"{path} cannot be used as a database: {e.Message}", e);
+}

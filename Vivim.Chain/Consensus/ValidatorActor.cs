@@ -4,10 +4,12 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
+using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
@@ -206,8 +208,13 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
             case ValidatorOutput.Commit { Block: var block, Certificate: var certificate }:
                 settings.Ledger.Tell(new CommitBlock(block, certificate));
                 break;
-            case ValidatorOutput.Accuse { Evidence: var evidence }:
-                log.Error("validator {0} has signed two votes for height {1}, round {2}", evidence.First.Validator, evidence.First.Height, evidence.First.Round);
+            case ValidatorOutput.Drop drop:
+                log.LogDrop(drop.From, drop.Message, drop.Reason);
+                break;
+            case ValidatorOutput.Accuse { Evidence.First: var vote }:
+                log.Error(
+                    "{Event}: the validator {Validator} contradicts itself at height {Height}, round {Round}",
+                    LogEvents.DoubleSigning, vote.Validator, vote.Height, vote.Round);
                 break;
             case ValidatorOutput.Fault { Reason: var reason }:
                 Context.System.EventStream.Publish(new NodeFault(reason));

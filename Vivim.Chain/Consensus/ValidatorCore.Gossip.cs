@@ -1,3 +1,4 @@
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
@@ -23,58 +24,82 @@ public sealed partial class ValidatorCore
 
     private void OnReceived(PublicKey from, ConsensusMessage message)
     {
-        if (tip is null) return;
-        switch (message)
-        {
-            case ConsensusMessage.Proposed { Proposal: var proposal } proposed:
-                if (proposal.Height == Height) OnProposed(proposal, proposed.Block);
-                else if (proposal.Height == Height + 1 && IsByNextValidator(proposal.Proposer) && early.Wants(proposal) && proposal.SignatureVerifies(chainId, scheme)) early.Add(from, proposed);
-                break;
-            case ConsensusMessage.Voted { Vote: var vote } voted:
-                if (vote.Round > ProposerRotation.MaxRound || vote.BlockId is { IsZero: true }) return;
-                if (vote.Height == Height) OnVoted(vote);
-                else if (vote.Height == past?.Height) OnLateVote(vote);
-                else if (vote.Height == Height + 1 && IsByNextValidator(vote.Validator) && early.Wants(vote) && vote.SignatureVerifies(chainId, scheme)) early.Add(from, voted);
-                break;
-            case ConsensusMessage.Accused { Evidence: var accusation }:
-                OnAccused(accusation);
-                break;
-            case ConsensusMessage.Status status:
-                OnStatus(from, status);
-                break;
-        }
+        if (Receive(from, message) is { } reason) outputs.Add(new ValidatorOutput.Drop(from, message, reason));
     }
 
-    private bool IsByNextValidator(PublicKey key) => tip!.NextValidators.IndexOf(key) >= 0;
-
-    private void OnVoted(Vote vote)
+    /// <returns>Why the message is dropped; null where it is used. The handlers below answer alike.</returns>
+    private DropReason? Receive(PublicKey from, ConsensusMessage message) => message switch
     {
-        if (!TakesPart || tip!.Validators.IndexOf(vote.Validator) < 0 || core!.Votes.Has(vote) || !vote.SignatureVerifies(chainId, scheme)) return;
+        _ when tip is null => DropReason.NotTakingPart,
+        ConsensusMessage.Proposed proposed when proposed.Proposal.Height == Height => OnProposed(proposed.Proposal, proposed.Block),
+        ConsensusMessage.Proposed proposed when proposed.Proposal.Height == Height + 1 => OnEarlyProposal(from, proposed),
+        ConsensusMessage.Voted { Vote: { Round: > ProposerRotation.MaxRound } or { BlockId.IsZero: true } } => DropReason.Malformed,
+        ConsensusMessage.Voted voted when voted.Vote.Height == Height => OnVoted(voted.Vote),
+        ConsensusMessage.Voted voted when voted.Vote.Height == past?.Height => OnLateVote(voted.Vote, past),
+        ConsensusMessage.Voted voted when voted.Vote.Height == Height + 1 => OnEarlyVote(from, voted),
+        ConsensusMessage.Accused accused => OnAccused(accused.Evidence),
+        ConsensusMessage.Status status when status.Height == Height => OnStatus(from, status),
+        _ => DropReason.OtherHeight,
+    };
+
+    private DropReason? OnVoted(Vote vote)
+    {
+        if (!TakesPart) return DropReason.NotTakingPart;
+        if (Check(vote, Tip.Validators, Engine.Votes) is { } reason) return reason;
         Feed(new ConsensusInput.VoteReceived(vote));
+        return Engine.Votes.Has(vote) ? null : DropReason.NoRoom;
     }
 
-    private void OnLateVote(Vote vote)
+    private DropReason? OnLateVote(Vote vote, PastVotes before)
     {
-        if (past!.Validators.IndexOf(vote.Validator) < 0 || past.Votes.Has(vote) || !vote.SignatureVerifies(chainId, scheme)) return;
-        if (past.Votes.Add(vote, past.Round) is { } found) Accuse(found);
+        if (Check(vote, before.Validators, before.Votes) is { } reason) return reason;
+        if (before.Votes.Add(vote, before.Round) is { } found) Accuse(found);
+        return null;
+    }
+
+    private DropReason? Check(Vote vote, ValidatorSet validators, VoteKeeper votes) =>
+        validators.IndexOf(vote.Validator) < 0 ? DropReason.NotAValidator
+        : votes.Has(vote) ? DropReason.Duplicate
+        : !vote.SignatureVerifies(chainId, scheme) ? DropReason.BadSignature
+        : null;
+
+    private DropReason? OnEarlyVote(PublicKey from, ConsensusMessage.Voted voted)
+    {
+        if (Tip.NextValidators.IndexOf(voted.Vote.Validator) < 0) return DropReason.NotAValidator;
+        if (!early.Wants(voted.Vote)) return DropReason.NoRoom;
+        if (!voted.Vote.SignatureVerifies(chainId, scheme)) return DropReason.BadSignature;
+        early.Add(from, voted);
+        return null;
+    }
+
+    private DropReason? OnEarlyProposal(PublicKey from, ConsensusMessage.Proposed proposed)
+    {
+        if (Tip.NextValidators.IndexOf(proposed.Proposal.Proposer) < 0) return DropReason.NotAValidator;
+        if (!early.Wants(proposed.Proposal)) return DropReason.NoRoom;
+        if (!proposed.Proposal.SignatureVerifies(chainId, scheme)) return DropReason.BadSignature;
+        early.Add(from, proposed);
+        return null;
     }
 
     /// <summary>A certificate may name a precommit that differs from the one its signer has sent here.</summary>
     private void AccuseByCertificate(ChainTip reached)
     {
-        if (core is null || core.Height != reached.Height || reached.Certificate is not { } certificate) return;
+        if (engine is null || Engine.Height != reached.Height || reached.Certificate is not { } certificate) return;
         foreach (var (index, signature) in certificate.Signatures)
         {
-            var key = tip!.Validators[index].Key;
+            var key = Tip.Validators[index].Key;
             var vote = new Vote(VoteType.Precommit, certificate.Height, certificate.Round, certificate.BlockId, key, signature);
-            if (core.Votes.Add(vote, core.Round) is { } found) Accuse(found);
+            if (Engine.Votes.Add(vote, Engine.Round) is { } found) Accuse(found);
         }
     }
 
-    private void OnAccused(Evidence accusation)
+    private DropReason? OnAccused(Evidence accusation)
     {
-        if (!evidence.Lacks(accusation.First.Validator) || tip!.NextValidators.IndexOf(accusation.First.Validator) < 0) return;
-        if (EvidenceRules.FormProblem(accusation, tip, scheme) is null) Accuse(accusation);
+        if (!evidence.Lacks(accusation.First.Validator)) return DropReason.Duplicate;
+        if (Tip.NextValidators.IndexOf(accusation.First.Validator) < 0) return DropReason.NotAValidator;
+        if (EvidenceRules.FormProblem(accusation, Tip, scheme) is not null) return DropReason.BadEvidence;
+        Accuse(accusation);
+        return null;
     }
 
     private void Accuse(Evidence found)
@@ -88,14 +113,14 @@ public sealed partial class ValidatorCore
     {
         ticks++;
         answered.Clear();
-        if (core is null) return;
+        if (engine is null) return;
         ticksAtHeight++;
         if (ticks % EvidenceTicks == 0)
         {
             foreach (var found in evidence.All) outputs.Add(new ValidatorOutput.Broadcast(new ConsensusMessage.Accused(found)));
         }
 
-        if (tip!.Validators.Count == 1 || isRecovering) return;
+        if (Tip.Validators.Count == 1 || isRecovering) return;
         outputs.Add(new ValidatorOutput.Broadcast(StatusNow()));
         var row = signer.Row;
         if (row.Height != Height || ticksAtHeight < 2) return;
@@ -103,27 +128,30 @@ public sealed partial class ValidatorCore
         BroadcastVotes(row.Votes);
     }
 
-    private ConsensusMessage.Status StatusNow() => core!.HasStarted
-        ? new(Height, Round, (byte)Step, core.ProposalOf(Round)?.BlockId, core.Votes.Bits(VoteType.Prevote, Round), core.Votes.Bits(VoteType.Precommit, Round), hasWork)
+    private ConsensusMessage.Status StatusNow() => Engine.HasStarted
+        ? new(Height, Round, (byte)Step, Engine.ProposalOf(Round)?.BlockId, Engine.Votes.Bits(VoteType.Prevote, Round), Engine.Votes.Bits(VoteType.Precommit, Round), hasWork)
         : new(Height, 0, 0, null, default, default, hasWork);
 
     /// <summary>Sends a validator what it lacks to come as far as this one, once a tick.</summary>
-    private void OnStatus(PublicKey from, ConsensusMessage.Status status)
+    private DropReason? OnStatus(PublicKey from, ConsensusMessage.Status status)
     {
-        if (!TakesPart || status.Height != Height || tip!.Validators.IndexOf(from) < 0) return;
+        if (!TakesPart) return DropReason.NotTakingPart;
+        if (Tip.Validators.IndexOf(from) < 0) return DropReason.NotAValidator;
         if (status.HasWork) OnWork();
-        if (!core!.HasStarted || status.Round > Round || !answered.Add(from)) return;
+        if (!Engine.HasStarted || status.Round > Round) return null;
+        if (!answered.Add(from)) return DropReason.NoRoom;
         SendMissing(from, status.Round, status.Prevotes, status.Precommits);
         // L55: the votes of more than a third of the power take it to this round.
         if (status.Round < Round) SendMissing(from, Round, default, default);
         if (status.Round + 1 < Round) SendMissing(from, Round - 1, default, default);
         SendProposal(from, status);
+        return null;
     }
 
     private void SendMissing(PublicKey to, uint round, VoteBits prevotes, VoteBits precommits)
     {
-        SendVotes(to, core!.Votes.Missing(VoteType.Prevote, round, prevotes));
-        SendVotes(to, core.Votes.Missing(VoteType.Precommit, round, precommits));
+        SendVotes(to, Engine.Votes.Missing(VoteType.Prevote, round, prevotes));
+        SendVotes(to, Engine.Votes.Missing(VoteType.Precommit, round, precommits));
     }
 
     private void SendVotes(PublicKey to, IEnumerable<Vote> votes) => outputs.AddRange(votes.Select(vote => new ValidatorOutput.Send(to, new ConsensusMessage.Voted(vote))));
@@ -134,17 +162,17 @@ public sealed partial class ValidatorCore
     private void SendProposal(PublicKey to, ConsensusMessage.Status status)
     {
         var round = status.Round;
-        var settled = core!.Votes.BlockWithQuorum(VoteType.Prevote, round) ?? core.Votes.BlockWithQuorum(VoteType.Precommit, round);
-        if ((settled ?? core.ProposalOf(round)?.BlockId) is not { } blockId || !judgedProposals.TryGetValue((round, blockId), out var proposal)) return;
+        var settled = Engine.Votes.BlockWithQuorum(VoteType.Prevote, round) ?? Engine.Votes.BlockWithQuorum(VoteType.Precommit, round);
+        if ((settled ?? Engine.ProposalOf(round)?.BlockId) is not { } blockId || !judgedProposals.TryGetValue((round, blockId), out var proposal)) return;
         if (status.Proposal != blockId && (status.Proposal is null || settled is not null) && BlockOf(blockId) is { } block && SendsBlocksTo(to, proposal))
             outputs.Add(new ValidatorOutput.Send(to, new ConsensusMessage.Proposed(proposal, block)));
-        if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0) SendVotes(to, core.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));
+        if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0) SendVotes(to, Engine.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));
     }
 
     /// <summary>A block is large, so the proposer and a few others send it, others at every tick.</summary>
     private bool SendsBlocksTo(PublicKey to, Proposal proposal)
     {
-        var validators = tip!.Validators;
+        var validators = Tip.Validators;
         var distance = (validators.IndexOf(signer.PublicKey) - validators.IndexOf(to) + validators.Count + ticks) % validators.Count;
         return proposal.Proposer == signer.PublicKey || distance < BlockSenders;
     }

@@ -1,3 +1,4 @@
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
@@ -33,36 +34,44 @@ public sealed partial class ValidatorCore
 
     private void Propose(ConsensusOutput.SendProposal send)
     {
-        var block = BlockOf(send.Value)!;
-        var proposal = signer.SignProposal(Height, send.Round, send.ValidRound, send.Value, core!.Standing);
+        var block = Invariant.Present(BlockOf(send.Value), "a validator proposes only a block that it holds");
+        var proposal = signer.SignProposal(Height, send.Round, send.ValidRound, send.Value, Engine.Standing);
         Say(new ConsensusMessage.Proposed(proposal, block));
         // Without the polka nobody could prevote an old value (L28).
-        if (send.ValidRound >= 0) BroadcastVotes(core.Votes.For(VoteType.Prevote, (uint)send.ValidRound, send.Value));
+        if (send.ValidRound >= 0) BroadcastVotes(Engine.Votes.For(VoteType.Prevote, (uint)send.ValidRound, send.Value));
         Await(proposal);
     }
 
-    private void OnProposed(Proposal proposal, Block? block)
+    private DropReason? OnProposed(Proposal proposal, Block? block)
     {
-        if (!TakesPart || proposal.Round > core!.Round + 1 || proposal.Round > ProposerRotation.MaxRound) return;
+        if (!TakesPart) return DropReason.NotTakingPart;
+        if (proposal.Round > Engine.Round + 1 || proposal.Round > ProposerRotation.MaxRound) return DropReason.RoundTooFar;
         if (!waiting.ContainsKey((proposal.Round, proposal.BlockId)))
         {
-            if (proposal.Proposer != tip!.Proposers.Proposer(proposal.Round) || !MayWait(proposal) || !proposal.SignatureVerifies(chainId, scheme)) return;
+            if (proposal.Proposer != Tip.Proposers.Proposer(proposal.Round)) return DropReason.NotTheProposer;
+            if (!MayWait(proposal)) return DropReason.Duplicate;
+            if (!proposal.SignatureVerifies(chainId, scheme)) return DropReason.BadSignature;
             Await(proposal);
         }
 
-        if (block is not null && block.Id == proposal.BlockId && block.Header.Height == Height && !blocks.ContainsKey(block.Id) && block.BodyProblem() is null)
-        {
-            MakeRoom();
-            blocks[block.Id] = new KnownBlock(block, null);
-            outputs.Add(new ValidatorOutput.Judge(block));
-        }
-
+        var reason = block is null ? null : OnBlock(block, proposal.BlockId);
         Drain();
+        return reason;
+    }
+
+    private DropReason? OnBlock(Block block, Hash256 proposedId)
+    {
+        if (blocks.ContainsKey(proposedId)) return null;
+        if (block.Id != proposedId || block.Header.Height != Height || block.BodyProblem() is not null) return DropReason.WrongBlock;
+        MakeRoom();
+        blocks[proposedId] = new KnownBlock(block, null);
+        outputs.Add(new ValidatorOutput.Judge(block));
+        return null;
     }
 
     /// <summary>One proposal of a round waits, and others only when the votes have settled on them; see <see cref="TendermintCore.Wants"/>.</summary>
     private bool MayWait(Proposal proposal) =>
-        core!.Wants(proposal) && (core.HasQuorum(proposal.Round, proposal.BlockId) || !waiting.Keys.Any(key => key.Round == proposal.Round));
+        Engine.Wants(proposal) && (Engine.HasQuorum(proposal.Round, proposal.BlockId) || !waiting.Keys.Any(key => key.Round == proposal.Round));
 
     private void Await(Proposal proposal)
     {
@@ -84,8 +93,9 @@ public sealed partial class ValidatorCore
     private void Release(uint round, Hash256 blockId)
     {
         if (!blocks.TryGetValue(blockId, out var known) || known.IsValid is not { } isValid) return;
-        waiting.Remove((round, blockId), out var item);
-        judgedProposals[(round, blockId)] = item!.Proposal;
+        waiting.Remove((round, blockId), out var removed);
+        var item = Invariant.Present(removed, "only a waiting proposal is released");
+        judgedProposals[(round, blockId)] = item.Proposal;
         inputs.Enqueue(new ConsensusInput.ProposalReceived(item.Proposal, isValid, IsTimely(item, known.Block)));
     }
 
@@ -100,7 +110,7 @@ public sealed partial class ValidatorCore
         var delay = MessageDelay + MessageDelayPerRound * header.Round;
         var isNear = item.ReceivedAt >= header.Time - Precision && item.ReceivedAt <= header.Time + delay + Precision;
         // The chain's time is ahead of this clock: only the earliest time that may follow lets the clocks overtake it (decision 23).
-        var isEarliest = item.ReceivedAt <= tip!.Time && header.Time == tip.Time + 1;
+        var isEarliest = item.ReceivedAt <= Tip.Time && header.Time == Tip.Time + 1;
         return header.Round == item.Proposal.Round && (isNear || isEarliest);
     }
 
@@ -119,7 +129,7 @@ public sealed partial class ValidatorCore
         if (blocks.Count < MaxBlocks) return;
         foreach (var blockId in blocks.Keys)
         {
-            var needed = blockId == core!.Locked.Value || blockId == core.Valid.Value || blockId == core.ProposalOf(core.Round)?.BlockId || waiting.Keys.Any(key => key.BlockId == blockId);
+            var needed = blockId == Engine.Locked.Value || blockId == Engine.Valid.Value || blockId == Engine.ProposalOf(Engine.Round)?.BlockId || waiting.Keys.Any(key => key.BlockId == blockId);
             if (needed) continue;
             blocks.Remove(blockId);
             foreach (var key in judgedProposals.Keys.Where(key => key.BlockId == blockId).ToList()) judgedProposals.Remove(key);

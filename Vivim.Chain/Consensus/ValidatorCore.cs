@@ -1,4 +1,5 @@
 using Vivim.Ledger.Execution;
+using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
@@ -30,7 +31,7 @@ public sealed partial class ValidatorCore
     private ChainTip? tip;
 
     // Null while this validator takes no part in the height under way.
-    private TendermintCore? core;
+    private TendermintCore? engine;
     private PastVotes? past;
     private bool isRecovering;
     private bool hasWork;
@@ -45,17 +46,17 @@ public sealed partial class ValidatorCore
     }
 
     /// <summary>The height under way; 0 before the tip is known.</summary>
-    public ulong Height => tip is null ? 0 : tip.Height + 1;
+    public ulong Height => tip is null ? 0 : Tip.Height + 1;
 
-    public uint Round => core?.Round ?? 0;
+    public uint Round => engine?.Round ?? 0;
 
-    public Step Step => core?.Step ?? Step.Propose;
+    public Step Step => engine?.Step ?? Step.Propose;
 
     /// <summary>The signer's row after the last signature.</summary>
     public SignerRow Row => signer.Row;
 
     /// <summary>Votes, proposals, blocks and evidence in memory.</summary>
-    public int HeldItems => (core?.HeldItems ?? 0) + (past?.Votes.Count ?? 0) + blocks.Count + waiting.Count + early.Count + evidence.Count;
+    public int HeldItems => (engine?.HeldItems ?? 0) + (past?.Votes.Count ?? 0) + blocks.Count + waiting.Count + early.Count + evidence.Count;
 
     /// <summary>Takes one input.</summary>
     /// <param name="clock">This node's clock, in milliseconds since 1970 (UTC).</param>
@@ -100,26 +101,30 @@ public sealed partial class ValidatorCore
     public string Describe()
     {
         if (tip is null) return "the tip is not known yet";
-        if (core is null) return $"height {Height}: this validator takes no part" + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
-        var count = tip.Validators.Count;
-        var ahead = tip.AheadOf(now);
+        if (engine is null) return $"height {Height}: this validator takes no part" + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
+        var count = Tip.Validators.Count;
+        var ahead = Tip.AheadOf(now);
         return $"height {Height}, round {Round}, step {Step}: {Held(VoteType.Prevote)} prevotes and {Held(VoteType.Precommit)} precommits of {count} validators, "
-            + (core.ProposalOf(Round) is null ? "no proposal" : "a proposal")
+            + (Engine.ProposalOf(Round) is null ? "no proposal" : "a proposal")
             + (ahead > ClockTolerance ? $"; the chain's time is {ahead.TotalSeconds:N0} s ahead of this clock" : "");
 
-        int Held(VoteType type) => core.Votes.Missing(type, Round, default).Count();
+        int Held(VoteType type) => Engine.Votes.Missing(type, Round, default).Count();
     }
 
     /// <summary>Nothing of the next height has begun.</summary>
-    public bool IsBetweenHeights => core is null || (!core.HasStarted && !isRecovering);
+    public bool IsBetweenHeights => engine is null || (!Engine.HasStarted && !isRecovering);
 
-    private bool TakesPart => core is not null && !isRecovering;
+    private ChainTip Tip => Invariant.Present(tip, "a validator acts only when it knows the tip");
+
+    private TendermintCore Engine => Invariant.Present(engine, "a validator acts only in a height in which it takes part");
+
+    private bool TakesPart => engine is not null && !isRecovering;
 
     private void OnTip(ValidatorInput.TipReached reached)
     {
-        if (tip is not null && reached.Tip.Height <= tip.Height) return;
+        if (tip is not null && reached.Tip.Height <= Tip.Height) return;
         AccuseByCertificate(reached.Tip);
-        past = core is not null && core.Height == reached.Tip.Height ? new PastVotes(core.Height, core.Round, tip!.Validators, core.Votes) : null;
+        past = engine is not null && Engine.Height == reached.Tip.Height ? new PastVotes(Engine.Height, Engine.Round, Tip.Validators, Engine.Votes) : null;
         tip = reached.Tip;
         evidence.OnTip(tip, reached.Evidence);
         BeginHeight(reached.HasUncertifiedState);
@@ -127,20 +132,20 @@ public sealed partial class ValidatorCore
 
     private void BeginHeight(bool hasUncertifiedState)
     {
-        core = null;
+        engine = null;
         isRecovering = false;
         ClearBlocks();
         ticksAtHeight = 0;
         inputs.Clear();
-        if (tip!.Validators.IndexOf(signer.PublicKey) < 0) return;
+        if (Tip.Validators.IndexOf(signer.PublicKey) < 0) return;
         if (signer.Row.Height > Height)
         {
             // Others have the blocks in between; alone, nobody has.
-            if (tip.Validators.Count == 1) outputs.Add(new ValidatorOutput.Fault($"this validator has signed at height {signer.Row.Height}, but the chain database ends at {tip!.Height}: blocks were lost; restore the chain database, it must not be older than the signer's"));
+            if (Tip.Validators.Count == 1) outputs.Add(new ValidatorOutput.Fault($"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: blocks were lost; restore the chain database, it must not be older than the signer's"));
             return;
         }
 
-        core = new TendermintCore(Height, tip.Validators, signer.PublicKey, tip.Proposers.Proposer);
+        engine = new TendermintCore(Height, Tip.Validators, signer.PublicKey, Tip.Proposers.Proposer);
         hasWork = hasUncertifiedState;
         if (signer.Row.Height == Height)
         {
@@ -160,9 +165,9 @@ public sealed partial class ValidatorCore
         isRecovering = false;
         foreach (var block in recovered.Blocks.Where(block => block.Header.Height == Height)) Keep(block);
         var row = signer.Row;
-        if (tip!.Validators.Count == 1 && row.Proposals.Any(proposal => BlockOf(proposal.BlockId) is null))
+        if (Tip.Validators.Count == 1 && row.Proposals.Any(proposal => BlockOf(proposal.BlockId) is null))
         {
-            core = null;
+            engine = null;
             outputs.Add(new ValidatorOutput.Fault($"a block that this validator has proposed at height {Height} is not in its journal: put the journal back, it must not be older than the signer's row"));
             return;
         }
@@ -176,25 +181,25 @@ public sealed partial class ValidatorCore
     /// <summary>Blocks follow each other at the interval while there is work, or a state to certify; else at the interval of empty blocks.</summary>
     private void ScheduleBlock()
     {
-        var parameters = tip!.System.Parameters;
+        var parameters = Tip.System.Parameters;
         long interval = hasWork ? parameters.BlockIntervalMs : parameters.EmptyBlockIntervalMs;
         // Never longer than the interval: the chain's time may be ahead of this clock, by any amount.
-        var wait = tip.Height == 0 ? 0 : Math.Clamp(tip.Time + interval - now, 0, interval);
+        var wait = Tip.Height == 0 ? 0 : Math.Clamp(Tip.Time + interval - now, 0, interval);
         outputs.Add(new ValidatorOutput.Schedule(new ConsensusTimer.BlockDue(Height), TimeSpan.FromMilliseconds(wait)));
     }
 
     private void OnWork()
     {
-        if (hasWork || core is null) return;
+        if (hasWork || engine is null) return;
         hasWork = true;
-        if (!core.HasStarted && !isRecovering) ScheduleBlock();
+        if (!Engine.HasStarted && !isRecovering) ScheduleBlock();
     }
 
     private void OnElapsed(ConsensusTimer timer)
     {
         switch (timer)
         {
-            case ConsensusTimer.BlockDue when !core!.HasStarted:
+            case ConsensusTimer.BlockDue when !Engine.HasStarted:
                 Feed(new ConsensusInput.Start());
                 break;
             case ConsensusTimer.StepTimeout timeout:
@@ -213,7 +218,7 @@ public sealed partial class ValidatorCore
     {
         while (inputs.TryDequeue(out var input))
         {
-            foreach (var output in core!.Apply(input)) Do(output);
+            foreach (var output in Engine.Apply(input)) Do(output);
         }
     }
 
@@ -228,7 +233,7 @@ public sealed partial class ValidatorCore
                 Propose(send);
                 break;
             case ConsensusOutput.SendVote send:
-                var vote = signer.SignVote(send.Type, Height, send.Round, send.Value, core!.Standing);
+                var vote = signer.SignVote(send.Type, Height, send.Round, send.Value, Engine.Standing);
                 Say(new ConsensusMessage.Voted(vote));
                 inputs.Enqueue(new ConsensusInput.VoteReceived(vote));
                 break;

@@ -1,3 +1,4 @@
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
@@ -88,4 +89,7 @@ public abstract record ValidatorOutput
 
     /// <summary>The node cannot go on; the operator must act.</summary>
     public sealed record Fault(string Reason) : ValidatorOutput;
+
+    /// <summary>A message was of no use: tell the operator why.</summary>
+    public sealed record Drop(PublicKey From, ConsensusMessage Message, DropReason Reason) : ValidatorOutput;
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
@@ -135,6 +136,9 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
                 break;
             case StateSyncOutput.Install { Manifest: var manifest }:
                 ledger.Tell(new InstallSnapshot(manifest, staging.Rows(manifest.Chunks)));
+                break;
+            case StateSyncOutput.Drop drop:
+                log.LogDrop(drop.From, drop.Message, drop.Reason);
                 break;
             case StateSyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 refused.Add(new RefusedPeer(peer, reason));

@@ -1,3 +1,4 @@
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -48,7 +49,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     private readonly SortedSet<int> missing = [];
     private List<StateSyncOutput> outputs = [];
     private SnapshotManifest? manifest;
-    private (SnapshotOffer Offer, string Peer, int Since)? chosen;
+    private Choice? chosen;
     private int? firstAnswer;
     private int attempts;
     private int ticks;
@@ -61,6 +62,12 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
     /// <summary>Chunks still to come.</summary>
     public int Missing => missing.Count + open.Count;
+
+    private Choice Chosen => Invariant.Present(chosen, "a snapshot is chosen before its manifest is asked for");
+
+    private SnapshotManifest Manifest => Invariant.Present(manifest, "a manifest is verified before its chunks are asked for");
+
+    private sealed record Choice(SnapshotOffer Offer, string Peer, int Since);
 
     private sealed class Peer
     {
@@ -85,8 +92,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             case StateSyncInput.Tick:
                 OnTick();
                 break;
-            case StateSyncInput.Received received:
-                if (PeerOf(received.From) is { IsRefused: false } peer) OnMessage(received.From, peer, received.Message);
+            case StateSyncInput.Received(var from, var message):
+                if (Receive(from, message) is { } reason) outputs.Add(new StateSyncOutput.Drop(from, message, reason));
                 break;
             case StateSyncInput.Found found:
                 foreach (var index in found.Chunks) missing.Remove(index);
@@ -94,7 +101,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 break;
             case StateSyncInput.Installed installed:
                 if (installed.Problem is null) Installed = manifest;
-                End(installed.Problem ?? $"the state of height {manifest!.Height} is installed");
+                End(installed.Problem ?? $"the state of height {Manifest.Height} is installed");
                 break;
         }
 
@@ -110,8 +117,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 if ((ticks - askingSince) % AskTicks == 1) outputs.Add(new StateSyncOutput.Broadcast(new SyncMessage.GetSnapshots()));
                 Choose();
                 break;
-            case StateSyncPhase.Choosing when ticks - chosen!.Value.Since >= AnswerTicks:
-                peers[chosen.Value.Peer].Offers = [];
+            case StateSyncPhase.Choosing when ticks - Chosen.Since >= AnswerTicks:
+                peers[Chosen.Peer].Offers = [];
                 StartAgain();
                 break;
             case StateSyncPhase.Fetching:
@@ -121,8 +128,11 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         }
     }
 
-    private void OnMessage(PeerId from, Peer peer, SyncMessage.Snapshot message)
+    /// <returns>Why the message is dropped; null where it is used.</returns>
+    private DropReason? Receive(PeerId from, SyncMessage.Snapshot message)
     {
+        if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
+        if (peer.IsRefused) return DropReason.PeerRefused;
         switch (message)
         {
             case SyncMessage.Snapshots snapshots:
@@ -132,10 +142,14 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             case SyncMessage.Manifest answer when Phase == StateSyncPhase.Choosing && chosen is { } choice && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
                 OnManifest(from, peer, answer.Bytes.Span);
                 break;
-            case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == chosen!.Value.Offer.Id && open.TryGetValue((int)chunk.Index, out var request) && request.Peer == from.Value:
+            case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == Chosen.Offer.Id && open.TryGetValue((int)chunk.Index, out var request) && request.Peer == from.Value:
                 OnChunk(from, peer, (int)chunk.Index, chunk.Body);
                 break;
+            default:
+                return DropReason.NotAsked;
         }
+
+        return null;
     }
 
     private void Choose()
@@ -167,14 +181,14 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
         var name = best.Select(offered => offered.Name).OrderBy(offered => peers[offered].AskedAt).First();
         peers[name].AskedAt = ticks;
-        chosen = (best.Key, name, ticks);
+        chosen = new Choice(best.Key, name, ticks);
         Phase = StateSyncPhase.Choosing;
         outputs.Add(new StateSyncOutput.Send(new PeerId(name), new SyncMessage.GetManifest(best.Key.Id)));
     }
 
     private void OnManifest(PeerId from, Peer peer, ReadOnlySpan<byte> bytes)
     {
-        var offer = chosen!.Value.Offer;
+        var offer = Chosen.Offer;
         if (bytes.IsEmpty)
         {
             peer.Offers = [];
@@ -213,19 +227,19 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
         try
         {
-            ChunkBody.Open(manifest!.Chunks, index, body.Span);
+            ChunkBody.Open(Manifest.Chunks, index, body.Span);
         }
         catch (SnapshotException e)
         {
             missing.Add(index);
-            Refuse(from, peer, $"it sent a wrong chunk of the state of height {manifest!.Height}: {e.Message}");
+            Refuse(from, peer, $"it sent a wrong chunk of the state of height {Manifest.Height}: {e.Message}");
             AskForChunks();
             return;
         }
 
         peer.Missed = 0;
         missing.Remove(index);
-        outputs.Add(new StateSyncOutput.Keep(manifest, index, body.ToArray()));
+        outputs.Add(new StateSyncOutput.Keep(Manifest, index, body.ToArray()));
         AskForChunks();
     }
 
@@ -235,11 +249,11 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         if (Missing == 0)
         {
             Phase = StateSyncPhase.Installing;
-            outputs.Add(new StateSyncOutput.Install(manifest!));
+            outputs.Add(new StateSyncOutput.Install(Manifest));
             return;
         }
 
-        var id = chosen!.Value.Offer.Id;
+        var id = Chosen.Offer.Id;
         var able = peers.Where(peer => !peer.Value.IsRefused && peer.Value.Offers.Any(offer => offer.Id == id)).ToList();
         if (able.Count == 0)
         {

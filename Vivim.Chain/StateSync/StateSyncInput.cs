@@ -1,11 +1,11 @@
-using Akka.Actor;
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.StateSync;
 
 /// <summary>A peer that was refused, and why.</summary>
-public sealed record RefusedPeer(PeerId Peer, string Reason) : INoSerializationVerificationNeeded;
+public sealed record RefusedPeer(PeerId Peer, string Reason);
 
 /// <summary>Where a sync of the state is.</summary>
 public enum StateSyncPhase
@@ -73,4 +73,7 @@ public abstract record StateSyncOutput
 
     /// <summary>Over: blocks may be asked for.</summary>
     public sealed record End(string Why) : StateSyncOutput;
+
+    /// <summary>A message was of no use: tell the operator why.</summary>
+    public sealed record Drop(PeerId From, SyncMessage Message, DropReason Reason) : StateSyncOutput;
 }

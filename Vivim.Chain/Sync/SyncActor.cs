@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
@@ -99,6 +100,9 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 break;
             case SyncOutput.Commit { Block: var (block, certificate) }:
                 ledger.Tell(new CommitBlock(block, certificate));
+                break;
+            case SyncOutput.Drop drop:
+                log.LogDrop(drop.From, drop.Message, drop.Reason);
                 break;
             case SyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 log.Warning("the peer {0} is not asked for a while: {1}", peer, reason);

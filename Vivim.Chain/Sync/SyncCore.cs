@@ -1,4 +1,6 @@
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
@@ -73,11 +75,13 @@ public sealed class SyncCore(ISignatureScheme scheme)
         get
         {
             if (tip is null) return false;
-            var next = tip.Height + 1;
+            var next = Tip.Height + 1;
             var ahead = peers.Values.Where(peer => peer.Height > next && ticks - peer.HeardAt < SilentTicks).ToList();
             return ahead.Count > 0 && ahead.TrueForAll(peer => peer.Lacks == next);
         }
     }
+
+    private ChainTip Tip => Invariant.Present(tip, "a node asks for blocks only when it knows its tip");
 
     private sealed class Peer
     {
@@ -106,16 +110,8 @@ public sealed class SyncCore(ISignatureScheme scheme)
             case SyncInput.TipReached reached:
                 OnTip(reached.Tip);
                 break;
-            case SyncInput.Received { Message: SyncMessage.Tip message } from:
-                if (PeerOf(from.From) is { } peer) (peer.Height, peer.HeardAt) = (message.Height, ticks);
-                // One block is about to come by consensus; more are missing.
-                if (tip is not null && message.Height > tip.Height + 1) Ask();
-                break;
-            case SyncInput.Received { Message: SyncMessage.GetBlocks get } from:
-                Serve(from.From, get.From);
-                break;
-            case SyncInput.Received { Message: SyncMessage.Blocks blocks } from:
-                OnBlocks(from.From, blocks.Items);
+            case SyncInput.Received(var from, var message):
+                if (Receive(from, message) is { } reason) outputs.Add(new SyncOutput.Drop(from, message, reason));
                 break;
             case SyncInput.Tick:
                 OnTick();
@@ -128,9 +124,27 @@ public sealed class SyncCore(ISignatureScheme scheme)
         return outputs;
     }
 
+    /// <returns>Why the message is dropped; null where it is used.</returns>
+    private DropReason? Receive(PeerId from, SyncMessage message) => message switch
+    {
+        SyncMessage.Tip told => OnPeerTip(from, told.Height),
+        SyncMessage.GetBlocks get => Serve(from, get.From),
+        SyncMessage.Blocks blocks => OnBlocks(from, blocks.Items),
+        _ => DropReason.NotAsked,
+    };
+
+    private DropReason? OnPeerTip(PeerId from, ulong height)
+    {
+        if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
+        (peer.Height, peer.HeardAt) = (height, ticks);
+        // One block is about to come by consensus; more are missing.
+        if (tip is not null && height > Tip.Height + 1) Ask();
+        return null;
+    }
+
     private void OnTip(ChainTip reached)
     {
-        if (tip is not null && reached.Height <= tip.Height) return;
+        if (tip is not null && reached.Height <= Tip.Height) return;
         tip = reached;
         Advance();
         if (received.Count == 0 && peers.Values.Any(peer => peer.Height > reached.Height + 1)) Ask();
@@ -141,55 +155,58 @@ public sealed class SyncCore(ISignatureScheme scheme)
         ticks++;
         foreach (var peer in peers.Values) peer.Served = 0;
         if (tip is null) return;
-        heights.Enqueue(tip.Height);
+        heights.Enqueue(Tip.Height);
         if (heights.Count > PaceTicks) heights.Dequeue();
-        outputs.Add(new SyncOutput.Broadcast(new SyncMessage.Tip(tip.Height)));
+        outputs.Add(new SyncOutput.Broadcast(new SyncMessage.Tip(Tip.Height)));
         if (request is { } open && ticks - open.Since >= AnswerTicks) request = null;
         // Behind at two ticks with no progress between: consensus alone does not bring the next block.
-        if (behindAt == tip.Height + 1 && peers.Values.Any(peer => peer.Height > tip.Height)) Ask();
-        behindAt = tip.Height + 1;
+        if (behindAt == Tip.Height + 1 && peers.Values.Any(peer => peer.Height > Tip.Height)) Ask();
+        behindAt = Tip.Height + 1;
     }
 
     /// <summary>Asks whoever was asked longest ago of those that have the next block.</summary>
     private void Ask()
     {
-        if (isHeld || request is not null || received.Count > 0 || committing > tip!.Height) return;
-        var able = peers.Where(peer => peer.Value.Height > tip.Height && peer.Value.BlamedUntil <= ticks && !IsLacking(peer.Value, tip.Height + 1))
+        if (isHeld || request is not null || received.Count > 0 || committing > Tip.Height) return;
+        var able = peers.Where(peer => peer.Value.Height > Tip.Height && peer.Value.BlamedUntil <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
             .OrderBy(peer => peer.Value.AskedAt).ToList();
         if (able.Count == 0) return;
         var (name, state) = able[0];
         state.AskedAt = ticks;
-        request = new Request(new PeerId(name), tip.Height + 1, ticks);
+        request = new Request(new PeerId(name), Tip.Height + 1, ticks);
         outputs.Add(new SyncOutput.Send(request.Peer, new SyncMessage.GetBlocks(request.From)));
     }
 
     private bool IsLacking(Peer peer, ulong next) => peer.Lacks == next && ticks - peer.AskedAt < LackTicks;
 
-    private void Serve(PeerId to, ulong from)
+    private DropReason? Serve(PeerId to, ulong from)
     {
-        if (tip is null || from == 0 || from > tip.Height || PeerOf(to) is not { } peer || peer.Served >= MaxServed) return;
+        if (tip is null || from == 0 || from > Tip.Height) return DropReason.OtherHeight;
+        if (PeerOf(to) is not { Served: < MaxServed } peer) return DropReason.NoRoom;
         peer.Served++;
         outputs.Add(new SyncOutput.Serve(to, from));
+        return null;
     }
 
-    private void OnBlocks(PeerId from, IReadOnlyList<CertifiedBlock> items)
+    private DropReason? OnBlocks(PeerId from, IReadOnlyList<CertifiedBlock> items)
     {
-        if (request is not { } open || open.Peer != from) return;
+        if (request is not { } open || open.Peer != from) return DropReason.NotAsked;
         request = null;
         sender = from;
         // It keeps no blocks that old: the next tick asks another.
         if (items.Count == 0 && PeerOf(from) is { } peer) peer.Lacks = open.From;
         foreach (var item in items.Take(SyncMessage.MaxBlocks)) received.Enqueue(item);
         Advance();
+        return null;
     }
 
     /// <summary>Has the next block executed, if it is here and proven final.</summary>
     private void Advance()
     {
-        while (received.TryPeek(out var next) && next.Block.Header.Height <= tip!.Height) received.Dequeue();
-        if (received.Count == 0 || committing > tip!.Height) return;
+        while (received.TryPeek(out var next) && next.Block.Header.Height <= Tip.Height) received.Dequeue();
+        if (received.Count == 0 || committing > Tip.Height) return;
         var block = received.Peek();
-        if (Problem(block, tip) is { } problem)
+        if (Problem(block, Tip) is { } problem)
         {
             received.Clear();
             if (PeerOf(sender) is { } peer) peer.BlamedUntil = ticks + BlameTicks;

@@ -1,4 +1,4 @@
-using Akka.Actor;
+using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Peers;
 
@@ -11,7 +11,6 @@ namespace Vivim.Chain.Sync;
 /// <param name="Remaining">When it will have caught up at the pace of the last seconds: zero when it has, null while that cannot be told.</param>
 /// <param name="IsCutOff">No node that is ahead keeps the next block any more: it takes a snapshot of the state to come up.</param>
 public sealed record SyncProgress(ulong Height, ulong NetworkHeight, int Peers, TimeSpan? Remaining, bool IsCutOff)
-    : INoSerializationVerificationNeeded
 {
     /// <summary>Whether the node has what the others have, but for a block that is under way.</summary>
     public bool IsLevel => Remaining == TimeSpan.Zero;
@@ -58,4 +57,7 @@ public abstract record SyncOutput
 
     /// <summary>A peer sent what it must not; nothing is asked of it for a while.</summary>
     public sealed record Blame(PeerId Peer, string Reason) : SyncOutput;
+
+    /// <summary>A message was of no use: tell the operator why.</summary>
+    public sealed record Drop(PeerId From, SyncMessage Message, DropReason Reason) : SyncOutput;
 }

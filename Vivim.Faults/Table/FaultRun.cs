@@ -24,9 +24,6 @@ internal sealed class FaultRun : IAsyncDisposable
     private static readonly TimeSpan SettleLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>What a node logs when it has proof that a validator contradicts itself.</summary>
-    private const string Equivocation = "has signed two votes";
-
     private readonly WorkFolder folder;
     private readonly INodeNetwork network;
     private readonly Action<string> say;
@@ -188,6 +185,9 @@ internal sealed class FaultRun : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a line of a node's log says that a validator has signed twice.</summary>
+    internal static bool TellsOfDoubleSigning(string line) => line.Contains(LogEvents.DoubleSigning, StringComparison.Ordinal);
+
     private async Task<ulong> HeightOfAsync(ClusterNode node)
     {
         try
@@ -223,7 +223,7 @@ internal sealed class FaultRun : IAsyncDisposable
         foreach (var node in Cluster.Nodes)
         {
             if (node.Restarts > 0) notes.Add($"{node.Name} started again {node.Restarts} times");
-            if (node.Logs.Any(log => File.ReadLines(log).Any(line => line.Contains(Equivocation, StringComparison.Ordinal)))) failures.Add($"{node.Name} has seen a validator sign twice");
+            if (node.Logs.SelectMany(File.ReadLines).Any(TellsOfDoubleSigning)) failures.Add($"{node.Name} has seen a validator sign twice");
         }
 
         if (Traffic.Refusals.Count > 0) notes.Add("refused: " + string.Join(", ", Traffic.Refusals.OrderBy(r => r.Key, StringComparer.Ordinal).Select(r => $"{r.Key} {r.Value}")));

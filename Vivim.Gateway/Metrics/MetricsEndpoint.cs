@@ -1,8 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
 using OpenTelemetry.Metrics;
-using Vivim.Actors.Messaging;
-using Vivim.Actors.Remoting;
-using Vivim.Actors.Telemetry;
 using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Metrics;
@@ -14,7 +11,7 @@ internal static class MetricsEndpoint
     public static void AddNodeMetrics(this IServiceCollection services)
     {
         services.AddSingleton<NodeMetrics>();
-        string[] meters = [NodeMetrics.Name, LimitTally.MeterName, BusMeter.Name, JournalMeter.Name, RefusedMessages.MeterName, "System.Runtime"];
+        string[] meters = ["Vivim*", "System.Runtime"];
         services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(meters).AddPrometheusExporter(exporter =>
         {
             // Both describe the exporting library and would only lengthen every line.

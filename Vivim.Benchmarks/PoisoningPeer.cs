@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
+using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Snapshots;
@@ -43,16 +44,22 @@ internal sealed class PoisoningPeer : IAsyncDisposable
               loglevel = OFF
               actor {
                 provider = cluster
-                serializers.chain = "Vivim.Chain.ChainSerializer, Vivim.Chain"
-                serialization-bindings { "System.Object" = chain }
+                serializers.peers = "Vivim.Actors.Peers.PeerSerializer, Vivim.Actors"
+                serialization-bindings { "System.Object" = peers }
               }
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = 24 MiB, send-buffer-size = 1 MiB, receive-buffer-size = 1 MiB }
               cluster { roles = ["poisoner"], downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster" }
             }
             """));
         var folder = new SnapshotFolder(snapshots, keep: SyncMessage.MaxOffers);
-        var peers = member.ActorOf(Props.Create(() => new ClusterPeers()));
-        member.ActorOf(Props.Create(() => new Server(folder, peers, chunks)), SyncActor.Name);
+        var router = new PeerRouter();
+        router.ConnectMembers(member);
+        var peers = SyncActor.ChannelOn(router);
+        peers.Listen((from, request) =>
+        {
+            if (request is SyncMessage.GetChunk) chunks.Add();
+            if (Answer(folder, request) is { } answer) peers.Send(from, answer);
+        });
         await Cluster.Get(member).JoinAsync(Akka.Actor.Address.Parse(seed), cancellation);
         return new PoisoningPeer(member, chunks);
     }
@@ -80,22 +87,11 @@ internal sealed class PoisoningPeer : IAsyncDisposable
         public void Add() => Interlocked.Increment(ref value);
     }
 
-    private sealed class Server : ReceiveActor
+    private static SyncMessage? Answer(SnapshotFolder folder, SyncMessage request) => request switch
     {
-        public Server(SnapshotFolder folder, IActorRef peers, Count sent)
-        {
-            Receive<SyncReceived>(received =>
-            {
-                SyncMessage.Snapshot? answer = received.Message switch
-                {
-                    SyncMessage.GetSnapshots => new SyncMessage.Snapshots(folder.Offers),
-                    SyncMessage.GetManifest get => new SyncMessage.Manifest(get.Id, folder.ReadManifest(get.Id, out _)),
-                    SyncMessage.GetChunk get => Poisoned(new SyncMessage.Chunk(get.Id, get.Index, folder.ReadChunk(get.Id, (int)get.Index, out _))),
-                    _ => null,
-                };
-                if (answer is SyncMessage.Chunk) sent.Add();
-                if (answer is not null) peers.Tell(new SyncOutgoing(received.From, answer));
-            });
-        }
-    }
+        SyncMessage.GetSnapshots => new SyncMessage.Snapshots(folder.Offers),
+        SyncMessage.GetManifest get => new SyncMessage.Manifest(get.Id, folder.ReadManifest(get.Id, out _)),
+        SyncMessage.GetChunk get => Poisoned(new SyncMessage.Chunk(get.Id, get.Index, folder.ReadChunk(get.Id, (int)get.Index, out _))),
+        _ => null,
+    };
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
+using Vivim.Actors.Peers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
@@ -122,10 +123,12 @@ internal static class StateSyncBenchmark
     /// <summary>A node's sync actors; returns that of the state.</summary>
     private static IActorRef Join(ActorSystem system, Network network, string name, IActorRef ledger, SqliteChainReader reader, StateSyncSettings settings)
     {
-        var link = system.ActorOf(Props.Create(() => new Link(network, name)));
+        var router = new PeerRouter();
+        router.ConnectOutsiders(new Link(network, name));
+        var link = SyncActor.ChannelOn(router);
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var stateSync = system.ActorOf(Props.Create(() => new StateSyncActor(settings, ledger, reader, link, TimeProvider.System)));
-        network.Join(name, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known))));
+        network.Join(name, router, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known))));
         return stateSync;
     }
 
@@ -133,39 +136,35 @@ internal static class StateSyncBenchmark
     private sealed class Network
     {
         private readonly Lock gate = new();
-        private readonly Dictionary<string, IActorRef> nodes = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, (PeerRouter Router, IActorRef Sync)> nodes = new(StringComparer.Ordinal);
 
-        public void Join(string name, IActorRef sync)
+        public void Join(string name, PeerRouter router, IActorRef sync)
         {
-            lock (gate) nodes[name] = sync;
+            lock (gate) nodes[name] = (router, sync);
         }
 
         public void Leave(string name)
         {
             lock (gate)
             {
-                if (nodes.Remove(name, out var sync)) sync.Tell(PoisonPill.Instance);
+                if (nodes.Remove(name, out var node)) node.Sync.Tell(PoisonPill.Instance);
             }
         }
 
-        public void Send(string from, SyncOutgoing outgoing)
+        public void Send(string from, PeerEnvelope envelope)
         {
-            var message = from == Poisoner && outgoing.Message is SyncMessage.Chunk chunk ? PoisoningPeer.Poisoned(chunk) : outgoing.Message;
-            var received = new SyncReceived(new PeerId(from), SyncMessage.FromBytes(message.ToBytes()));
+            if (from == Poisoner && SyncMessage.FromBytes(envelope.Bytes.Span) is SyncMessage.Chunk chunk)
+                envelope = envelope with { Bytes = PoisoningPeer.Poisoned(chunk).ToBytes() };
             lock (gate)
             {
-                foreach (var (name, sync) in nodes)
-                    if (name != from && (outgoing.To is null || outgoing.To.Value.Value == name)) sync.Tell(received);
+                foreach (var node in nodes.Where(node => node.Key != from && (envelope.Peer.IsGroup || envelope.Peer.Value == node.Key)))
+                    node.Value.Router.Receive(envelope with { Peer = new PeerId(from) });
             }
         }
     }
 
-    private sealed class Link : ReceiveActor
+    private sealed class Link(Network network, string name) : IPeerLink
     {
-        public Link(Network network, string name)
-        {
-            Receive<SyncOutgoing>(outgoing => network.Send(name, outgoing));
-            ReceiveAny(_ => { });
-        }
+        public void Send(PeerEnvelope envelope) => network.Send(name, envelope);
     }
 }

@@ -5,7 +5,6 @@ using Vivim.Actors.Telemetry;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
-using Vivim.Chain.Sync;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -17,10 +16,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain;
 
 /// <summary>The forms of every chain message that leaves a node or enters a journal. A manifest is for ever: a changed message gets a new one.</summary>
-public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Chain, Forms)
 {
-    private const int SerializerId = 7401;
-
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
@@ -46,7 +43,6 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         Form<DeliverMessage, V1.DeliverMessage>("deliver/1", V1.DeliverMessage.Parser, Write, m => new DeliverMessage(Key(m.Validator), Key(m.From), ConsensusMessage.FromBytes(m.Message.Span))),
         Form<HeightDecided, V1.HeightDecided>("decided/1", V1.HeightDecided.Parser, m => new V1.HeightDecided { Height = m.Height, Round = m.Round, BlockId = Bytes(m.BlockId) }, m => new HeightDecided(m.Height, m.Round, Hash(m.BlockId))),
         Form<PartitionStarted, V1.Empty>("partition-started/1", V1.Empty.Parser, _ => new V1.Empty(), _ => PartitionStarted.Instance),
-        Form<SyncReceived, V1.SyncReceived>("sync/1", V1.SyncReceived.Parser, m => new V1.SyncReceived { From = m.From.Value, Message = UnsafeByteOperations.UnsafeWrap(m.Message.ToBytes()) }, m => new SyncReceived(new PeerId(m.From), SyncMessage.FromBytes(m.Message.Span))),
         .. PoolSenderForms.All,
     ];
 

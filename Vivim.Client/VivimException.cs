@@ -10,7 +10,7 @@ public sealed class VivimException : Exception
     public const string Unreachable = "NODE_UNREACHABLE";
 
     /// <summary>What a node says that has no room for a call now (docs/spec/errors.md).</summary>
-    private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED"];
+    private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED", "RATE_LIMITED"];
 
     public VivimException(string reason, string message, Exception? inner = null)
         : base(message, inner) => Reason = reason;

@@ -3,15 +3,19 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Vivim.Actors.Parts;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Configuration;
+using Vivim.Gateway.Errors;
+using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.Logging;
 using Vivim.Gateway.Metrics;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
 using Vivim.Gateway.Rpc;
 using Vivim.Gateway.StatusPage;
 using Vivim.Gateway.Telemetry;
+using Vivim.Protocol.Genesis;
 
 namespace Vivim.Gateway;
 
@@ -40,7 +44,7 @@ internal static class GatewayHost
     /// <returns>Why the node could not start or go on; null after a stop that was asked for. The log has ended by then.</returns>
     private static async Task<string?> Serve(NodeSettings settings)
     {
-        await using var app = Build(settings);
+        await using var app = Build(settings, Wing.All);
         try
         {
             await app.StartAsync();
@@ -53,12 +57,12 @@ internal static class GatewayHost
         var host = app.Services.GetRequiredService<NodeHost>();
         try
         {
-            await host.Start(app.Lifetime.ApplicationStopping);
+            await host.Node.Start(app.Lifetime.ApplicationStopping);
             NodeFolder.NoteAddress(settings.Data, new Uri(app.Urls.Last()));
         }
         catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
         {
-            return null;
+            return host.Fault;
         }
         catch (StartException e)
         {
@@ -66,13 +70,14 @@ internal static class GatewayHost
             return e.Message;
         }
 
-        Greet(app, host.Node, settings);
+        Greet(app, host.Node.Offers.Require<NetworkIdentity>().Genesis, settings);
         await app.WaitForShutdownAsync();
         await host.DisposeAsync();
         return host.Fault;
     }
 
-    private static WebApplication Build(NodeSettings settings)
+    /// <summary>Makes the server and its <see cref="NodeHost"/>, and starts neither.</summary>
+    internal static WebApplication Build(NodeSettings settings, IReadOnlyList<Wing> wings)
     {
         // An appsettings.json in the folder of the command could open other ports. The node's settings are in HOCON only.
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -87,26 +92,21 @@ internal static class GatewayHost
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = StopLimit);
         builder.Services.AddSingleton(settings);
         builder.Services.AddSingleton(OffsetClock.Of(settings.ClockOffset));
+        builder.Services.AddSingleton<IReadOnlyList<INodePart>>([.. wings.Select(wing => wing.Part)]);
         builder.Services.AddSingleton<NodeHost>();
+        builder.Services.AddSingleton<IReadiness>(services => services.GetRequiredService<NodeHost>());
+        builder.Services.AddSingleton(services => services.GetRequiredService<NodeHost>().Node.Offers).AddSingleton(typeof(Offered<>));
         builder.AddLimits(settings.Limits);
         builder.Services.AddGrpc(grpc =>
             {
                 grpc.MaxReceiveMessageSize = LimitPipeline.SmallMessageBytes;
                 grpc.Interceptors.Add<FailureInterceptor>();
             })
-            .AddJsonTranscoding(json => json.TypeRegistry = LimitAnswers.ErrorDetails)
+            .AddJsonTranscoding(json => json.TypeRegistry = RpcErrors.ErrorDetails)
             .AddServiceOptions<ChainService>(chain => chain.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes)
-            .AddServiceOptions<ClusterService>(cluster => cluster.Interceptors.Add<OperatorInterceptor>())
-            .AddServiceOptions<SupervisionService>(supervision => supervision.Interceptors.Add<OperatorInterceptor>())
-            .AddServiceOptions<LogsService>(logs => logs.Interceptors.Add<OperatorInterceptor>())
-            .AddServiceOptions<WorkersService>(workers =>
-            {
-                workers.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes;
-                workers.Interceptors.Add<OperatorInterceptor>();
-            })
-            .AddServiceOptions<PoolService>(pool => pool.Interceptors.Add<OperatorInterceptor>());
+            .AddServiceOptions<WorkersService>(workers => workers.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes);
         builder.Services.KeepKnownFieldsOnly();
-        builder.Services.AddSingleton<OperatorGate>();
+        builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>();
         builder.Services.AddSingleton<OperatorStreams>();
         builder.Services.AddSingleton<StatusAnswers>();
         builder.Services.AddGrpcReflection();
@@ -119,24 +119,23 @@ internal static class GatewayHost
         builder.Services.AddTraces(settings);
 
         var app = builder.Build();
-        Map(app);
+        Map(app, wings);
         return app;
     }
 
     /// <summary>What stands before every call, and everything that can be called.</summary>
-    private static void Map(WebApplication app)
+    private static void Map(WebApplication app, IReadOnlyList<Wing> wings)
     {
+        var gate = app.Services.GetRequiredService<CallerGate>();
         app.UseCorrelation();
-        app.UseLimits(LimitAnswers.Write, OperatorCall.Is);
+        app.UseLimits(EarlyRefusal.Write, gate.IsOperators);
+        app.Use(gate.Serve);
         app.UseReasons();
-        app.MapGrpcService<ChainService>();
-        app.MapGrpcService<IdentityService>();
-        app.MapGrpcService<GraphService>();
+        foreach (var wing in wings) wing.Map(app);
         app.MapGrpcService<ClusterService>();
         app.MapGrpcService<SupervisionService>();
         app.MapGrpcService<LogsService>();
         app.MapGrpcService<WorkersService>();
-        app.MapGrpcService<PoolService>();
         app.MapGrpcReflectionService();
         app.MapGrpcHealthChecksService();
         app.MapGet("/healthz", () => "ok");
@@ -144,23 +143,23 @@ internal static class GatewayHost
         {
             ResponseWriter = (http, report) => http.Response.WriteAsync($"{report.Entries.Values.Single().Description}\n"),
         });
-        app.MapNodeMetrics(LimitAnswers.Write);
+        app.MapNodeMetrics(EarlyRefusal.Write);
         app.MapStatusPage();
     }
 
-    private static void Greet(WebApplication app, RunningNode node, NodeSettings settings)
+    private static void Greet(WebApplication app, GenesisFile genesis, NodeSettings settings)
     {
         var addresses = app.Urls.ToList();
         if (settings.Logging.Json)
         {
-            app.Logger.LogInformation("the node of the chain {ChainId} is ready: HTTP {Http} gRPC {Grpc}", node.Genesis.ChainId, addresses[0], addresses[1]);
+            app.Logger.LogInformation("the node of the chain {ChainId} is ready: HTTP {Http} gRPC {Grpc}", genesis.ChainId, addresses[0], addresses[1]);
             return;
         }
 
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
         NodeConsole.Write($"""
 
-            VIVIM node of the chain {node.Genesis.ChainId} with {(node.Genesis.Validators.Count == 1 ? "one validator" : $"{node.Genesis.Validators.Count} validators")} is ready.
+            VIVIM node of the chain {genesis.ChainId} with {(genesis.Validators.Count == 1 ? "one validator" : $"{genesis.Validators.Count} validators")} is ready.
               HTTP  {addresses[0]}   a status page; health at /readyz, the API as JSON at /v1/status
               gRPC  {addresses[1]}
               data  {Path.GetFullPath(settings.Data)}

@@ -1,12 +1,15 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 using Vivim.Gateway;
-using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Health;
+using Vivim.Gateway.Init;
 using Vivim.Gateway.Logging;
 using Vivim.Gateway.Node;
 
+var parts = Wing.All.Select(wing => wing.Part).ToList();
 var data = new Option<string?>("--data") { Description = "folder of everything the node keeps" };
 var config = new Option<string?>("--config") { Description = "HOCON file with settings that differ from hocon/vivim.conf", Recursive = true };
 var httpPort = new Option<string?>("--http-port") { Description = "port for HTTP/1.1; 0 takes a free one", Recursive = true };
@@ -21,7 +24,7 @@ var addValidator = new Option<bool>("--add-validator") { Description = "make the
 var init = new Command("init", "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. A second run adds only certificates that are missing or near their end.") { addValidator };
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
-    NodeConsole.Write(arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings) : await NetworkInit.Run(settings, TimeProvider.System, cancellation));
+    NodeConsole.Write(arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings) : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
     return 0;
 }));
 command.Subcommands.Add(init);
@@ -54,7 +57,9 @@ async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
     try
     {
         var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
-        return await run(NodeSettings.From(new SettingsReader(reference, arguments.GetValue(config), Environment.GetEnvironmentVariable, overrides)));
+        var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
+        var reader = new SettingsReader(reference, arguments.GetValue(config), Environment.GetEnvironmentVariable, overrides, defaults);
+        return await run(NodeSettings.From(reader, parts));
     }
     catch (SettingsException e)
     {

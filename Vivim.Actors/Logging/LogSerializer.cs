@@ -6,10 +6,8 @@ using Vivim.Actors.Supervision;
 namespace Vivim.Actors.Logging;
 
 /// <summary>The forms of what nodes ask each other of their logs.</summary>
-public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Logs, Forms)
 {
-    private const int SerializerId = 7450;
-
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [

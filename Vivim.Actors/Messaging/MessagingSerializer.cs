@@ -6,10 +6,8 @@ using Vivim.Actors.Serialization;
 namespace Vivim.Actors.Messaging;
 
 /// <summary>The forms of the bus's messages. A message that is not possible is refused here too: it comes from another node.</summary>
-public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Bus, Forms)
 {
-    private const int SerializerId = 7420;
-
     /// <summary>Every form, by a manifest that never changes.</summary>
     public static IReadOnlyList<MessageForm> Forms { get; } =
     [

@@ -22,13 +22,13 @@ public abstract class ManifestSerializer : SerializerWithStringManifest
     private readonly FrozenDictionary<Type, MessageForm> byType;
     private readonly FrozenDictionary<string, MessageForm> byManifest;
 
-    protected ManifestSerializer(ExtendedActorSystem system, int identifier, IReadOnlyList<MessageForm> forms)
+    protected ManifestSerializer(ExtendedActorSystem system, SerializerId id, IReadOnlyList<MessageForm> forms)
         : base(system)
     {
-        Identifier = identifier;
+        Identifier = (int)id;
         byType = forms.ToFrozenDictionary(form => form.Type);
         byManifest = forms.ToFrozenDictionary(form => form.Manifest);
-        AdmittedForms.Of(system).Add(identifier, byManifest.Keys);
+        AdmittedForms.Of(system).Add((int)id, byManifest.Keys);
     }
 
     public override int Identifier { get; }

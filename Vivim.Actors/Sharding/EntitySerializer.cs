@@ -5,10 +5,8 @@ using Vivim.Actors.Serialization;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>The forms of what entities are asked whatever they are.</summary>
-public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Entities, Forms)
 {
-    private const int SerializerId = 7403;
-
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [

@@ -5,10 +5,8 @@ using Vivim.Actors.Serialization;
 namespace Vivim.Actors.Supervision;
 
 /// <summary>The forms of what nodes ask each other of supervision.</summary>
-public sealed class SupervisionSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class SupervisionSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Supervision, Forms)
 {
-    private const int SerializerId = 7410;
-
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [

@@ -56,8 +56,8 @@ public sealed record TaskVerdict(TaskRefusal Refusal, string Message, IReadOnlyL
 /// for longer than these rules let anything wait was written by a clock that was ahead, and does not wait.
 /// </summary>
 /// <param name="worker">The worker's id: the first part of every key.</param>
-/// <param name="kinds">The worker's jobs, and whether each is idempotent by its key.</param>
-public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyDictionary<string, bool> kinds)
+/// <param name="jobs">The kinds of tasks that the worker takes.</param>
+public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job> jobs)
 {
     private string owner = "";
 
@@ -92,7 +92,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyDictiona
     {
         if (id.Length is 0 or > WorkerTask.MaxName) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an id has 1 to {WorkerTask.MaxName} letters");
         if (System.Text.Encoding.UTF8.GetByteCount(argument) > WorkerTask.MaxArgument) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an argument has at most {WorkerTask.MaxArgument} bytes");
-        if (!kinds.TryGetValue(kind, out var isIdempotent)) return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{kind}'; it has{(kinds.Count == 0 ? " none" : $": {string.Join(", ", kinds.Keys.Order(StringComparer.Ordinal))}")}");
+        if (JobOf(kind) is not { IsIdempotent: var isIdempotent })
+            return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{kind}'; {KnownJobs()}");
         if (Book.Find(id) is { } known)
             return known.Kind == kind && known.Argument == argument ? TaskVerdict.Take() : TaskVerdict.Refuse(TaskRefusal.IdTaken, $"{worker} has another task {id}");
         var task = new WorkerTask { Id = id, Kind = kind, Argument = argument, IsIdempotent = isIdempotent, IntendedAt = now, DueAt = dueAt };
@@ -113,7 +114,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyDictiona
                 continue;
             }
 
-            if (!kinds.TryGetValue(schedule.Kind, out var isIdempotent) || HasOpenRun(schedule) || schedule.When.LatestBetween(last, now) is not { } run) continue;
+            if (JobOf(schedule.Kind) is not { IsIdempotent: var isIdempotent }) continue;
+            if (HasOpenRun(schedule) || schedule.When.LatestBetween(last, now) is not { } run) continue;
             var task = new WorkerTask
             {
                 Id = $"{schedule.Name}@{run}",
@@ -207,4 +209,9 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyDictiona
 
     /// <summary>A node's former process is gone when the next one writes; another node may still be at work.</summary>
     private long ReadyAt(TaskLease lease) => lease.Owner == owner ? 0 : lease.Until;
+
+    private Job? JobOf(string kind) => jobs.FirstOrDefault(job => job.Kind == kind);
+
+    private string KnownJobs() =>
+        jobs.Count == 0 ? "it has none" : $"it has: {string.Join(", ", jobs.Select(job => job.Kind).Order(StringComparer.Ordinal))}";
 }

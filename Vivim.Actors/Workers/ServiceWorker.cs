@@ -24,8 +24,8 @@ public abstract class ServiceWorker
     /// <summary>The type of a message that every worker answers, with the same payload.</summary>
     public const string Ping = "ping";
 
-    /// <summary>The kinds of tasks it takes, and whether each is idempotent by its key.</summary>
-    public abstract IReadOnlyDictionary<string, bool> Jobs { get; }
+    /// <summary>The kinds of tasks it takes. A worker without any only tells how something is.</summary>
+    public virtual IReadOnlyList<Job> Jobs => [];
 
     /// <summary>What it does again and again.</summary>
     public virtual IReadOnlyList<Schedule> Schedules => [];
@@ -34,13 +34,13 @@ public abstract class ServiceWorker
     internal Task<Exception> Broken => broken.Task;
 
     /// <summary>Gets what it needs. An exception makes the worker fail, and be tried again.</summary>
-    public abstract Task Initialize(CancellationToken cancellationToken);
+    public virtual Task Initialize(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Begins what it does beside its tasks. An exception makes the worker fail, and be tried again.</summary>
-    public abstract Task Start(CancellationToken cancellationToken);
+    public virtual Task Start(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Lets go of everything; also after a failure at any point before.</summary>
-    public abstract Task Stop(CancellationToken cancellationToken);
+    public virtual Task Stop(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
     /// Does a task. It should end soon after it is cancelled, which is when its time is over or the worker's: one that does not is left to itself,
@@ -48,7 +48,8 @@ public abstract class ServiceWorker
     /// </summary>
     /// <returns>What came of it, for people.</returns>
     /// <exception cref="NothingDoneException">It has failed, and has done nothing. With any other exception its effect may have taken place.</exception>
-    public abstract Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken);
+    public virtual Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
+        throw new NothingDoneException("it takes no tasks");
 
     /// <summary>
     /// Handles a message of the bus, while the worker runs and beside its tasks, one after another by their priority; what it returns is the answer,

@@ -63,12 +63,12 @@ public sealed class WorkerRegistry
     public WorkerConfig? ConfigOf(string id)
     {
         if (TypeOf(id) is not { } type) return null;
-        var exists = type.IsHostBound ? PartitionOf(id).Length > 0 : NumberOf(type, id) is not null;
+        var exists = type.IsHostBound ? WorkerId.Parse(id).Partition.Length > 0 : NumberOf(type, id) is not null;
         return exists ? type.Template with { WorkerId = id } : null;
     }
 
     /// <summary>The node to which a worker is bound; null where it may run anywhere.</summary>
-    public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } ? PartitionOf(id) : null;
+    public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } ? WorkerId.Parse(id).Partition : null;
 
     /// <summary>The role of the member on which a worker runs while that is up; empty where it may run anywhere.</summary>
     /// <param name="hostRole">The role of a node to which workers are bound, by its name.</param>
@@ -81,14 +81,16 @@ public sealed class WorkerRegistry
     /// <summary>The workers that must run before one starts: of a host-bound type the one on the same node, of a scalable one those it always has.</summary>
     public IReadOnlyList<string> DependenciesOf(WorkerConfig config) => [.. config.Dependencies.SelectMany(name => Ids(types[name], [Host]))];
 
-    private static string PartitionOf(string id) => id.IndexOf('-', StringComparison.Ordinal) is >= 0 and var dash ? id[(dash + 1)..] : "";
-
     /// <summary>The number of a worker's partition; null where its type has no such partition, or none at all.</summary>
     private static int? NumberOf(WorkerType type, string id) =>
-        int.TryParse(PartitionOf(id), out var partition) && partition >= type.FirstPartition && partition < type.FirstPartition + type.Partitions && $"{type.Name}-{partition}" == id ? partition : null;
+        WorkerId.Parse(id).Number is { } number && number >= type.FirstPartition && number < type.FirstPartition + type.Partitions
+            ? number
+            : null;
 
-    private static IEnumerable<string> Ids(WorkerType type, IReadOnlyList<string> hosts) =>
-        type.IsHostBound ? hosts.Select(host => $"{type.Name}-{host}") : Enumerable.Range(type.FirstPartition, type.Scale?.Least ?? type.Partitions).Select(partition => $"{type.Name}-{partition}");
+    private static IEnumerable<string> Ids(WorkerType type, IReadOnlyList<string> hosts) => type.IsHostBound
+        ? hosts.Select(host => new WorkerId(type.Name, host).ToString())
+        : Enumerable.Range(type.FirstPartition, type.Scale?.Least ?? type.Partitions)
+            .Select(partition => new WorkerId(type.Name, partition).ToString());
 
-    private WorkerType? TypeOf(string id) => types.GetValueOrDefault(id.Split('-')[0]);
+    private WorkerType? TypeOf(string id) => types.GetValueOrDefault(WorkerId.Parse(id).Type);
 }

@@ -72,7 +72,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(SampleDue), new SampleDue(), settings.ScaleInterval);
     }
 
-    private string IdOf(int partition) => $"{type}-{partition}";
+    private string IdOf(int partition) => new WorkerId(type, partition).ToString();
 
     private ScaleReport Report(string refusal = "") => new(core.State, limits.Least, limits.Most, load, refusal);
 
@@ -172,7 +172,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
 
     private void OnRetired(WorkerRetired retired)
     {
-        if (int.TryParse(retired.Worker[(type.Length + 1)..], out var partition) && core.Retire(partition, Now) is { } changed) Record(changed, () => { });
+        if (WorkerId.Parse(retired.Worker).Number is { } partition && core.Retire(partition, Now) is { } changed) Record(changed, () => { });
     }
 
     private void Record(ScaleRecorded changed, Action then)

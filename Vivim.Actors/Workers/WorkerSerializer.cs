@@ -6,10 +6,8 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>The forms of every message of workers that leaves a node or enters a journal. A manifest is for ever: a changed message gets a new one.</summary>
-public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId, Forms)
+public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Workers, Forms)
 {
-    private const int SerializerId = 7402;
-
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Health;
 using Vivim.Chain.Ledger;
 using Vivim.Protocol.Keys;
 

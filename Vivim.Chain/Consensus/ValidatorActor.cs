@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
+using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Drops;
@@ -13,12 +14,13 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 
 /// <summary>What a validator needs of its node.</summary>
 /// <param name="BlockMakers">The shard region of <see cref="BlockMaker"/>.</param>
-/// <param name="Delivery">Takes <see cref="OutgoingMessage"/>; what it delivers comes back as <see cref="DeliverMessage"/>.</param>
+/// <param name="Delivery">Takes <see cref="AddressedMessage"/>; what it delivers comes back as <see cref="DeliverMessage"/>.</param>
 public sealed record ValidatorSettings(IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock);
 
 /// <summary>
@@ -188,10 +190,10 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         switch (output)
         {
             case ValidatorOutput.Broadcast { Message: var message }:
-                settings.Delivery.Tell(new OutgoingMessage(key.PublicKey, Others(), message));
+                settings.Delivery.Tell(new AddressedMessage(key.PublicKey, Others(), message));
                 break;
             case ValidatorOutput.Send { To: var to, Message: var message }:
-                settings.Delivery.Tell(new OutgoingMessage(key.PublicKey, [to], message));
+                settings.Delivery.Tell(new AddressedMessage(key.PublicKey, [to], message));
                 break;
             case ValidatorOutput.Schedule { Timer: var timer, After: var after }:
                 Timers.StartSingleTimer(timer, new ValidatorInput.Elapsed(timer), after);

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 
@@ -13,13 +15,23 @@ public sealed class ValidatorDelivery : ReceiveActor
     private IActorRef? region;
 
     /// <param name="own">The validators that run in this cluster.</param>
-    /// <param name="peers">Takes <see cref="OutgoingMessage"/> for the others.</param>
-    public ValidatorDelivery(IReadOnlySet<PublicKey> own, IActorRef peers) => Receive<OutgoingMessage>(outgoing =>
+    public ValidatorDelivery(IReadOnlySet<PublicKey> own, PeerChannel<AddressedMessage> peers) => Receive<AddressedMessage>(addressed =>
     {
         // Made before the region is, since validators are given this actor.
         region ??= ClusterSharding.Get(Context.System).ShardRegion(Region);
-        foreach (var to in outgoing.To.Where(own.Contains)) region.Tell(new DeliverMessage(to, outgoing.From, outgoing.Message), ActorRefs.NoSender);
-        var foreign = outgoing.To.Where(to => !own.Contains(to)).ToList();
-        if (foreign.Count > 0) peers.Tell(outgoing with { To = foreign });
+        Deliver(addressed, own, region);
+        var foreign = addressed.To.Where(to => !own.Contains(to)).ToList();
+        if (foreign.Count > 0) peers.Send(PeerId.Outsiders, addressed with { To = foreign });
     });
+
+    /// <summary>The channel between the validators of different operators.</summary>
+    public static PeerChannel<AddressedMessage> ChannelOn(PeerRouter router) =>
+        new(router, "consensus", static message => message.ToBytes(), AddressedMessage.FromBytes);
+
+    /// <summary>Gives a message once to each of its recipients that runs in this cluster.</summary>
+    public static void Deliver(AddressedMessage addressed, IReadOnlySet<PublicKey> own, IActorRef region)
+    {
+        foreach (var to in addressed.To.Where(own.Contains).Distinct())
+            region.Tell(new DeliverMessage(to, addressed.From, addressed.Message), ActorRefs.NoSender);
+    }
 }

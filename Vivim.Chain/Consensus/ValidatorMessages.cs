@@ -21,9 +21,6 @@ public sealed record LeaveNode : INoSerializationVerificationNeeded;
 /// <summary>A message from another validator. Nothing about it is trusted.</summary>
 public sealed record DeliverMessage(PublicKey Validator, PublicKey From, ConsensusMessage Message) : IValidatorMessage;
 
-/// <summary>A validator has something to say to others. Whoever delivers it passes it on at most once.</summary>
-public sealed record OutgoingMessage(PublicKey From, IReadOnlyList<PublicKey> To, ConsensusMessage Message) : INoSerializationVerificationNeeded;
-
 /// <summary>Journalled, off the path of consensus: a height was decided and committed.</summary>
 public sealed record HeightDecided(ulong Height, uint Round, Hash256 BlockId);
 

@@ -40,6 +40,3 @@ public sealed record FlushState : INoSerializationVerificationNeeded;
 
 /// <summary>The state database holds the state after a height. Published on the node's event stream.</summary>
 public sealed record StateFlushed(ulong Height) : INoSerializationVerificationNeeded;
-
-/// <summary>Published on the node's event stream when it cannot go on; the host stops with this sentence.</summary>
-public sealed record NodeFault(string Reason) : INoSerializationVerificationNeeded;

@@ -1,7 +1,9 @@
+using Akka.Actor;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Queries;
@@ -23,6 +25,7 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
 
     /// <summary>Where the transaction is.</summary>
     /// <param name="wait">Answers only when it is committed, expired or dropped, or has been unknown for <see cref="UnknownLimit"/>.</param>
+    /// <exception cref="CallRefusedException">POOL_SILENT.</exception>
     public async Task<TransactionOutcome> Find(Hash256 id, bool wait, CancellationToken cancellation)
     {
         var begun = clock.GetTimestamp();
@@ -32,7 +35,7 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             using var watch = waits.Begin(id);
             var known = heights.Current;
             if (chain.Find(id) is { } position) return new TransactionOutcome(position, null, null);
-            var found = await pool.Find(id, cancellation);
+            var found = await FindInPool(id, cancellation);
             var isUnknown = found.State == PoolState.Unknown;
             if (isUnknown && found.Height > known)
             {
@@ -58,6 +61,18 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
         catch (TimeoutException)
         {
             return null;
+        }
+    }
+
+    private async Task<PoolTransactionState> FindInPool(Hash256 id, CancellationToken cancellation)
+    {
+        try
+        {
+            return await pool.Find(id, cancellation);
+        }
+        catch (AskTimeoutException)
+        {
+            throw ErrorReason.PoolSilent.Because();
         }
     }
 }

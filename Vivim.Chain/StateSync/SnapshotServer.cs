@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Peers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Storage;
@@ -31,7 +32,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private readonly SnapshotFolder folder;
     private readonly IActorRef ledger;
     private readonly IChainReader chain;
-    private readonly IActorRef peers;
+    private readonly PeerChannel<SyncMessage> peers;
     private SnapshotDraft? draft;
     private bool isWanted;
     private bool isMaking;
@@ -40,7 +41,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private long bytesServed;
     private string? problem;
 
-    public SnapshotServer(StateSyncSettings settings, IActorRef ledger, IChainReader chain, IActorRef peers)
+    public SnapshotServer(StateSyncSettings settings, IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers)
     {
         this.settings = settings;
         this.ledger = ledger;
@@ -140,7 +141,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         // What cannot be followed by blocks from here is of no use.
         var oldest = chain.Heights().Oldest;
         List<SnapshotOffer> offers = [.. folder.Offers.Where(offer => offer.Height + 1 >= oldest).Take(SyncMessage.MaxOffers)];
-        peers.Tell(new SyncOutgoing(to, new SyncMessage.Snapshots(offers)));
+        peers.Send(to, new SyncMessage.Snapshots(offers));
         if (offers.Count > 0 || oldest <= 1 || isWanted || isMaking || draft is not null) return;
         isWanted = true;
         ledger.Tell(new FlushState());
@@ -172,6 +173,6 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         if (read.Answer is null) return;
         if (read.ChunkBytes > 0) chunksServed++;
         bytesServed += read.ChunkBytes;
-        peers.Tell(new SyncOutgoing(read.To, read.Answer));
+        peers.Send(read.To, read.Answer);
     }
 }

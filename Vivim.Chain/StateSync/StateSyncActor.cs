@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
@@ -34,7 +35,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private readonly ChunkStaging staging;
     private readonly TimeProvider clock;
     private readonly IActorRef ledger;
-    private readonly IActorRef peers;
+    private readonly PeerChannel<SyncMessage> peers;
     private readonly IActorRef server;
     private readonly IChainReader chain;
     private StateSyncCore? core;
@@ -44,8 +45,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private int reused;
     private long bytes;
 
-    /// <param name="peers">Takes <see cref="SyncOutgoing"/>; what it delivers comes as <see cref="SyncReceived"/>.</param>
-    public StateSyncActor(StateSyncSettings settings, IActorRef ledger, IChainReader chain, IActorRef peers, TimeProvider clock)
+    public StateSyncActor(StateSyncSettings settings, IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, TimeProvider clock)
     {
         this.settings = settings;
         this.ledger = ledger;
@@ -100,7 +100,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         switch (received.Message)
         {
             case SyncMessage.GetSnapshots when server.IsNobody():
-                peers.Tell(new SyncOutgoing(received.From, new SyncMessage.Snapshots([])));
+                peers.Send(received.From, new SyncMessage.Snapshots([]));
                 break;
             case SyncMessage.GetSnapshots or SyncMessage.GetManifest or SyncMessage.GetChunk:
                 server.Tell(received);
@@ -122,10 +122,10 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         switch (output)
         {
             case StateSyncOutput.Broadcast { Message: var message }:
-                peers.Tell(new SyncOutgoing(null, message));
+                peers.Send(PeerId.Everybody, message);
                 break;
             case StateSyncOutput.Send { To: var to, Message: var message }:
-                peers.Tell(new SyncOutgoing(to, message));
+                peers.Send(to, message);
                 break;
             case StateSyncOutput.Begin { Manifest: var manifest }:
                 OnBegin(manifest);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger.Execution;
@@ -12,10 +13,7 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Chain.Sync;
 
 /// <summary>A message from another node.</summary>
-public sealed record SyncReceived(PeerId From, SyncMessage Message);
-
-/// <summary>A message for another node; for all where <paramref name="To"/> is null. Delivered at most once.</summary>
-public sealed record SyncOutgoing(PeerId? To, SyncMessage Message) : INoSerializationVerificationNeeded;
+public sealed record SyncReceived(PeerId From, SyncMessage Message) : INoSerializationVerificationNeeded;
 
 /// <summary>How far behind its peers is this node? Answered by <see cref="SyncProgress"/>.</summary>
 public sealed record ReadSyncProgress : INoSerializationVerificationNeeded;
@@ -23,21 +21,17 @@ public sealed record ReadSyncProgress : INoSerializationVerificationNeeded;
 /// <summary>The shell of a node's <see cref="SyncCore"/>: catches up with other nodes, and serves them.</summary>
 public sealed class SyncActor : ReceiveActor, IWithTimers
 {
-    /// <summary>The actor's name under /user, by which other nodes of the cluster find it.</summary>
-    public const string Name = "sync";
-
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly SyncCore core = new(Ed25519Scheme.Instance);
     private readonly IActorRef ledger;
     private readonly IChainReader chain;
-    private readonly IActorRef peers;
+    private readonly PeerChannel<SyncMessage> peers;
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
 
-    /// <param name="peers">Takes <see cref="SyncOutgoing"/>; what it delivers comes back as <see cref="SyncReceived"/>.</param>
     /// <param name="stateSync">Takes what is about snapshots; until it has published <see cref="StateSyncEnded"/> no blocks are asked for. Nobody where there are no snapshots.</param>
     /// <param name="known">Is told what the other nodes tell of their heights.</param>
-    public SyncActor(IActorRef ledger, IChainReader chain, IActorRef peers, IActorRef stateSync, KnownHeights known)
+    public SyncActor(IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, IActorRef stateSync, KnownHeights known)
     {
         this.ledger = ledger;
         this.chain = chain;
@@ -52,16 +46,25 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         Receive<SyncInput.Tick>(OnTick);
         Receive<ReadSyncProgress>(_ => Sender.Tell(core.Progress));
         Receive<TipUnread>(unread => throw unread.Cause);
+        Receive<BlocksUnread>(unread => log.Warning(unread.Cause, "blocks cannot be read for a peer"));
         Receive<ChainTip>(tip => Feed(new SyncInput.TipReached(tip)));
     }
 
     /// <summary>The ledger has not answered at the start.</summary>
     private sealed record TipUnread(Exception Cause) : INoSerializationVerificationNeeded;
 
+    private sealed record BlocksUnread(Exception Cause) : INoSerializationVerificationNeeded;
+
     public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>The channel of blocks and snapshots.</summary>
+    public static PeerChannel<SyncMessage> ChannelOn(PeerRouter router) =>
+        new(router, "sync", static message => message.ToBytes(), SyncMessage.FromBytes);
 
     protected override void PreStart()
     {
+        var self = Self;
+        peers.Listen((from, message) => self.Tell(new SyncReceived(from, message), ActorRefs.NoSender));
         Context.System.EventStream.Subscribe<BlockCommitted>(Self);
         Context.System.EventStream.Subscribe<StateSyncEnded>(Self);
         stateSync.Tell(new HasStateSyncEnded());
@@ -90,13 +93,13 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         switch (output)
         {
             case SyncOutput.Broadcast { Message: var message }:
-                peers.Tell(new SyncOutgoing(null, message));
+                peers.Send(PeerId.Everybody, message);
                 break;
             case SyncOutput.Send { To: var to, Message: var message }:
-                peers.Tell(new SyncOutgoing(to, message));
+                peers.Send(to, message);
                 break;
             case SyncOutput.Serve { To: var to, From: var from }:
-                Task.Run(() => new SyncOutgoing(to, new SyncMessage.Blocks(Read(from)))).PipeTo(peers);
+                Task.Run(() => peers.Send(to, new SyncMessage.Blocks(Read(from)))).PipeTo(Self, failure: e => new BlocksUnread(e));
                 break;
             case SyncOutput.Commit { Block: var (block, certificate) }:
                 ledger.Tell(new CommitBlock(block, certificate));

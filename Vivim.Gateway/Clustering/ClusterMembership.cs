@@ -1,19 +1,13 @@
 using Akka.Actor;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 
 namespace Vivim.Gateway.Clustering;
 
 /// <summary>How a node becomes a member of its operator's cluster.</summary>
 internal static class ClusterMembership
 {
-    /// <summary>Every node has it.</summary>
-    public const string NodeRole = "node";
-
     private static readonly TimeSpan JoinLimit = TimeSpan.FromSeconds(120);
-
-    /// <summary>A member has it for each validator at home on it.</summary>
-    public static string HomeRole(int validator) => $"validator-{validator}";
 
     /// <summary>Refuses settings of which half say that the node is one of a cluster: it would run the whole network by itself.</summary>
     /// <exception cref="StartException">There is no name, but an address or other nodes.</exception>

@@ -1,6 +1,6 @@
 using Npgsql;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 
 namespace Vivim.Gateway.Clustering;
 

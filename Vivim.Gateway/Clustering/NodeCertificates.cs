@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Remoting;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
+using Vivim.Actors.Settings;
 using Vivim.Protocol;
 
 namespace Vivim.Gateway.Clustering;

@@ -1,6 +1,6 @@
 using Npgsql;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 using Vivim.Protocol.Genesis;
 
 namespace Vivim.Gateway.Clustering;
@@ -27,7 +27,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     private readonly CancellationTokenSource stopping = new();
     private NpgsqlConnection connection;
     private Task keeping = Task.CompletedTask;
-    private volatile IReadOnlyList<(string Name, Configuration.Endpoint Address)> names = [];
+    private volatile IReadOnlyList<(string Name, HostPort Address)> names = [];
     private volatile bool isUp;
 
     private NodeRegistry(DatabaseSettings.PostgreSql database, string connectionString, ClusterSettings self, NpgsqlConnection connection)
@@ -81,7 +81,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     }
 
     /// <summary>The addresses of the other nodes that are members of the cluster now.</summary>
-    public async Task<IReadOnlyList<Configuration.Endpoint>> OthersUp(CancellationToken cancellation)
+    public async Task<IReadOnlyList<HostPort>> OthersUp(CancellationToken cancellation)
     {
         var up = await Select($"""
             is_up AND EXISTS (
@@ -93,7 +93,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     }
 
     /// <summary>The names of all nodes there have been; those that were known before, where the database does not answer at once.</summary>
-    public async Task<IReadOnlyList<(string Name, Configuration.Endpoint Address)>> Names(CancellationToken cancellation)
+    public async Task<IReadOnlyList<(string Name, HostPort Address)>> Names(CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(NamesLimit);
@@ -159,14 +159,14 @@ internal sealed class NodeRegistry : IAsyncDisposable
         return await command.ExecuteScalarAsync(cancellation) is true;
     }
 
-    private async Task<List<(string Name, Configuration.Endpoint Address)>> Select(string condition, CancellationToken cancellation)
+    private async Task<List<(string Name, HostPort Address)>> Select(string condition, CancellationToken cancellation)
     {
         await using var other = new NpgsqlConnection(connectionString);
         await other.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", other);
         await using var reader = await command.ExecuteReaderAsync(cancellation);
-        var nodes = new List<(string, Configuration.Endpoint)>();
-        while (await reader.ReadAsync(cancellation)) nodes.Add((reader.GetString(0), new Configuration.Endpoint(reader.GetString(1), reader.GetInt32(2))));
+        var nodes = new List<(string, HostPort)>();
+        while (await reader.ReadAsync(cancellation)) nodes.Add((reader.GetString(0), new HostPort(reader.GetString(1), reader.GetInt32(2))));
         return nodes;
     }
 

@@ -1,3 +1,5 @@
+using Vivim.Actors.Settings;
+
 namespace Vivim.Gateway.Configuration;
 
 /// <summary>What callers may occupy of the node.</summary>
@@ -18,6 +20,9 @@ internal sealed record LimitSettings
     /// <summary>Bytes that are read from one address in a second.</summary>
     public required long BytesPerSecond { get; init; }
 
+    /// <summary>Calls of one person or address in a second.</summary>
+    public required int CallsPerSecond { get; init; }
+
     /// <summary>Bytes of one request message.</summary>
     public required int MaxMessageBytes { get; init; }
 
@@ -35,6 +40,7 @@ internal sealed record LimitSettings
         MaxStreamsPerConnection = (int)reader.Number("limits.max-streams-per-connection", 1, 10_000),
         MaxBytesInFlight = reader.Number("limits.max-bytes-in-flight", 4 << 20, 64L << 30),
         BytesPerSecond = reader.Number("limits.bytes-per-second", 1 << 20, 64L << 30),
+        CallsPerSecond = (int)reader.Number("limits.calls-per-second", 1, 10_000_000),
         MaxMessageBytes = (int)reader.Number("limits.max-message-bytes", 65_536, 64 << 20),
         FirstCallWithin = reader.Duration("limits.first-call-within", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
         StalledAfter = reader.Duration("limits.stalled-after", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),

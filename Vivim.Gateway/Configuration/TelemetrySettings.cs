@@ -1,3 +1,5 @@
+using Vivim.Actors.Settings;
+
 namespace Vivim.Gateway.Configuration;
 
 /// <summary>Where traces go.</summary>

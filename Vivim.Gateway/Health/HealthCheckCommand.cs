@@ -1,4 +1,5 @@
 using System.Net;
+using Vivim.Actors.Settings;
 using Vivim.Gateway.Logging;
 
 namespace Vivim.Gateway.Health;
@@ -12,7 +13,7 @@ internal static class HealthCheckCommand
     private const int MaxAnswer = 64 << 10;
 
     /// <returns>The exit code: 0 when /readyz answers 200 in time, else 1, with a sentence on standard error.</returns>
-    public static async Task<int> Run(Configuration.Endpoint http)
+    public static async Task<int> Run(HostPort http)
     {
         var address = IPAddress.Parse(http.Host);
         var reached = address.Equals(IPAddress.Any) ? IPAddress.Loopback : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : address;

@@ -1,7 +1,5 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
-using Vivim.Actors.Sharding;
-using Vivim.Chain.Ledger;
+using Vivim.Actors.Health;
 using Vivim.Protocol;
 
 namespace Vivim.Gateway.Health;
@@ -14,24 +12,6 @@ internal static class NodeProbes
     /// fail, or the one after.
     /// </summary>
     private const int LeastSpace = 4 << 20;
-
-    /// <summary>The ledger executes blocks and answers reads.</summary>
-    public static Probe Ledger(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>
-    {
-        await ledger.Read(read => read.Tip.Height, cancellation);
-        return null;
-    });
-
-    /// <summary>Those entities of a region answer that this node hosts; each has a shard of its own.</summary>
-    /// <param name="region">The type of the shard region.</param>
-    /// <param name="kind">What people call an entity.</param>
-    public static Probe Entities(ActorSystem system, string region, string kind) => new(region, $"a {kind} here does not answer", async cancellation =>
-    {
-        var entities = ClusterSharding.Get(system).ShardRegion(region);
-        var hosted = await entities.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, cancellation);
-        await Task.WhenAll(hosted.Shards.Select(shard => entities.Ask<EntityStatus>(new CheckEntity(shard.ShardId), cancellation)));
-        return null;
-    });
 
     /// <summary>The data folder has room and takes a write that reaches the disk.</summary>
     public static Probe Disk(string folder) => new("disk", "the data folder cannot be written, or its disk is full", cancellation =>

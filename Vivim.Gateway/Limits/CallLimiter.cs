@@ -120,7 +120,7 @@ internal sealed class CallLimiter(
 
     private async Task Refuse(LimitRefusal refusal, Func<LimitRefusal, Task> refuse)
     {
-        tally.Call(refusal.Reason);
+        tally.Call(refusal.Reason.Name);
         await refuse(refusal);
     }
 

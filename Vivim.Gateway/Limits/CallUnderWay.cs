@@ -28,7 +28,7 @@ internal sealed class CallUnderWay(
     {
         if (await bytes.Take(address, size, cancellation) is not { } taken)
         {
-            tally.Call(LimitRefusal.Answers.Reason);
+            tally.Call(LimitRefusal.Answers.Reason.Name);
             return null;
         }
 
@@ -41,7 +41,7 @@ internal sealed class CallUnderWay(
     {
         var isTaken = bytes.TryTakeForCall(address, size);
         if (isTaken) Hold(size);
-        else tally.Call(LimitRefusal.Answers.Reason);
+        else tally.Call(LimitRefusal.Answers.Reason.Name);
         return isTaken;
     }
 

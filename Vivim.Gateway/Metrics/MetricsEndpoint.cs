@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using OpenTelemetry.Metrics;
+using Vivim.Actors.Parts;
 using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Metrics;
@@ -10,7 +11,6 @@ internal static class MetricsEndpoint
     /// <summary>Makes the figures.</summary>
     public static void AddNodeMetrics(this IServiceCollection services)
     {
-        services.AddSingleton<NodeMetrics>();
         string[] meters = ["Vivim*", "System.Runtime"];
         services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(meters).AddPrometheusExporter(exporter =>
         {
@@ -27,7 +27,7 @@ internal static class MetricsEndpoint
     {
         var exporter = ((IApplicationBuilder)app).New().UseOpenTelemetryPrometheusScrapingEndpoint(static _ => true).Build();
         var services = app.Services;
-        var page = new MetricsPage(exporter, services.GetRequiredService<NodeMetrics>(), services, services.GetRequiredService<TimeProvider>());
+        var page = new MetricsPage(exporter, services.GetRequiredService<Offers>(), services, services.GetRequiredService<TimeProvider>());
         app.MapGet("/metrics", async (HttpContext http) =>
         {
             var text = await page.Read(http.RequestAborted);

@@ -1,3 +1,6 @@
+using Vivim.Actors.Parts;
+using Vivim.Actors.Telemetry;
+
 namespace Vivim.Gateway.Metrics;
 
 /// <summary>
@@ -5,7 +8,7 @@ namespace Vivim.Gateway.Metrics;
 /// read while it writes to a caller, so it never writes to one.
 /// </summary>
 /// <param name="render">The exporter's endpoint.</param>
-internal sealed class MetricsPage(RequestDelegate render, NodeMetrics metrics, IServiceProvider services, TimeProvider clock)
+internal sealed class MetricsPage(RequestDelegate render, Offers offers, IServiceProvider services, TimeProvider clock)
 {
     /// <summary>Bytes of the longest text; one beyond it is an error.</summary>
     public const int MaxBytes = 4 << 20;
@@ -32,7 +35,7 @@ internal sealed class MetricsPage(RequestDelegate render, NodeMetrics metrics, I
 
     private async Task<ReadOnlyMemory<byte>> Render()
     {
-        await metrics.CountPool();
+        if (offers.Find<NodeMeter>() is { } meter) await meter.Refresh();
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestServices = services };
         http.Request.Method = HttpMethods.Get;

@@ -2,27 +2,29 @@ using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
-using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Workers;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Sharding;
 
 namespace Vivim.Gateway.Node;
 
-/// <summary>The actor system's configuration: akka.conf, remoting.conf, and what depends on the node's settings.</summary>
+/// <summary>The actor system's configuration: akka.conf, remoting.conf, the parts' declarations, and the node's settings.</summary>
 internal static class AkkaConfiguration
 {
     /// <summary>For a node.</summary>
-    public static Config Of(string logLevel, ClusterSettings cluster, NodeDatabase database)
+    public static Config Of(string logLevel, ClusterSettings cluster, NodeJournals journals, IReadOnlyList<INodePart> parts)
     {
+        var own = Resource("akka.conf").WithFallback(Resource("remoting.conf"));
+        own = parts.Aggregate(own, (config, part) => Declared(part.Declaration, config).WithFallback(config));
         var placed = ConfigurationFactory.ParseString($"akka.loglevel = {logLevel}").WithFallback(Place(cluster));
-        return WithJournals(placed, Resource("akka.conf").WithFallback(Resource("remoting.conf")), database)
+        return WithJournals(placed, own, journals, parts)
             .WithFallback(DistributedPubSub.DefaultConfig())
             .WithFallback(ClusterSingleton.DefaultConfig())
             .WithFallback(ClusterSharding.DefaultConfig());
     }
 
     /// <summary>For a system that makes the tables of a node's journals and talks to nobody.</summary>
-    public static Config OfJournals(NodeDatabase database)
+    public static Config OfJournals(NodeJournals journals, IReadOnlyList<INodePart> parts)
     {
         var alone = ConfigurationFactory.ParseString("""
             akka.actor.provider = local
@@ -30,11 +32,28 @@ internal static class AkkaConfiguration
             akka.loggers = ["Akka.Event.DefaultLogger"]
             """);
         var making = ConfigurationFactory.ParseString("vivim-journal-defaults.auto-initialize = true");
-        return WithJournals(alone, making.WithFallback(Resource("akka.conf")), database);
+        return WithJournals(alone, making.WithFallback(Resource("akka.conf")), journals, parts);
     }
 
-    private static Config WithJournals(Config first, Config own, NodeDatabase database) =>
-        NodeDatabase.JournalGroups.Aggregate(first, (config, group) => config.WithFallback(database.Journal(group, own))).WithFallback(own);
+    private static Config WithJournals(Config first, Config own, NodeJournals journals, IReadOnlyList<INodePart> parts) =>
+        NodeJournals.GroupsOf(parts).Aggregate(first, (config, group) => config.WithFallback(journals.Journal(group, own))).WithFallback(own);
+
+    private static Config Declared(PartDeclaration part, Config before)
+    {
+        const string trusted = "akka.remote.trusted-selection-paths";
+        string[] actors = ["", "Coordinator", "Coordinator/singleton/coordinator"];
+        var paths = before.GetStringList(trusted).Concat(part.Regions.SelectMany(_ => actors, (region, end) => $"/system/sharding/{region}{end}"));
+        List<string> lines = [part.ActorSettings, $"{trusted} = [{string.Join(", ", paths.Select(path => $"\"{path}\""))}]"];
+        if (part.Serializer is var (serializer, forms))
+        {
+            lines.Add($"akka.actor.serializers.{part.Name} = {NameOf(serializer)}");
+            lines.AddRange(["akka.actor.serialization-bindings {", .. forms.Select(form => $"{NameOf(form.Type)} = {part.Name}"), "}"]);
+        }
+
+        return ConfigurationFactory.ParseString(string.Join('\n', lines));
+
+        static string NameOf(Type type) => $"\"{type.FullName}, {type.Assembly.GetName().Name}\"";
+    }
 
     private static Config Resource(string name)
     {
@@ -52,11 +71,11 @@ internal static class AkkaConfiguration
           }
         }
         akka.cluster {
-          app-version = "{{NodeHost.Version.Split('+')[0]}}"
+          app-version = "{{ProgramVersion.Number}}"
           roles = [{{string.Join(", ", Roles(cluster).Select(role => $"\"{role}\""))}}]
         }
         """);
 
     private static IEnumerable<string> Roles(ClusterSettings cluster) =>
-        [ClusterMembership.NodeRole, NodeWorkers.HostRole(cluster), .. cluster.HomeOf.Select(ClusterMembership.HomeRole)];
+        [NodeRoles.Node, NodeRoles.HostPrefix + cluster.NodeName, .. cluster.HomeOf.Select(NodeRoles.Home)];
 }

@@ -1,3 +1,4 @@
+using Vivim.Actors.Parts;
 using Vivim.Ledger.Storage;
 using Vivim.Storage.Sqlite;
 

@@ -5,9 +5,6 @@ namespace Vivim.Gateway.Node;
 /// <summary>Who may open the files and folders that this process makes.</summary>
 internal static partial class FileMask
 {
-    /// <summary>All that the owner of a file may do with it.</summary>
-    public const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
     /// <summary>From now on nobody but the owner. Windows gives files the access that their folder has.</summary>
     public static void KeepToOwner()
     {

@@ -26,17 +26,13 @@ internal static class AnswerBytes
     /// <summary>Takes bytes for an answer, or for one message of a stream.</summary>
     /// <param name="size">Of the message, in bytes.</param>
     /// <returns>To be disposed when the message is written; otherwise the bytes are held until the call is over.</returns>
-    /// <exception cref="RpcException">ANSWERS_LIMITED: there were not enough in time.</exception>
+    /// <exception cref="CallRefusedException">ANSWERS_LIMITED: there were not enough in time.</exception>
     public static async Task<IDisposable> TakeBytes(this ServerCallContext context, long size) =>
-        await Call(context).Take(Factor(context) * size, context.CancellationToken) ?? throw Limited();
-
-    /// <summary>ANSWERS_LIMITED.</summary>
-    public static RpcException Limited() =>
-        RpcErrors.TryLater(LimitRefusal.Answers.Reason, LimitRefusal.Answers.Message, LimitRefusal.RetryAfter);
+        await Call(context).Take(Factor(context) * size, context.CancellationToken) ?? throw LimitRefusal.Answers.ToException();
 
     /// <summary>
     /// Charges an operator's call with bytes of its answer, without a wait: an operator is served also where others have used the budget
-    /// up. What bounds it is the number of an operator's streams (<see cref="Operators.OperatorStreams"/>).
+    /// up. What bounds it is the number of an operator's streams (<see cref="Callers.OperatorStreams"/>).
     /// </summary>
     /// <param name="size">Of the message, in bytes.</param>
     public static void ChargeBytes(this ServerCallContext context, long size) => Call(context).Charge(Factor(context) * size);

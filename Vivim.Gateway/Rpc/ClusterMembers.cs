@@ -1,5 +1,6 @@
 using Akka.Cluster;
 using Grpc.Core;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
@@ -8,12 +9,12 @@ namespace Vivim.Gateway.Rpc;
 internal static class ClusterMembers
 {
     /// <summary>The member with this address, as <c>Show</c> prints it.</summary>
-    /// <exception cref="RpcException">MEMBER_UNKNOWN, listing those there are.</exception>
+    /// <exception cref="CallRefusedException">MEMBER_UNKNOWN, listing those there are.</exception>
     public static Member Find(this Cluster cluster, string address)
     {
         var members = cluster.State.Members;
         return members.FirstOrDefault(member => member.Address.ToString() == address)
-            ?? throw RpcErrors.Of(StatusCode.NotFound, "MEMBER_UNKNOWN", $"there is no such member; there are: {string.Join(", ", members.Select(member => member.Address))}");
+            ?? throw ErrorReason.MemberUnknown.Because($"there is no such member; there are: {string.Join(", ", members.Select(member => member.Address))}");
     }
 
     public static V1.Member Describe(this Cluster cluster, Member member)

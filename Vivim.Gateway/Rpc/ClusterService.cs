@@ -1,15 +1,20 @@
 using Akka.Cluster;
 using Grpc.Core;
+using Vivim.Actors.Parts;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Cluster: what the proto says of each call. <see cref="OperatorInterceptor"/> stands before it.</summary>
-internal sealed class ClusterService(NodeHost host, ILogger<ClusterService> log) : V1.Cluster.ClusterBase
+/// <summary>vivim.v1.Cluster, for operators. Its .proto file describes each call.</summary>
+internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain> chain, ILogger<ClusterService> log)
+    : V1.Cluster.ClusterBase
 {
-    private Cluster Membership => Cluster.Get(host.Node.System);
+    private Cluster Membership => Cluster.Get(nodes.Value.System);
 
     public override Task<V1.ClusterShowResponse> Show(V1.ClusterShowRequest request, ServerCallContext context)
     {
@@ -49,7 +54,7 @@ internal sealed class ClusterService(NodeHost host, ILogger<ClusterService> log)
         var described = cluster.Describe(member);
         if (member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)
         {
-            log.LogInformation("{Operator} makes {Member} leave the cluster", OperatorInterceptor.OperatorOf(context), member.Address);
+            log.LogInformation("{Operator} makes {Member} leave the cluster", context.Caller().Name, member.Address);
             cluster.Leave(member.Address);
             described.Status = V1.MemberStatus.Leaving;
         }
@@ -63,7 +68,7 @@ internal sealed class ClusterService(NodeHost host, ILogger<ClusterService> log)
         var member = cluster.Find(request.Address);
         var isAlive = member.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !cluster.State.Unreachable.Contains(member);
         if (isAlive && !request.Force)
-            throw RpcErrors.Of(StatusCode.FailedPrecondition, "MEMBER_IS_UP", $"{member.Address} is up and can be reached, so that it would lose what it is doing: let it leave, or set force (--force)");
+            throw ErrorReason.MemberIsUp.Because($"{member.Address} is up and can be reached, so that it would lose what it is doing: let it leave, or set force (--force)");
         return Task.FromResult(new V1.ClusterDownResponse { Member = Down(cluster, member, context) });
     }
 
@@ -78,7 +83,7 @@ internal sealed class ClusterService(NodeHost host, ILogger<ClusterService> log)
     public override async Task<V1.ListNodesResponse> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
     {
         var response = new V1.ListNodesResponse();
-        response.Nodes.AddRange(await NodeList.Of(host.Node, context.CancellationToken));
+        response.Nodes.AddRange(await NodeList.Of(nodes.Value, chain.Value, context.CancellationToken));
         return response;
     }
 
@@ -87,7 +92,7 @@ internal sealed class ClusterService(NodeHost host, ILogger<ClusterService> log)
         var described = cluster.Describe(member);
         if (member.Status != MemberStatus.Down)
         {
-            log.LogInformation("{Operator} declares {Member} down", OperatorInterceptor.OperatorOf(context), member.Address);
+            log.LogInformation("{Operator} declares {Member} down", context.Caller().Name, member.Address);
             cluster.Down(member.Address);
         }
 

@@ -5,6 +5,7 @@ using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
@@ -20,11 +21,11 @@ internal sealed class EventSubscription
     private readonly EventCursor from;
     private readonly bool follow;
 
-    /// <exception cref="RpcException">INVALID_ARGUMENT: a filter or the cursor is not possible.</exception>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: a filter or the cursor is not possible.</exception>
     public EventSubscription(SubscribeEventsRequest request)
     {
-        if (request.Authors.Count > EventFilter.MaxAuthors) throw RpcErrors.InvalidArgument($"{request.Authors.Count} authors, at most {EventFilter.MaxAuthors} are allowed");
-        if (request.Types_.Count > Types.Count) throw RpcErrors.InvalidArgument($"{request.Types_.Count} event types, and there are {Types.Count}");
+        if (request.Authors.Count > EventFilter.MaxAuthors) throw ErrorReason.InvalidArgument.Because($"{request.Authors.Count} authors, at most {EventFilter.MaxAuthors} are allowed");
+        if (request.Types_.Count > Types.Count) throw ErrorReason.InvalidArgument.Because($"{request.Types_.Count} event types, and there are {Types.Count}");
         filter = new EventFilter(request.Authors.Select(RequestValues.Did), request.Types_.Select(ParseType));
         from = RequestValues.Cursor(request.From);
         follow = request.Follow;
@@ -33,7 +34,7 @@ internal sealed class EventSubscription
     }
 
     /// <summary>The stream's messages; ends at the last event unless it follows.</summary>
-    /// <exception cref="RpcException">CURSOR_TOO_OLD, CURSOR_IN_FUTURE.</exception>
+    /// <exception cref="CallRefusedException">CURSOR_TOO_OLD, CURSOR_IN_FUTURE.</exception>
     public async IAsyncEnumerable<SubscribeEventsResponse> Read(EventQuery events, string caller, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using var items = events.Read(caller, filter, from, follow, cancellation).GetAsyncEnumerator(cancellation);
@@ -49,14 +50,14 @@ internal sealed class EventSubscription
         }
         catch (EventsPrunedException e)
         {
-            throw RpcErrors.Of(StatusCode.OutOfRange, "CURSOR_TOO_OLD", $"events before height {e.Oldest} are no longer kept here: start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
+            throw ErrorReason.CursorTooOld.Because($"events before height {e.Oldest} are no longer kept here: start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
         }
         catch (CursorInFutureException e)
         {
-            throw RpcErrors.Of(StatusCode.OutOfRange, "CURSOR_IN_FUTURE", e.Message);
+            throw ErrorReason.CursorInFuture.Because(e.Message);
         }
     }
 
     private static LedgerEventType ParseType(string name) =>
-        Types.TryGetValue(name, out var type) ? type : throw RpcErrors.InvalidArgument($"'{name}' is not an event type; there are {string.Join(", ", Types.Keys.Order())}");
+        Types.TryGetValue(name, out var type) ? type : throw ErrorReason.InvalidArgument.Because($"'{name}' is not an event type; there are {string.Join(", ", Types.Keys.Order())}");
 }

@@ -3,7 +3,9 @@ using Google.Protobuf;
 using Grpc.AspNetCore.Server;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Rpc;
 
@@ -83,7 +85,7 @@ internal sealed class KnownFieldsBinding<TService>(IHttpContextAccessor calls) :
             var request = Parse(parser, message);
             var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
             if (bytes <= LimitPipeline.SmallMessageBytes || calls.HttpContext?.Features.Get<CallUnderWay>() is not { } call) return request;
-            return call.TryTake(bytes) ? request : throw AnswerBytes.Limited();
+            return call.TryTake(bytes) ? request : throw LimitRefusal.Answers.ToException().ToStatus().ToRpcException();
         }
 
         private static IMessage Parse(MessageParser parser, DeserializationContext message)
@@ -94,7 +96,8 @@ internal sealed class KnownFieldsBinding<TService>(IHttpContextAccessor calls) :
             }
             catch (InvalidProtocolBufferException e)
             {
-                throw RpcErrors.RequestMalformed(e.Message);
+                var refusal = ErrorReason.RequestMalformed.Because($"the request cannot be read: {e.Message.TrimEnd('.')}");
+                throw refusal.ToStatus().ToRpcException();
             }
         }
 

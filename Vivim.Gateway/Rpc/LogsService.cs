@@ -1,25 +1,28 @@
 using Grpc.Core;
 using Vivim.Actors.Logging;
+using Vivim.Actors.Parts;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Logs: what the proto says of each call. <see cref="OperatorInterceptor"/> stands before it.</summary>
-internal sealed class LogsService(NodeHost host, OperatorStreams streams, IHostApplicationLifetime lifetime)
+/// <summary>vivim.v1.Logs, for operators. Its .proto file describes each call.</summary>
+internal sealed class LogsService(Offered<ClusterNodes> nodes, OperatorStreams streams, IHostApplicationLifetime lifetime)
     : V1.Logs.LogsBase
 {
     public override async Task Tail(
         V1.TailLogRequest request, IServerStreamWriter<V1.TailLogResponse> responseStream, ServerCallContext context)
     {
         if (request.Last > ReadLogTail.MaxCount)
-            throw RpcErrors.InvalidArgument($"{request.Last} records from before, at most {ReadLogTail.MaxCount} are allowed");
-        if (!Enum.IsDefined(request.Level)) throw RpcErrors.InvalidArgument($"{(int)request.Level} is not a level");
+            throw ErrorReason.InvalidArgument.Because($"{request.Last} records from before, at most {ReadLogTail.MaxCount} are allowed");
+        if (!Enum.IsDefined(request.Level)) throw ErrorReason.InvalidArgument.Because($"{(int)request.Level} is not a level");
         var least = request.Level == V1.LogLevel.Unspecified ? LogSeverity.Debug : (LogSeverity)request.Level;
         var filter = new LogFilter(least, request.SourcePrefix, request.Since, RequestValues.CorrelationId(request.CorrelationId));
-        var feed = new LogFeed(host.Node.System);
-        using var place = streams.Open(OperatorInterceptor.OperatorOf(context));
+        var feed = new LogFeed(nodes.Value.System);
+        using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);
         var only = request.Node.Length == 0 ? null : request.Node;
         await responseStream.Send(

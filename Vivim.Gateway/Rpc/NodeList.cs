@@ -1,9 +1,7 @@
-using Akka.Actor;
 using Akka.Cluster;
-using Akka.Cluster.Sharding;
 using Vivim.Actors;
-using Vivim.Chain.Consensus;
-using Vivim.Gateway.Node;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Clustering;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using V1 = Vivim.Protocol.V1;
@@ -13,42 +11,32 @@ namespace Vivim.Gateway.Rpc;
 /// <summary>The nodes of the cluster and what each says runs on it.</summary>
 internal static class NodeList
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
-
     /// <summary>What is known of each; of one that does not answer soon, all but its validators.</summary>
-    public static async Task<IReadOnlyList<V1.ClusterNode>> Of(RunningNode node, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<V1.ClusterNode>> Of(ClusterNodes nodes, IChain chain, CancellationToken cancellation)
     {
-        var cluster = Cluster.Get(node.System);
+        var cluster = Cluster.Get(nodes.System);
         var members = cluster.State.Members;
-        var hosted = PromptAnswers.Gather([.. members.Select(member => Validators(node, cluster, member, cancellation))], TimeProvider.System, cancellation);
-        var names = await node.NodeNames(cancellation);
-        return [.. members.Zip(await hosted, (member, validators) => Describe(node, cluster, member, names.GetValueOrDefault(member.Address, ""), validators))];
-    }
+        var hosted = PromptAnswers.Gather([.. members.Select(ValidatorsOf)], TimeProvider.System, cancellation);
+        var names = await nodes.NodeNames(cancellation);
+        return [.. members.Zip(await hosted, Describe)];
 
-    private static V1.ClusterNode Describe(RunningNode node, Cluster cluster, Member member, string name, IReadOnlyList<string>? validators)
-    {
-        // Its name is in the database a moment after it has joined.
-        var message = new V1.ClusterNode { Name = name.Length > 0 ? name : member.Address.ToString(), Member = cluster.Describe(member) };
-        var height = message.Member.IsSelf ? node.Chain.Heights().Newest : node.Known.HeightOf(new PeerId(member.Address.ToString()));
-        if (height is { } told) message.Height = told;
-        message.Answered = validators is not null;
-        message.Validators.AddRange(validators ?? []);
-        return message;
-    }
+        async Task<IReadOnlyList<PublicKey>?> ValidatorsOf(Member member) =>
+            cluster.State.Unreachable.Contains(member) ? null : await chain.Validators.HostedBy(member.Address, cancellation);
 
-    /// <returns>Null where the member does not answer.</returns>
-    private static async Task<IReadOnlyList<string>?> Validators(RunningNode node, Cluster cluster, Member member, CancellationToken cancellation)
-    {
-        if (cluster.State.Unreachable.Contains(member)) return null;
-        try
+        V1.ClusterNode Describe(Member member, IReadOnlyList<PublicKey>? validators)
         {
-            var region = node.System.ActorSelection(new RootActorPath(member.Address) / "system" / "sharding" / ValidatorDelivery.Region);
-            var state = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AnswerLimit, cancellation);
-            return [.. state.Shards.SelectMany(shard => shard.EntityIds).Select(id => Did.OfKey(new PublicKey(Convert.FromHexString(id))).ToString()).Order(StringComparer.Ordinal)];
-        }
-        catch (AskTimeoutException)
-        {
-            return null;
+            var address = member.Address.ToString();
+            var message = new V1.ClusterNode
+            {
+                // Its name is in the database a moment after it has joined.
+                Name = names.GetValueOrDefault(member.Address, address),
+                Member = cluster.Describe(member),
+                Answered = validators is not null,
+                Validators = { (validators ?? []).Select(Messages.DidOf).Order(StringComparer.Ordinal) },
+            };
+            var height = message.Member.IsSelf ? chain.Blocks.Newest : chain.Blocks.NewestOf(new PeerId(address));
+            if (height is { } told) message.Height = told;
+            return message;
         }
     }
 }

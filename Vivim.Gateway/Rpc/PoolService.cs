@@ -1,54 +1,39 @@
 using System.Globalization;
-using Akka.Actor;
 using Grpc.Core;
+using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Pool: what the proto says of each call. <see cref="OperatorInterceptor"/> stands before it.</summary>
-internal sealed class PoolService(NodeHost host) : V1.Pool.PoolBase
+/// <summary>vivim.v1.Pool, for operators. Its .proto file describes each call.</summary>
+internal sealed class PoolService(Offered<IChain> chain) : V1.Pool.PoolBase
 {
     private const int DefaultPage = 100;
 
-    /// <summary>One more than a page tells whether there is another.</summary>
-    private const int LargestPage = Vivim.Chain.Pool.ListSenders.MaxLimit - 1;
-
-    private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(10);
-
     public override async Task<V1.ListSendersResponse> ListSenders(V1.ListSendersRequest request, ServerCallContext context)
     {
-        if (request.PageSize > LargestPage) throw RpcErrors.InvalidArgument($"page_size is at most {LargestPage}");
+        if (request.PageSize > PoolSenders.LargestPage)
+            throw ErrorReason.InvalidArgument.Because($"page_size is at most {PoolSenders.LargestPage}");
         var size = request.PageSize == 0 ? DefaultPage : (int)request.PageSize;
         var (places, after) = ReadToken(request.PageToken);
-        var lists = await host.Node.Pool.AskAnswering<SendersListed>(
-            partition => new ListSenders(partition, places, after, size + 1),
-            context.CancellationToken);
-        var senders = lists.SelectMany(list => list.Senders).Order(PoolSender.MostPlacesFirst).Take(size + 1).ToList();
-        var page = senders.Take(size).ToList();
-        var response = new V1.ListSendersResponse { PoolSilent = (uint)(PoolPartitions.Count - lists.Count) };
-        if (senders.Count > size) response.NextPageToken = string.Create(CultureInfo.InvariantCulture, $"{page[^1].Places}:{page[^1].Sender}");
+        var (page, hasMore, silent) = await chain.Value.Senders.List(places, after, size, context.CancellationToken);
+        var response = new V1.ListSendersResponse { PoolSilent = (uint)silent };
+        if (hasMore) response.NextPageToken = string.Create(CultureInfo.InvariantCulture, $"{page[^1].Places}:{page[^1].Sender}");
         response.Senders.AddRange(page.Select(ToMessage));
         return response;
     }
 
     public override async Task<V1.DropSenderResponse> DropSender(V1.DropSenderRequest request, ServerCallContext context)
     {
-        var sender = RequestValues.Did(request.Did);
-        var drop = new DropSender(PoolPartitions.Of(sender), sender, OperatorInterceptor.OperatorOf(context).ToString());
-        try
-        {
-            var dropped = await host.Node.Pool.AskPool<SenderDropped>(drop, PoolLimit, context.CancellationToken);
-            return new V1.DropSenderResponse { Dropped = (uint)dropped.Count };
-        }
-        catch (AskTimeoutException)
-        {
-            throw RpcErrors.PoolSilent();
-        }
+        var dropped = await chain.Value.Senders.Drop(RequestValues.Did(request.Did), context.Caller().Name, context.CancellationToken);
+        return new V1.DropSenderResponse { Dropped = (uint)dropped };
     }
 
     private static (int Places, Did? After) ReadToken(string token)
@@ -58,7 +43,7 @@ internal sealed class PoolService(NodeHost host) : V1.Pool.PoolBase
         var isWhole = parts.Length == 2;
         return isWhole && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var places) && Did.TryParse(parts[1], out var after)
             ? (places, after)
-            : throw RpcErrors.InvalidArgument("page_token is not one that this call has given");
+            : throw ErrorReason.InvalidArgument.Because("page_token is not one that this call has given");
     }
 
     private static V1.PoolSender ToMessage(PoolSender sender) => new()

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Rpc;
 
@@ -7,7 +8,7 @@ internal static class ServerStream
 {
     /// <summary>Sends one message for each item, until there are no more, the caller hangs up or the node stops.</summary>
     /// <param name="items">The items, until cancelled.</param>
-    /// <exception cref="RpcException">NOT_READY: the node stops.</exception>
+    /// <exception cref="CallRefusedException">NOT_READY: the node stops.</exception>
     public static async Task Send<TItem, TMessage>(this IServerStreamWriter<TMessage> stream, Func<CancellationToken, IAsyncEnumerable<TItem>> items, Func<TItem, TMessage> message, CancellationToken hangUp, CancellationToken stopping)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(hangUp, stopping);
@@ -17,7 +18,7 @@ internal static class ServerStream
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            throw RpcErrors.NotReady();
+            throw ErrorReason.NotReady.Because();
         }
     }
 }

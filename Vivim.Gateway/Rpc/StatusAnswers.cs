@@ -1,79 +1,55 @@
-using Akka.Actor;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Vivim.Actors.Parts;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Chain.Sync;
+using Vivim.Gateway.Health;
 using Vivim.Gateway.Node;
-using Vivim.Ledger;
-using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>What everybody asks again and again, made once for all who ask at about the same time. The messages are shared: nobody may change them.</summary>
-internal sealed class StatusAnswers
+/// <summary>What everybody asks again and again, as messages. The large ones are made once and shared: nobody may change them.</summary>
+internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness, TimeProvider clock)
 {
-    /// <summary>How long an actor may take. What is known is told without one that takes longer, or does not answer at all.</summary>
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
-
-    /// <summary>How old a status may be: the height is always the newest, what waits in the pool changes all the time.</summary>
-    private static readonly TimeSpan FreshFor = TimeSpan.FromMilliseconds(200);
-
-    private readonly NodeHost host;
-    private readonly TimeProvider clock;
-    private readonly SharedAnswer<GetStatusResponse> status;
-    private readonly SharedAnswer<ListValidatorsResponse> validators;
-    private readonly Lazy<GetGenesisResponse> genesis;
-    private volatile GetStatusResponse? last;
-
-    public StatusAnswers(NodeHost host, TimeProvider clock)
-    {
-        this.host = host;
-        this.clock = clock;
-        status = new SharedAnswer<GetStatusResponse>(ReadStatus, FreshFor, clock);
-        validators = new SharedAnswer<ListValidatorsResponse>(() => host.Node.Ledger.Read(ValidatorList.Of), TimeSpan.MaxValue, clock);
-        genesis = new Lazy<GetGenesisResponse>(
-            () => new GetGenesisResponse { Genesis = ByteString.CopyFrom(host.Node.Genesis.ToJson()), GenesisHash = host.Node.Genesis.Hash.ToString() },
-            LazyThreadSafetyMode.PublicationOnly);
-    }
+    private readonly ConditionalWeakTable<ValidatorList, ListValidatorsResponse> lists = [];
+    private GetGenesisResponse? genesis;
 
     /// <summary>The genesis, which never changes.</summary>
-    public GetGenesisResponse Genesis => genesis.Value;
+    public GetGenesisResponse Genesis =>
+        genesis ??= new() { Genesis = ByteString.CopyFrom(chain.Value.Genesis.ToJson()), GenesisHash = chain.Value.Genesis.Hash.ToString() };
 
     /// <summary>Where the node is.</summary>
-    public Task<GetStatusResponse> Status(CancellationToken cancellation) => status.Get(host.Node.Chain.Heights().Newest, cancellation);
-
-    /// <summary>The validators of the next heights.</summary>
-    public Task<ListValidatorsResponse> Validators(CancellationToken cancellation) => validators.Get(host.Node.Chain.Heights().Newest, cancellation);
-
-    private async Task<GetStatusResponse> ReadStatus()
+    public async Task<GetStatusResponse> Status(CancellationToken cancellation)
     {
-        var node = host.Node;
-        var counting = node.Pool.AskAnswering<PendingCount>(partition => new CountPending(partition), CancellationToken.None);
-        var syncing = InTime(limit => node.Sync.Ask<SyncProgress>(new ReadSyncProgress(), limit));
-        var answer = await InTime(limit => node.Ledger.Read(ledger => Describe(ledger, node.Genesis), limit));
-        if (answer is not null) last = answer.Clone();
-        // The problems say that the ledger is silent.
-        else answer = last?.Clone() ?? new GetStatusResponse { ChainId = node.Genesis.ChainId, GenesisHash = node.Genesis.Hash.ToString() };
-        var (oldest, newest) = node.Chain.Heights();
-        answer.Height = Math.Max(answer.Height, newest);
-        answer.OldestHeight = oldest;
-        var counts = await counting;
-        answer.PoolPending = (ulong)counts.Sum(p => p.Count);
-        answer.PoolSilent = (uint)(PoolPartitions.Count - counts.Count);
-        var sync = await syncing;
-        answer.NetworkHeight = Math.Max(answer.Height, sync?.NetworkHeight ?? 0);
-        answer.CatchUpMs = sync?.Remaining is { } remaining ? (long)remaining.TotalMilliseconds : -1;
-        answer.NodeVersion = NodeHost.Version;
-        answer.Problems.AddRange(host.Health.Problems);
+        var status = await chain.Value.Status.Read(cancellation);
+        var answer = status.Ledger is { } ledger ? Describe(ledger) : new GetStatusResponse();
+        answer.ChainId = chain.Value.Genesis.ChainId;
+        answer.GenesisHash = Genesis.GenesisHash;
+        answer.Height = Math.Max(answer.Height, status.Newest);
+        answer.OldestHeight = status.Oldest;
+        answer.PoolPending = (ulong)status.PoolPending;
+        answer.PoolSilent = (uint)status.PoolSilent;
+        answer.NetworkHeight = Math.Max(answer.Height, status.Sync?.NetworkHeight ?? 0);
+        answer.CatchUpMs = status.Sync?.Remaining is { } remaining ? (long)remaining.TotalMilliseconds : -1;
+        answer.NodeVersion = ProgramVersion.Full;
+        answer.Problems.AddRange(readiness.Health.Problems);
         return answer;
     }
 
-    private GetStatusResponse Describe(NodeLedger ledger, GenesisFile genesis) => new()
+    /// <summary>The validators of the next heights.</summary>
+    public async Task<ListValidatorsResponse> Validators(CancellationToken cancellation) => lists.GetValue(
+        await chain.Value.Validators.List(cancellation),
+        static list => new ListValidatorsResponse
+        {
+            Height = list.Height,
+            Validators = { list.Validators.Select(ToMessage) },
+            Proposals = { list.Proposals.Select(ToMessage) },
+        });
+
+    private GetStatusResponse Describe(LedgerStatus ledger) => new()
     {
-        ChainId = ledger.Tip.ChainId,
-        GenesisHash = genesis.Hash.ToString(),
         Height = ledger.Tip.Height,
         BlockId = ledger.Tip.BlockId.ToString(),
         BlockTime = ledger.Tip.Time,
@@ -82,22 +58,28 @@ internal sealed class StatusAnswers
         CertifiedStateRoot = ledger.CertifiedRoot?.ToString() ?? "",
         RulesVersion = ledger.Tip.System.RulesVersion,
         Validators = (uint)ledger.Tip.Validators.Count,
-        StateKeys = (ulong)ledger.KeyCount,
+        StateKeys = (ulong)ledger.StateKeys,
         TimeAheadMs = (long)ledger.Tip.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalMilliseconds,
     };
 
-    /// <summary>An actor's answer; null where there is none in time.</summary>
-    private static async Task<T?> InTime<T>(Func<CancellationToken, Task<T>> ask)
-        where T : class
+    private static ValidatorEntry ToMessage(ListedValidator validator) => new()
     {
-        using var limit = new CancellationTokenSource(AnswerLimit);
-        try
-        {
-            return await ask(limit.Token);
-        }
-        catch (Exception e) when (e is OperationCanceledException or AskTimeoutException)
-        {
-            return null;
-        }
-    }
+        Validator = Messages.DidOf(validator.Key),
+        Power = validator.Power,
+        NextPower = validator.NextPower,
+        IsNextProposer = validator.IsNextProposer,
+        JailedAt = validator.JailedAt,
+    };
+
+    private static Protocol.V1.ValidatorProposal ToMessage(ListedProposal listed) => new()
+    {
+        Proposer = Messages.DidOf(listed.Proposer),
+        ProposalId = listed.Proposal.Id.ToString(),
+        Validator = Messages.DidOf(listed.Proposal.Validator),
+        Power = listed.Proposal.Power,
+        ExpiresAt = listed.Proposal.ProposedAt + Protocol.State.ValidatorProposal.Lifetime,
+        Approvals = { listed.Proposal.Approvals.Select(Messages.DidOf) },
+        ApprovedPower = listed.ApprovedPower,
+        NeededPower = listed.NeededPower,
+    };
 }

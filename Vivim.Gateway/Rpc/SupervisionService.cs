@@ -1,15 +1,18 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Grpc.Core;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Supervision: what the proto says of each call. <see cref="OperatorInterceptor"/> stands before it.</summary>
-internal sealed class SupervisionService(NodeHost host, OperatorStreams streams, IHostApplicationLifetime lifetime)
+/// <summary>vivim.v1.Supervision, for operators. Its .proto file describes each call.</summary>
+internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorStreams streams, IHostApplicationLifetime lifetime)
     : V1.Supervision.SupervisionBase
 {
     private static readonly TimeSpan StatsLimit = TimeSpan.FromSeconds(2);
@@ -21,10 +24,10 @@ internal sealed class SupervisionService(NodeHost host, OperatorStreams streams,
         V1.WatchSupervisionRequest request, IServerStreamWriter<V1.WatchSupervisionResponse> responseStream, ServerCallContext context)
     {
         if (request.Last > ReadSupervisionTail.MaxCount)
-            throw RpcErrors.InvalidArgument($"{request.Last} events from before, at most {ReadSupervisionTail.MaxCount} are allowed");
+            throw ErrorReason.InvalidArgument.Because($"{request.Last} events from before, at most {ReadSupervisionTail.MaxCount} are allowed");
         var filter = new SupervisionFilter([.. request.Kinds.Distinct().Select(KindOf)], request.PathPrefix) { SkipsRoutine = request.SkipRoutine };
-        var feed = host.Node.Supervision;
-        using var place = streams.Open(OperatorInterceptor.OperatorOf(context));
+        var feed = nodes.Value.Supervision;
+        using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);
         var only = request.Node.Length == 0 ? null : request.Node;
         await responseStream.Send(
@@ -34,8 +37,8 @@ internal sealed class SupervisionService(NodeHost host, OperatorStreams streams,
     public override Task<V1.ActorHierarchyResponse> ActorHierarchy(V1.ActorHierarchyRequest request, ServerCallContext context)
     {
         var start = request.Start.Length == 0 ? "/" : request.Start;
-        var paths = ActorTree.Read(host.Node.System, start, (int)Math.Min(request.Depth, int.MaxValue), out var isCut)
-            ?? throw RpcErrors.Of(StatusCode.NotFound, "ACTOR_UNKNOWN", $"there is no actor {start} on this node now");
+        var paths = ActorTree.Read(nodes.Value.System, start, (int)Math.Min(request.Depth, int.MaxValue), out var isCut)
+            ?? throw ErrorReason.ActorUnknown.Because($"there is no actor {start} on this node now");
         var response = new V1.ActorHierarchyResponse { Cut = isCut };
         response.Paths.AddRange(paths);
         return Task.FromResult(response);
@@ -43,14 +46,14 @@ internal sealed class SupervisionService(NodeHost host, OperatorStreams streams,
 
     public override async Task<V1.RegionStatsResponse> RegionStats(V1.RegionStatsRequest request, ServerCallContext context)
     {
-        var node = host.Node;
+        var node = nodes.Value;
         var sharding = ClusterSharding.Get(node.System);
         var types = sharding.ShardTypeNames;
         if (!types.Contains(request.Type))
         {
             var known = string.Join(", ", types.Order(StringComparer.Ordinal));
-            throw RpcErrors.Of(
-                StatusCode.NotFound, "REGION_UNKNOWN", $"this node has no shard region of the type '{request.Type}'; it has: {known}");
+            throw ErrorReason.RegionUnknown.Because(
+                $"this node has no shard region of the type '{request.Type}'; it has: {known}");
         }
 
         var names = await node.NodeNames(context.CancellationToken);
@@ -74,7 +77,7 @@ internal sealed class SupervisionService(NodeHost host, OperatorStreams streams,
     private static SupervisionKind KindOf(V1.SupervisionKind kind) =>
         kind != V1.SupervisionKind.Unspecified && Enum.IsDefined(kind)
             ? (SupervisionKind)kind
-            : throw RpcErrors.InvalidArgument($"{(int)kind} is not a kind of supervision event");
+            : throw ErrorReason.InvalidArgument.Because($"{(int)kind} is not a kind of supervision event");
 
     private static V1.WatchSupervisionResponse Message(SupervisionItem item)
     {

@@ -15,7 +15,7 @@ internal static class WorkerMessageForms
         Most = (uint)report.Most,
         Fixed = report.State.IsPinned,
         Load = report.Load,
-        Draining = { report.State.Draining.Select(partition => $"{type}-{partition}") },
+        Draining = { report.State.Draining.Select(partition => new WorkerId(type, partition).ToString()) },
     };
 
     public static V1.Worker Of(WorkerReport report) => new()

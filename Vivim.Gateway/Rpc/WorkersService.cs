@@ -2,16 +2,18 @@ using Akka.Actor;
 using Grpc.Core;
 using Vivim.Actors;
 using Vivim.Actors.Messaging;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Workers: what the proto says of each call. <see cref="OperatorInterceptor"/> stands before it.</summary>
-internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Workers.WorkersBase
+/// <summary>vivim.v1.Workers, for operators. Its .proto file describes each call.</summary>
+internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider clock) : V1.Workers.WorkersBase
 {
     private const int DefaultPage = 100;
 
@@ -21,7 +23,7 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
     public override async Task<V1.ListWorkersResponse> List(V1.ListWorkersRequest request, ServerCallContext context)
     {
         var response = new V1.ListWorkersResponse();
-        var ids = await host.Node.Workers.Ids(context.CancellationToken);
+        var ids = await workers.Value.Ids(context.CancellationToken);
         var told = await PromptAnswers.Gather([.. ids.Select(id => Describe(id, context.CancellationToken))], clock, context.CancellationToken);
         response.Workers.AddRange(ids.Zip(told, (id, worker) => worker ?? Silent(id, "does not answer")));
         return response;
@@ -38,13 +40,13 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
 
     public override async Task<V1.RestartWorkerResponse> Restart(V1.RestartWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new RestartWorker(request.Worker, OperatorInterceptor.OperatorOf(context).ToString()), context.CancellationToken);
+        var report = await Ask<WorkerReport>(new RestartWorker(request.Worker, context.Caller().Name), context.CancellationToken);
         return new V1.RestartWorkerResponse { Worker = WorkerMessageForms.Of(report) };
     }
 
     public override async Task<V1.CrashWorkerResponse> Crash(V1.CrashWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new CrashWorker(request.Worker, OperatorInterceptor.OperatorOf(context).ToString()), context.CancellationToken);
+        var report = await Ask<WorkerReport>(new CrashWorker(request.Worker, context.Caller().Name), context.CancellationToken);
         return new V1.CrashWorkerResponse { Worker = WorkerMessageForms.Of(report) };
     }
 
@@ -55,15 +57,15 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
         var ping = new WorkerMessage(Guid.NewGuid().ToString("n"), "gateway", request.Worker, ServiceWorker.Ping, default, MessagePriority.Normal, PingLimit, null, clock.GetUtcNow());
         try
         {
-            await host.Node.Workers.Bus.Request(ping).WaitAsync(context.CancellationToken);
+            await workers.Value.Bus.Request(ping).WaitAsync(context.CancellationToken);
         }
         catch (WorkerRequestException e) when (e.Failure is RequestFailure.InboxFull or RequestFailure.Busy)
         {
-            throw RpcErrors.Of(StatusCode.ResourceExhausted, "WORKER_BUSY", e.Message);
+            throw ErrorReason.WorkerBusy.Because(e.Message);
         }
         catch (WorkerRequestException e)
         {
-            throw RpcErrors.Of(StatusCode.Unavailable, "WORKER_AWAY", e.Message);
+            throw ErrorReason.WorkerAway.Because(e.Message);
         }
 
         return new V1.PingWorkerResponse { Took = (ulong)clock.GetElapsedTime(start).TotalMicroseconds };
@@ -71,18 +73,18 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
 
     public override async Task<V1.ScaleWorkersResponse> Scale(V1.ScaleWorkersRequest request, ServerCallContext context)
     {
-        var registry = host.Node.Workers.Registry;
+        var registry = workers.Value.Registry;
         if (registry.ScaleOf(request.Type) is null)
-            throw RpcErrors.Of(StatusCode.FailedPrecondition, "WORKERS_NOT_SCALABLE", $"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
-        if (request.Count > ScaleLimits.MaxWorkers) throw RpcErrors.InvalidArgument($"count is at most {ScaleLimits.MaxWorkers}");
-        var report = await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, OperatorInterceptor.OperatorOf(context).ToString()), context.CancellationToken);
-        return report.Refusal.Length == 0 ? WorkerMessageForms.Of(request.Type, report) : throw RpcErrors.InvalidArgument(report.Refusal);
+            throw ErrorReason.WorkersNotScalable.Because($"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
+        if (request.Count > ScaleLimits.MaxWorkers) throw ErrorReason.InvalidArgument.Because($"count is at most {ScaleLimits.MaxWorkers}");
+        var report = await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, context.Caller().Name), context.CancellationToken);
+        return report.Refusal.Length == 0 ? WorkerMessageForms.Of(request.Type, report) : throw ErrorReason.InvalidArgument.Because(report.Refusal);
     }
 
     public override async Task<V1.ListTasksResponse> ListTasks(V1.ListTasksRequest request, ServerCallContext context)
     {
-        if (request.PageSize > Vivim.Actors.Workers.ListTasks.MaxLimit) throw RpcErrors.InvalidArgument($"page_size is at most {Vivim.Actors.Workers.ListTasks.MaxLimit}");
-        if (!Enum.IsDefined(request.Phase)) throw RpcErrors.InvalidArgument("phase is not known");
+        if (request.PageSize > Vivim.Actors.Workers.ListTasks.MaxLimit) throw ErrorReason.InvalidArgument.Because($"page_size is at most {Vivim.Actors.Workers.ListTasks.MaxLimit}");
+        if (!Enum.IsDefined(request.Phase)) throw ErrorReason.InvalidArgument.Because("phase is not known");
         var phase = request.Phase == V1.TaskPhase.Unspecified ? (TaskPhase?)null : (TaskPhase)request.Phase;
         var size = request.PageSize == 0 ? DefaultPage : (int)request.PageSize;
         var list = await Ask<TaskList>(new ListTasks(request.Worker, phase, request.PageToken, size), context.CancellationToken);
@@ -99,35 +101,35 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.SubmitTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
-            TaskRefusal.QueueFull => throw RpcErrors.Of(StatusCode.ResourceExhausted, "WORKER_BUSY", answer.Message),
-            TaskRefusal.IdTaken => throw RpcErrors.Of(StatusCode.AlreadyExists, "TASK_ID_TAKEN", answer.Message),
-            TaskRefusal.WorkerAway => throw RpcErrors.Of(StatusCode.Unavailable, "WORKER_AWAY", answer.Message),
-            _ => throw RpcErrors.InvalidArgument(answer.Message),
+            TaskRefusal.QueueFull => throw ErrorReason.WorkerBusy.Because(answer.Message),
+            TaskRefusal.IdTaken => throw ErrorReason.TaskIdTaken.Because(answer.Message),
+            TaskRefusal.WorkerAway => throw ErrorReason.WorkerAway.Because(answer.Message),
+            _ => throw ErrorReason.InvalidArgument.Because(answer.Message),
         };
     }
 
     public override async Task<V1.ResolveTaskResponse> ResolveTask(V1.ResolveTaskRequest request, ServerCallContext context)
     {
-        if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again)) throw RpcErrors.InvalidArgument("decision is DONE or AGAIN");
-        var by = OperatorInterceptor.OperatorOf(context).ToString();
+        if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again)) throw ErrorReason.InvalidArgument.Because("decision is DONE or AGAIN");
+        var by = context.Caller().Name;
         var answer = await Ask<TaskAnswer>(new ResolveTask(request.Worker, request.Task, (TaskDecision)request.Decision, by), context.CancellationToken);
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.ResolveTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
-            TaskRefusal.UnknownTask => throw RpcErrors.Of(StatusCode.NotFound, "TASK_UNKNOWN", answer.Message),
-            TaskRefusal.NotInDoubt => throw RpcErrors.Of(StatusCode.FailedPrecondition, "TASK_NOT_IN_DOUBT", answer.Message),
-            TaskRefusal.WorkerAway => throw RpcErrors.Of(StatusCode.Unavailable, "WORKER_AWAY", answer.Message),
-            _ => throw RpcErrors.InvalidArgument(answer.Message),
+            TaskRefusal.UnknownTask => throw ErrorReason.TaskUnknown.Because(answer.Message),
+            TaskRefusal.NotInDoubt => throw ErrorReason.TaskNotInDoubt.Because(answer.Message),
+            TaskRefusal.WorkerAway => throw ErrorReason.WorkerAway.Because(answer.Message),
+            _ => throw ErrorReason.InvalidArgument.Because(answer.Message),
         };
     }
 
-    private static V1.Worker Silent(string id, string note) => new() { Worker_ = id, Type = id.Split('-')[0], Note = note };
+    private static V1.Worker Silent(string id, string note) => new() { Worker_ = id, Type = WorkerId.Parse(id).Type, Note = note };
 
     private async Task<V1.Worker?> Describe(string id, CancellationToken cancellation)
     {
         try
         {
-            return WorkerMessageForms.Of(await host.Node.Workers.Region.Ask<WorkerReport>(new ReadWorker(id), AnswerLimit, cancellation));
+            return WorkerMessageForms.Of(await workers.Value.Region.Ask<WorkerReport>(new ReadWorker(id), AnswerLimit, cancellation));
         }
         catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
         {
@@ -146,17 +148,17 @@ internal sealed class WorkersService(NodeHost host, TimeProvider clock) : V1.Wor
     {
         try
         {
-            return await host.Node.Workers.Region.Ask<T>(message, AnswerLimit, cancellation);
+            return await workers.Value.Region.Ask<T>(message, AnswerLimit, cancellation);
         }
         catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
         {
-            throw RpcErrors.Of(StatusCode.Unavailable, "WORKER_AWAY", e is AskTimeoutException ? $"{message.Worker} did not answer within {AnswerLimit.TotalSeconds} s: try again shortly" : e.Message);
+            throw ErrorReason.WorkerAway.Because(e is AskTimeoutException ? $"{message.Worker} did not answer within {AnswerLimit.TotalSeconds} s: try again shortly" : e.Message);
         }
     }
 
     private async Task RequireKnown(string worker, CancellationToken cancellation)
     {
-        var ids = await host.Node.Workers.Ids(cancellation);
-        if (!ids.Contains(worker, StringComparer.Ordinal)) throw RpcErrors.Of(StatusCode.NotFound, "WORKER_UNKNOWN", $"there is no worker {worker}; there are: {string.Join(", ", ids)}");
+        var ids = await workers.Value.Ids(cancellation);
+        if (!ids.Contains(worker, StringComparer.Ordinal)) throw ErrorReason.WorkerUnknown.Because($"there is no worker {worker}; there are: {string.Join(", ", ids)}");
     }
 }

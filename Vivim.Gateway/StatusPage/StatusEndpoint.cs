@@ -1,8 +1,13 @@
 using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Vivim.Actors.Parts;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Clustering;
+using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.Node;
 using Vivim.Gateway.Rpc;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.StatusPage;
 
@@ -23,8 +28,8 @@ internal static class StatusEndpoint
         MapFile(app, "/status.css", "status.css", "text/css; charset=utf-8");
         MapFile(app, "/status.js", "status.js", "text/javascript; charset=utf-8");
         var viewers = new StatusViewers();
-        app.MapGet("/events/status", (HttpContext http, NodeHost host, StatusAnswers answers, IHostApplicationLifetime lifetime) =>
-            Stream(http, host, answers, lifetime, viewers));
+        app.MapGet("/events/status", (HttpContext http, IReadiness readiness, Offers offers, IHostApplicationLifetime lifetime) =>
+            Stream(http, readiness, offers, lifetime, viewers));
     }
 
     private static void MapFile(WebApplication app, string path, string resource, string type)
@@ -43,10 +48,11 @@ internal static class StatusEndpoint
     }
 
     private static Results<ServerSentEventsResult<string>, ProblemHttpResult> Stream(
-        HttpContext http, NodeHost host, StatusAnswers answers, IHostApplicationLifetime lifetime, StatusViewers viewers)
+        HttpContext http, IReadiness readiness, Offers offers, IHostApplicationLifetime lifetime, StatusViewers viewers)
     {
         var address = CallerAddress.Of(http.Connection.RemoteIpAddress);
-        if (!host.IsReady) return Refused("the node is starting or stopping: try again shortly");
+        if (!readiness.IsReady || offers.Find<ClusterNodes>() is not { } nodes || offers.Find<IChain>() is not { } chain)
+            return Refused(ErrorReason.NotReady.Remedy);
         if (!viewers.TryOpen(address))
             return Refused("as many pages are open already as may be, from this address or in all: close one, or ask /v1/status");
         var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
@@ -57,7 +63,7 @@ internal static class StatusEndpoint
             return Task.CompletedTask;
         });
         http.Response.Headers.CacheControl = "no-store";
-        return TypedResults.ServerSentEvents(new StatusStream(host.Node, answers).Read(end.Token));
+        return TypedResults.ServerSentEvents(new StatusStream(nodes, chain).Read(end.Token));
     }
 
     private static ProblemHttpResult Refused(string reason) =>

@@ -4,10 +4,13 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Actor;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Rpc;
 using Vivim.Protocol;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.StatusPage;
 
@@ -15,7 +18,7 @@ namespace Vivim.Gateway.StatusPage;
 /// What one open status page is sent: the node's status every second, and what fails, moves, joins or leaves as it happens, without paths,
 /// addresses and causes.
 /// </summary>
-internal sealed class StatusStream(RunningNode node, StatusAnswers answers)
+internal sealed class StatusStream(ClusterNodes node, IChain chain)
 {
     /// <summary>Events from before to begin with.</summary>
     private const int Past = 20;
@@ -125,12 +128,12 @@ internal sealed class StatusStream(RunningNode node, StatusAnswers answers)
 
     private async Task<object> Status(CancellationToken cancellation)
     {
-        var height = node.Heights.Current;
+        var height = chain.Blocks.Newest;
         if (height != validatorsAt)
         {
-            var list = await answers.Validators(cancellation);
+            var list = await chain.Validators.List(cancellation);
             var shown = list.Validators.Select(entry =>
-                new { Did = entry.Validator, entry.Power, entry.IsNextProposer, IsJailed = entry.JailedAt > 0 });
+                new { Did = Did.OfKey(entry.Key).ToString(), entry.Power, entry.IsNextProposer, IsJailed = entry.JailedAt > 0 });
             validators = [.. shown];
             validatorsAt = height;
         }
@@ -145,9 +148,9 @@ internal sealed class StatusStream(RunningNode node, StatusAnswers answers)
         });
         return new
         {
-            node.Genesis.ChainId,
+            chain.Genesis.ChainId,
             Height = height,
-            Version = NodeHost.Version.Split('+')[0],
+            Version = ProgramVersion.Number,
             Nodes = nodes.OrderBy(member => member.Name, StringComparer.Ordinal),
             Validators = validators,
         };

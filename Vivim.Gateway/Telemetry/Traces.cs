@@ -3,6 +3,7 @@ using OpenTelemetry.Context.Propagation;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Telemetry;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
@@ -24,7 +25,7 @@ internal static class Traces
         var ratio = new TraceIdRatioBasedSampler(telemetry.Ratio);
         Sdk.SetDefaultTextMapPropagator(new TraceContextPropagator());
         services.AddOpenTelemetry().WithTracing(traces => traces
-            .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService(Service, serviceVersion: NodeHost.Version, serviceInstanceId: settings.Cluster.NodeName))
+            .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService(Service, serviceVersion: ProgramVersion.Full, serviceInstanceId: settings.Cluster.NodeName))
             .SetSampler(new ParentBasedSampler(ratio, remoteParentSampled: ratio, remoteParentNotSampled: ratio))
             .AddAspNetCoreInstrumentation(server => server.Filter = static context => IsCall(context.Request.Path))
             .AddSource(TransactionTrace.SourceName)

@@ -9,5 +9,11 @@ public readonly record struct PeerId(string Value)
     /// <summary>As a recipient: all nodes of other operators.</summary>
     public static readonly PeerId Outsiders = new("*outsiders");
 
+    /// <summary>Whether this names a node of the own cluster.</summary>
+    public bool IsMember => Value.StartsWith("akka", StringComparison.Ordinal);
+
+    /// <summary>Whether this names many nodes.</summary>
+    public bool IsGroup => this == Everybody || this == Outsiders;
+
     public override string ToString() => Value;
 }

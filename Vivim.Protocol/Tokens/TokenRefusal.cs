@@ -3,17 +3,11 @@ namespace Vivim.Protocol.Tokens;
 /// <summary>Why a caller token proves nothing. The names, in upper snake case after TOKEN_, are the reasons a gRPC client sees.</summary>
 public enum TokenRefusalReason
 {
-    /// <summary>The call carries none.</summary>
-    Missing,
-
     /// <summary>Not the text of a token, or one that lives longer than is allowed. Make it with a client library.</summary>
     Malformed,
 
     /// <summary>Made for another chain id.</summary>
     WrongChain,
-
-    /// <summary>Made for another node, or for a name that this node does not know as its own.</summary>
-    WrongNode,
 
     /// <summary>The signature is not the caller's.</summary>
     BadSignature,

@@ -34,13 +34,13 @@ public abstract class ActorTests : TestKit
     private readonly SqliteStateStore stateStore;
     private readonly SqliteChainReader reader;
 
-    protected ActorTests(int validators = 1)
-        : this(Directory.CreateTempSubdirectory("vivim-actors-"), validators)
+    protected ActorTests(int validators = 1, string logLevel = "WARNING")
+        : this(Directory.CreateTempSubdirectory("vivim-actors-"), validators, logLevel)
     {
     }
 
-    private ActorTests(DirectoryInfo folder, int validators)
-        : base(Configuration(folder), "vivim")
+    private ActorTests(DirectoryInfo folder, int validators, string logLevel)
+        : base(Configuration(folder, logLevel), "vivim")
     {
         this.folder = folder;
         ValidatorKeys = [.. Enumerable.Range(0, validators).Select(_ => SigningKey.Generate())];
@@ -113,9 +113,9 @@ public abstract class ActorTests : TestKit
         folder.Delete(recursive: true);
     }
 
-    private static Config Configuration(DirectoryInfo folder)
+    private static Config Configuration(DirectoryInfo folder, string logLevel)
     {
-        var node = TestSettings.Akka(folder, "WARNING");
+        var node = TestSettings.Akka(folder, logLevel);
         return ConfigurationFactory.ParseString("akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]")
             .WithFallback(FaultyJournal.Before("pool", node))
             .WithFallback(FaultyJournal.Before("consensus", node))

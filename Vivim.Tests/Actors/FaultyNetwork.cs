@@ -51,7 +51,7 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
     public IActorRef Open(ActorSystem system, Action<DeliverMessage> deliver) =>
         system.ActorOf(Props.Create(() => new Link(this, deliver)).WithDispatcher(Akka.TestKit.CallingThreadDispatcher.Id), "network");
 
-    private void Send(IScheduler scheduler, OutgoingMessage outgoing, Action<DeliverMessage> deliver)
+    private void Send(IScheduler scheduler, AddressedMessage outgoing, Action<DeliverMessage> deliver)
     {
         var bytes = outgoing.Message.ToBytes();
         lock (gate)
@@ -100,6 +100,6 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
 
     private sealed class Link : ReceiveActor
     {
-        public Link(FaultyNetwork network, Action<DeliverMessage> deliver) => Receive<OutgoingMessage>(outgoing => network.Send(Context.System.Scheduler, outgoing, deliver));
+        public Link(FaultyNetwork network, Action<DeliverMessage> deliver) => Receive<AddressedMessage>(outgoing => network.Send(Context.System.Scheduler, outgoing, deliver));
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit2;
+using Vivim.Actors.Health;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Tests.Ledger;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;

@@ -1,3 +1,4 @@
+using Vivim.Actors.Health;
 using Vivim.Chain.Ledger;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;

@@ -13,7 +13,6 @@ using Vivim.Chain;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
-using Vivim.Chain.Sync;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -53,7 +52,6 @@ public sealed class ChainSerializerTests : SerializerTests
         ["WakeValidator"] = "wake-validator/1",
         ["HeightDecided"] = "decided/1",
         ["PartitionStarted"] = "partition-started/1",
-        ["SyncReceived"] = "sync/1",
         ["TransactionsDropped"] = "dropped/1",
         ["ListSenders"] = "list-senders/1",
         ["SendersListed"] = "senders/1",
@@ -156,7 +154,6 @@ public sealed class ChainSerializerTests : SerializerTests
             new WakeValidator(Key()),
             new HeightDecided(U64(), U32(), Hash()),
             PartitionStarted.Instance,
-            new SyncReceived(new PeerId($"akka.tcp://vivim@node{random.Next()}:4053"), SyncMessage()),
         ];
 
         private int Int() => random.Next(3) switch { 0 => 0, 1 => int.MaxValue, _ => random.Next() };
@@ -208,19 +205,6 @@ public sealed class ChainSerializerTests : SerializerTests
             1 => new ConsensusMessage.Voted(Vote()),
             2 => new ConsensusMessage.Accused(Evidence()),
             _ => new ConsensusMessage.Status(U64(), U32(), (byte)random.Next(4), random.Next(2) == 0 ? null : Hash(), Bits(), Bits(), random.Next(2) == 0),
-        };
-
-        private SyncMessage SyncMessage() => random.Next(9) switch
-        {
-            0 => new SyncMessage.Tip(U64()),
-            1 => new SyncMessage.GetBlocks(U64()),
-            2 => new SyncMessage.GetSnapshots(),
-            3 => new SyncMessage.Snapshots([new SnapshotOffer(U64(), Hash())]),
-            4 => new SyncMessage.GetManifest(Hash()),
-            5 => new SyncMessage.Manifest(Hash(), Hash().ToArray()),
-            6 => new SyncMessage.GetChunk(Hash(), (uint)random.Next()),
-            7 => new SyncMessage.Chunk(Hash(), (uint)random.Next(), Hash().ToArray()),
-            _ => new SyncMessage.Blocks(List(() => new CertifiedBlock(Block(), Certificate()))),
         };
 
         private Block Block() => new(Header(), List(Envelope), List(Evidence), Maybe(Certificate));

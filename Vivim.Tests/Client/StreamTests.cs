@@ -3,7 +3,8 @@ using Google.Rpc;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Vivim.Client;
-using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Errors;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
@@ -128,7 +129,7 @@ public sealed class StreamTests
                 await Task.Delay(Timeout.Infinite, context.CancellationToken);
             }
 
-            if (AskedFrom.Count == 2) throw RpcErrors.TryLater("CALLS_LIMITED", "too many calls", TimeSpan.FromSeconds(1));
+            if (AskedFrom.Count == 2) throw ErrorReason.CallsLimited.Because("too many calls", TimeSpan.FromSeconds(1)).ToStatus().ToRpcException();
             await responseStream.WriteAsync(new V1.SubscribeEventsResponse { Event = new V1.Event { Cursor = "9:0" } });
         }
     }
@@ -156,7 +157,7 @@ public sealed class StreamTests
         public override Task<V1.GetStatusResponse> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
             Interlocked.Increment(ref asked) > refusals
                 ? Task.FromResult(new V1.GetStatusResponse { Height = 7 })
-                : throw RpcErrors.TryLater("ANSWERS_LIMITED", "too many answers", TimeSpan.FromMilliseconds(10));
+                : throw ErrorReason.AnswersLimited.Because("too many answers", TimeSpan.FromMilliseconds(10)).ToStatus().ToRpcException();
     }
 
     [Fact]

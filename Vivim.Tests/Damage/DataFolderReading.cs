@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Vivim.Actors.Parts;
+using Vivim.Chain.Hosting;
+using Vivim.Chain.Networks;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Ledger;
@@ -40,7 +43,7 @@ internal sealed class DataFolderReading : IDisposable
             reading.ReadAll();
             return (Convert.ToHexString(reading.read.GetHashAndReset()), null);
         }
-        catch (Exception e) when (RunningNode.Refusal(e, reading.settings) is { } refusal)
+        catch (Exception e) when (StartFailure.Explain(e, reading.settings) is { } refusal)
         {
             return (null, refusal.Message);
         }
@@ -55,22 +58,24 @@ internal sealed class DataFolderReading : IDisposable
     private void ReadAll()
     {
         using var folder = NodeFolder.Open(data);
-        using var stores = NodeDatabase.Open(settings.Database, folder);
-        using var network = new NetworkFolder(settings.Network).Read(settings.Genesis);
-        network.RequireSignerRows(stores.Signers, stores.SignerPlace);
+        using var stores = NodeJournals.Open(settings.Database, folder);
+        using var signers = new SqliteSignerStore(folder.SignerDatabase);
+        using var network = new NetworkFolder(data).Read(ChainSettings.From(settings.Reader).Genesis);
+        network.RequireSignerRows(signers, folder.SignerDatabase);
         Add(network.Genesis.Hash.ToArray());
         Add(network.Operator.ToString());
-        foreach (var validator in network.Validators) Add(validator.PublicKey.Bytes, stores.Signers.Load(validator.PublicKey)!.ToBytes());
+        foreach (var validator in network.Validators) Add(validator.PublicKey.Bytes, signers.Load(validator.PublicKey)!.ToBytes());
 
         using var chain = new SqliteChainStore(folder.ChainDatabase);
         using var values = new SqliteStateStore(folder.StateDatabase);
         var ledger = new NodeLedger(network.Genesis, chain, values, Ed25519Scheme.Instance);
-        stores.RequireJournals();
+        var groups = NodeJournals.GroupsOf(TestSettings.Parts);
+        folder.RequireJournals(groups);
         // What the actor system's configuration is made of; it opens the journals.
-        foreach (var group in NodeDatabase.JournalGroups) stores.Journal(group, ConfigurationFactory.Empty);
+        foreach (var group in groups) stores.Journal(group, ConfigurationFactory.Empty);
         ReadChain(chain, ledger);
         ReadState(ledger);
-        foreach (var group in NodeDatabase.JournalGroups) ReadJournal(folder.JournalDatabase(group));
+        foreach (var group in groups) ReadJournal(folder.JournalDatabase(group));
         ReadSnapshots(folder.Snapshots, network.Genesis);
     }
 

@@ -1,4 +1,4 @@
-using Vivim.Gateway.Metrics;
+using Vivim.Chain.Metrics;
 using Vivim.Protocol;
 
 namespace Vivim.Tests.Gateway;

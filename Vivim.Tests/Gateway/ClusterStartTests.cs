@@ -1,9 +1,11 @@
 using System.Globalization;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Chain.Hosting;
+using Vivim.Chain.Networks;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
 using Vivim.Tests.Remoting;
 using Vivim.Tests.Telemetry;
 
@@ -209,7 +211,7 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     public async Task The_registry_tells_who_is_up_and_forgets_who_is_gone()
     {
         var database = new DatabaseSettings.PostgreSql("127.0.0.1", prepared.Server.Port, PostgresServer.Database, PostgresServer.User, await File.ReadAllTextAsync(prepared.Server.PasswordFile));
-        var genesis = new NetworkFolder(prepared.Network).Read(TestSettings.Of().Genesis).Genesis;
+        var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var lost = new List<string>();
         var first = await NodeRegistry.Register(database, Named("first", 1), genesis, lost.Add, CancellationToken.None);
         await using var second = await NodeRegistry.Register(database, Named("second", 2), genesis, lost.Add, CancellationToken.None);

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Npgsql;
-using Vivim.Gateway.Configuration;
+using Vivim.Actors.Settings;
 
 namespace Vivim.Tests.Gateway;
 

@@ -96,7 +96,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         var tips = await Task.WhenAll(all.Select(node => node.Tip()));
         for (var height = 1UL; height <= tips.Min(tip => tip.Height); height++)
         {
-            var records = all.Select(node => node.Node.Chain.Read(height)!).ToList();
+            var records = all.Select(node => node.Chain.Read(height)!).ToList();
             Assert.Single(records.Select(record => Hash256.Of(record.Block)).Distinct());
             Assert.All(records, record => Assert.InRange(CommitCertificate.FromBytes(record.Certificate).Signatures.Count, 3, 4));
             Assert.All(records, record => Assert.Equal(records[0].Receipts, record.Receipts));

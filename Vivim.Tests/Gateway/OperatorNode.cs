@@ -1,10 +1,13 @@
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
+using Vivim.Chain.Queries;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -15,19 +18,23 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>A node of one operator, whole but for its ports, with peers. It can be stopped and started again on its folder.</summary>
-internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork network, IReadOnlyList<SigningKey> validators) : IAsyncDisposable
+internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork network) : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private RunningNode? node;
+    private SqliteChainReader? chain;
 
     /// <summary>Why the node wanted to end; null while it did not.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>Whether it has begun to start, and has not stopped.</summary>
-    public bool IsRunning => node is not null;
+    /// <summary>Whether it has joined its cluster, and has not stopped.</summary>
+    public bool IsRunning => node?.Offers.Find<IChain>() is not null;
 
     public RunningNode Node => node ?? throw new InvalidOperationException($"node {number} does not run");
+
+    /// <summary>Its blocks as they are stored.</summary>
+    public IChainReader Chain => chain ??= new SqliteChainReader(Path.Combine(folder.FullName, "chain.db"));
 
     /// <summary>Writes what a node's folder holds before its first start: the genesis, its keys, its signer rows.</summary>
     public static OperatorNode Prepare(int number, DirectoryInfo parent, PeerNetwork network, GenesisFile genesis, params IReadOnlyList<SigningKey> validators)
@@ -40,20 +47,21 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
         using var signers = new SqliteSignerStore(Path.Combine(folder.FullName, "signer.db"));
         foreach (var validator in validators) signers.Create(validator.PublicKey, SignerRow.Initial);
         File.WriteAllBytes(Path.Combine(folder.FullName, "genesis"), genesis.ToJson());
-        return new OperatorNode(number, folder, network, validators);
+        return new OperatorNode(number, folder, network);
     }
 
     public async Task Start(params (string Key, string Value)[] changed)
     {
         var settings = TestSettings.Of([("data", folder.FullName), ("log-level", "ERROR"), .. changed]);
-        var own = validators.Select(key => key.PublicKey).ToHashSet();
-        node = await RunningNode.Start(settings, TimeProvider.System, NullLoggerFactory.Instance, reason => Fault = reason, CancellationToken.None, system => network.Join(number, system, own));
-        await node.Serve(CancellationToken.None);
+        node = InnerNode.Create(settings, reason => Fault = reason, network.LinkOf(number));
+        await node.Start(CancellationToken.None);
     }
 
     public async Task Stop()
     {
         network.Leave(number);
+        chain?.Dispose();
+        chain = null;
         await Node.DisposeAsync();
         node = null;
     }
@@ -64,7 +72,7 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
         foreach (var file in folder.GetFiles("*.db*").Where(file => file.Name.StartsWith("chain.db", StringComparison.Ordinal) || file.Name.StartsWith("state.db", StringComparison.Ordinal))) file.Delete();
     }
 
-    public Task<ChainTip> Tip() => Node.Ledger.Read(ledger => ledger.Tip);
+    public Task<ChainTip> Tip() => Node.Actor("ledger").Read(ledger => ledger.Tip);
 
     /// <summary>Waits until a height is committed here.</summary>
     public async Task<ChainTip> Reaches(ulong height)
@@ -83,15 +91,16 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     public async Task Commits(TransactionEnvelope envelope)
     {
         var id = envelope.IdOn(TestChain.ChainId);
-        for (var height = 1UL; Node.Chain.Find(id) is null; height++) await Reaches(height);
+        for (var height = 1UL; Chain.Find(id) is null; height++) await Reaches(height);
     }
 
     /// <summary>Submits a transaction; returns when it is acknowledged.</summary>
     public async Task Submit(TransactionEnvelope envelope)
     {
-        if (!Transaction.TryDecode(envelope, out var transaction, out var malformed)) throw new ArgumentException(malformed.Message, nameof(envelope));
-        var outcomes = await Node.Pool.Ask<SubmitOutcomes>(new SubmitTransactions(PoolPartitions.Of(transaction.Sender), [envelope], 0), Patience);
-        if (outcomes.Outcomes[0].Refusal is { } refusal) throw new InvalidOperationException(refusal.Message);
+        var submissions = Node.Offers.Require<IChain>().Submissions;
+        SubmitOutcome? outcome = null;
+        await Eventually.Async(async () => (outcome = (await submissions.Submit("", [envelope], "", CancellationToken.None))[0]) is not null);
+        if (outcome?.Refusal is { } refusal) throw new InvalidOperationException(refusal.Message);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,10 +1,10 @@
-using Akka.Actor;
-using Akka.Cluster.Sharding;
-using Vivim.Chain.Consensus;
-using Vivim.Chain.Sync;
+using System.Runtime.CompilerServices;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Peers;
+using Vivim.Actors.Settings;
+using Vivim.Cli.Demo;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Gateway;
@@ -19,7 +19,7 @@ internal sealed class PeerNetwork(int seed)
 
     private readonly Lock gate = new();
     private readonly Random random = new(seed);
-    private readonly Dictionary<int, (ActorSystem System, IReadOnlySet<PublicKey> Validators)> nodes = [];
+    private readonly Dictionary<int, PeerRouter> nodes = [];
     private readonly HashSet<(int From, int To)> cuts = [];
     private readonly HashSet<Vote> votes = [];
 
@@ -32,12 +32,8 @@ internal sealed class PeerNetwork(int seed)
     /// <summary>What becomes of a message of synchronisation, by its sender's number.</summary>
     public Func<int, SyncMessage, SyncMessage> Tamper { get; set; } = static (_, message) => message;
 
-    /// <summary>Makes the node's actor for its peers.</summary>
-    public IActorRef Join(int node, ActorSystem system, IReadOnlySet<PublicKey> validators)
-    {
-        lock (gate) nodes[node] = (system, validators);
-        return system.ActorOf(Props.Create(() => new Link(this, node)), "peers");
-    }
+    /// <summary>The part that links a node to this network, as a transport would.</summary>
+    public INodePart LinkOf(int node) => new Link(this, node);
 
     public void Leave(int node)
     {
@@ -60,57 +56,45 @@ internal sealed class PeerNetwork(int seed)
         lock (gate) cuts.Clear();
     }
 
-    private void Send(int from, int to, Action<ActorSystem, IReadOnlySet<PublicKey>> deliver)
+    private void Send(int from, PeerEnvelope envelope)
     {
+        var bytes = envelope.Channel == "sync" ? Tamper(from, SyncMessage.FromBytes(envelope.Bytes.Span)).ToBytes() : envelope.Bytes;
+        var arriving = new PeerEnvelope(new PeerId($"{from}"), envelope.Channel, bytes);
         lock (gate)
         {
-            if (cuts.Contains((from, to)) || !nodes.TryGetValue(to, out var node)) return;
-            if (random.Next(100) < LossPercent) return;
-            var times = random.Next(100) < DuplicatePercent ? 2 : 1;
-            for (var i = 0; i < times; i++)
+            if (envelope.Channel == "consensus" && AddressedMessage.FromBytes(bytes.Span).Message is ConsensusMessage.Voted voted)
+                votes.Add(voted.Vote);
+            foreach (var (to, router) in nodes.Where(to => to.Key != from && (envelope.Peer.IsGroup || envelope.Peer.Value == $"{to.Key}")))
             {
+                if (cuts.Contains((from, to)) || random.Next(100) < LossPercent) continue;
                 // What is late is overtaken.
-                var delay = random.Next(3) == 0 ? LongestDelay * random.NextDouble() : TimeSpan.Zero;
-                if (delay == TimeSpan.Zero) deliver(node.System, node.Validators);
-                else node.System.Scheduler.Advanced.ScheduleOnce(delay, () => deliver(node.System, node.Validators));
+                for (var times = random.Next(100) < DuplicatePercent ? 2 : 1; times > 0; times--)
+                    _ = Deliver(router, arriving, random.Next(3) == 0 ? LongestDelay * random.NextDouble() : TimeSpan.Zero);
             }
         }
     }
 
-    private List<int> Others(int node)
+    private static async Task Deliver(PeerRouter router, PeerEnvelope envelope, TimeSpan delay)
     {
-        lock (gate) return [.. nodes.Keys.Where(other => other != node).Order()];
+        await Task.Delay(delay);
+        router.Receive(envelope);
     }
 
-    private void Record(ConsensusMessage message)
+    private sealed class Link(PeerNetwork network, int number) : INodePart, IPeerLink
     {
-        if (message is not ConsensusMessage.Voted { Vote: var vote }) return;
-        lock (gate) votes.Add(vote);
-    }
+        public PartDeclaration Declaration { get; } = new("link");
 
-    private sealed class Link : ReceiveActor
-    {
-        public Link(PeerNetwork network, int node)
+        public void CheckSettings(SettingsReader settings)
         {
-            Receive<OutgoingMessage>(outgoing =>
-            {
-                network.Record(outgoing.Message);
-                var bytes = outgoing.Message.ToBytes();
-                foreach (var other in network.Others(node))
-                {
-                    network.Send(node, other, (system, validators) =>
-                    {
-                        foreach (var to in outgoing.To.Where(validators.Contains))
-                            ClusterSharding.Get(system).ShardRegion(ValidatorDelivery.Region).Tell(new DeliverMessage(to, outgoing.From, ConsensusMessage.FromBytes(bytes)), ActorRefs.NoSender);
-                    });
-                }
-            });
-            Receive<SyncOutgoing>(outgoing =>
-            {
-                var bytes = network.Tamper(node, outgoing.Message).ToBytes();
-                foreach (var other in outgoing.To is { } to ? [int.Parse(to.Value)] : network.Others(node))
-                    network.Send(node, other, (system, _) => system.ActorSelection($"/user/{SyncActor.Name}").Tell(new SyncReceived(new PeerId(node.ToString()), SyncMessage.FromBytes(bytes))));
-            });
         }
+
+        public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+        {
+            yield return NodeStage.Stores;
+            node.Peers.ConnectOutsiders(this);
+            lock (network.gate) network.nodes[number] = node.Peers;
+        }
+
+        public void Send(PeerEnvelope envelope) => network.Send(number, envelope);
     }
 }

@@ -3,7 +3,9 @@ using System.Text;
 using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Data.Sqlite;
+using Vivim.Gateway.Errors;
 using Vivim.Gateway.Rpc;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway;
@@ -25,6 +27,9 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["EXPIRED"] = nameof(BadInputTests.An_expiry_in_the_past_or_too_far_ahead),
         ["SENDER_UNKNOWN"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
         ["SIGNER_NOT_AUTHORIZED"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
+        ["DROPPED_BY_OPERATOR"] = "PoolOperatorTests",
+        ["NOT_A_PERSON"] = "CallerTests",
+        ["RATE_LIMITED"] = "CallerTests",
         ["NOT_AN_AUTHORITY"] = "EndToEndTests",
         ["NONCE_STALE"] = nameof(BadInputTests.A_nonce_that_is_used_with_other_bytes),
         ["NONCE_CONFLICT"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
@@ -40,10 +45,10 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["CONNECTIONS_LIMITED"] = "LimitsTests",
         ["CALLS_LIMITED"] = "LimitsTests",
         ["ANSWERS_LIMITED"] = "LimitsTests",
-        ["TOKEN_WRONG_CHAIN"] = "OperatorGateTests",
-        ["TOKEN_BAD_SIGNATURE"] = "OperatorGateTests",
-        ["TOKEN_WRONG_NODE"] = "OperatorGateTests",
-        ["TOKEN_NOT_YET_VALID"] = "OperatorGateTests",
+        ["TOKEN_WRONG_CHAIN"] = "TokenGateTests",
+        ["TOKEN_BAD_SIGNATURE"] = "TokenGateTests",
+        ["TOKEN_WRONG_NODE"] = "TokenGateTests",
+        ["TOKEN_NOT_YET_VALID"] = "TokenGateTests",
         ["MEMBER_IS_UP"] = "ClusterTests",
         ["TASK_NOT_IN_DOUBT"] = "WorkersTests",
     };
@@ -67,21 +72,21 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     public async Task Every_reason_of_the_table_is_provoked()
     {
         var provoked = Provocations();
-        foreach (var row in ErrorTableTests.Table.DistinctBy(row => row.Reason))
+        foreach (var row in ErrorReason.All.Values)
         {
-            if (provoked.TryGetValue(row.Reason, out var provoke))
+            if (provoked.TryGetValue(row.Name, out var provoke))
             {
                 var seen = await provoke();
-                Assert.True(seen.Reason == row.Reason && row.Has(seen.Code), $"{row.Reason} was to be provoked, not {seen}");
+                Assert.True(seen.Reason == row.Name && row.Code == seen.Code, $"{row.Name} was to be provoked, not {seen}");
             }
-            else if (Faults.TryGetValue(row.Reason, out var fault))
+            else if (Faults.TryGetValue(row.Name, out var fault))
             {
                 var failure = CallFailure.Of(fault);
-                Assert.True(failure.Reason == row.Reason && row.Has(failure.Code), $"{fault.GetType().Name} is {failure}");
+                Assert.True(failure.Reason == row, $"{fault.GetType().Name} is {failure}");
             }
-            else if (!OfAMoment.Contains(row.Reason))
+            else if (!OfAMoment.Contains(row.Name))
             {
-                Assert.True(Elsewhere.TryGetValue(row.Reason, out var test) && IsTest(test), $"no test provokes {row.Reason}");
+                Assert.True(Elsewhere.TryGetValue(row.Name, out var test) && IsTest(test), $"no test provokes {row.Name}");
             }
         }
     }

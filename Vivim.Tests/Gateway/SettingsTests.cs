@@ -2,6 +2,8 @@ using System.Collections;
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Vivim.Actors.Settings;
+using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Protocol;
@@ -30,6 +32,7 @@ public sealed class SettingsTests : IDisposable
         ["limits.max-streams-per-connection"] = "3",
         ["limits.max-bytes-in-flight"] = "7000000",
         ["limits.bytes-per-second"] = "7000000",
+        ["limits.calls-per-second"] = "77",
         ["limits.max-message-bytes"] = "70000",
         ["limits.first-call-within"] = "7s",
         ["limits.stalled-after"] = "7s",
@@ -80,64 +83,34 @@ public sealed class SettingsTests : IDisposable
         ["state-sync.least-ahead"] = "77",
         ["state-sync.every"] = "77",
         ["state-sync.keep"] = "3",
-        ["workers.statesync.priority"] = "7",
-        ["workers.statesync.max-memory"] = "2000000",
-        ["workers.statesync.max-cpu"] = "77",
-        ["workers.statesync.timeout"] = "77s",
-        ["workers.statesync.retry.attempts"] = "7",
-        ["workers.statesync.retry.first-pause"] = "7s",
-        ["workers.statesync.retry.longest-pause"] = "77s",
-        ["workers.statesync.retry.jitter"] = "7",
-        ["workers.txpool.priority"] = "7",
-        ["workers.txpool.max-memory"] = "2000000",
-        ["workers.txpool.max-cpu"] = "77",
-        ["workers.txpool.timeout"] = "77s",
-        ["workers.txpool.retry.attempts"] = "7",
-        ["workers.txpool.retry.first-pause"] = "7s",
-        ["workers.txpool.retry.longest-pause"] = "77s",
-        ["workers.txpool.retry.jitter"] = "7",
-        ["workers.blockmaker.priority"] = "7",
-        ["workers.blockmaker.max-memory"] = "2000000",
-        ["workers.blockmaker.max-cpu"] = "77",
-        ["workers.blockmaker.timeout"] = "77s",
-        ["workers.blockmaker.retry.attempts"] = "7",
-        ["workers.blockmaker.retry.first-pause"] = "7s",
-        ["workers.blockmaker.retry.longest-pause"] = "77s",
-        ["workers.blockmaker.retry.jitter"] = "7",
-        ["workers.validator.priority"] = "7",
-        ["workers.validator.max-memory"] = "2000000",
-        ["workers.validator.max-cpu"] = "77",
-        ["workers.validator.timeout"] = "77s",
-        ["workers.validator.retry.attempts"] = "7",
-        ["workers.validator.retry.first-pause"] = "7s",
-        ["workers.validator.retry.longest-pause"] = "77s",
-        ["workers.validator.retry.jitter"] = "7",
         ["workers.backup.directory"] = "backups",
         ["workers.backup.keep"] = "3",
         ["workers.backup.verify"] = "chain",
         ["workers.backup.old-after"] = "77s",
         ["workers.backup.schedule"] = "every 5m",
-        ["workers.backup.missed"] = "skip",
+        ["workers.gc.priority"] = "7",
+        ["workers.gc.max-cpu"] = "7",
+        ["workers.statesync.priority"] = "7",
+        ["workers.statesync.max-cpu"] = "7",
+        ["workers.txpool.timeout"] = "77s",
+        ["workers.blockmaker.timeout"] = "77s",
+        ["workers.validator.timeout"] = "77s",
         ["workers.backup.priority"] = "7",
-        ["workers.backup.max-memory"] = "2000000",
-        ["workers.backup.max-cpu"] = "77",
         ["workers.backup.timeout"] = "77s",
-        ["workers.backup.retry.attempts"] = "7",
-        ["workers.backup.retry.first-pause"] = "7s",
+        ["workers.backup.retry.first-pause"] = "77s",
         ["workers.backup.retry.longest-pause"] = "77s",
-        ["workers.backup.retry.jitter"] = "7",
         ["workers.gc.schedule"] = "every 5m",
         ["workers.gc.scrub-schedule"] = "every 6m",
         ["workers.gc.scrub-bytes"] = "77000",
-        ["workers.gc.missed"] = "skip",
-        ["workers.gc.priority"] = "7",
-        ["workers.gc.max-memory"] = "2000000",
-        ["workers.gc.max-cpu"] = "77",
-        ["workers.gc.timeout"] = "77s",
-        ["workers.gc.retry.attempts"] = "7",
-        ["workers.gc.retry.first-pause"] = "7s",
-        ["workers.gc.retry.longest-pause"] = "77s",
-        ["workers.gc.retry.jitter"] = "7",
+        ["workers.defaults.missed"] = "skip",
+        ["workers.defaults.priority"] = "7",
+        ["workers.defaults.max-memory"] = "2000000",
+        ["workers.defaults.max-cpu"] = "77",
+        ["workers.defaults.timeout"] = "77s",
+        ["workers.defaults.retry.attempts"] = "7",
+        ["workers.defaults.retry.first-pause"] = "7s",
+        ["workers.defaults.retry.longest-pause"] = "77s",
+        ["workers.defaults.retry.jitter"] = "7",
     };
 
     /// <summary>What a setting needs beside it to be possible, or to count.</summary>
@@ -179,6 +152,15 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Fact]
+    public void A_type_of_worker_has_the_defaults_where_it_says_nothing_else()
+    {
+        environment["VIVIM_WORKERS_VALIDATOR_RETRY_ATTEMPTS"] = "9";
+        var workers = ChainSettings.From(Read("workers { defaults.retry.attempts = 7, txpool.retry.attempts = 8 }").Reader).ChainWorkers;
+
+        Assert.Equal([7, 8, 9], new[] { workers.BlockMaker, workers.Pool, workers.Validator }.Select(worker => worker.RetryPolicy.Attempts));
+    }
+
+    [Fact]
     public void Operators_are_separated_by_commas_and_perhaps_spaces()
     {
         string[] dids = ["did:key:z6MkeXATEjyXENzBXBxgC5EHk2JE5aqd7qMGGtDpLUH1e2Sj", Examples.Alice.KeyDid.ToString()];
@@ -197,7 +179,7 @@ public sealed class SettingsTests : IDisposable
         environment["VIVIM_BLOCK_MAKER_REAP_DEADLINE"] = "20ms";
         commandLine["http.port"] = "3";
         var settings = Read(file);
-        Assert.Equal((2, 3, TimeSpan.FromMilliseconds(20)), (settings.Grpc.Port, settings.Http.Port, settings.ReapDeadline));
+        Assert.Equal((2, 3, TimeSpan.FromMilliseconds(20)), (settings.Grpc.Port, settings.Http.Port, ChainSettings.From(settings.Reader).ReapDeadline));
     }
 
     [Theory]
@@ -335,6 +317,7 @@ public sealed class SettingsTests : IDisposable
     {
         null => "null",
         string text => text,
+        SettingsReader reader => Describe(ChainSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null => $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
@@ -345,6 +328,6 @@ public sealed class SettingsTests : IDisposable
     private NodeSettings Read(string? content)
     {
         if (content is not null) File.WriteAllText(OperatorFile, $"vivim {{ {content} }}");
-        return NodeSettings.From(new SettingsReader(Reference, content is null ? null : OperatorFile, environment.GetValueOrDefault, commandLine));
+        return NodeSettings.From(new SettingsReader(Reference, content is null ? null : OperatorFile, environment.GetValueOrDefault, commandLine), TestSettings.Parts);
     }
 }

@@ -8,13 +8,10 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Logging;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
-using Vivim.Gateway.Limits;
-using Vivim.Gateway.Metrics;
-using Vivim.Gateway.Node;
-using Vivim.Gateway.Operators;
-using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Callers;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
 using V1 = Vivim.Protocol.V1;
@@ -32,37 +29,13 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-slow-");
     private readonly CancellationTokenSource limit = new(Patience);
-    private WebApplication app = null!;
-    private NodeHost host = null!;
-    private GrpcChannel channel = null!;
+    private InnerGateway gateway = null!;
 
-    public async Task InitializeAsync()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        // Not ended for not reading: that is another test's.
-        var settings = TestSettings.Of(("data", folder.FullName), ("log-level", "ERROR"), ("supervision.keep-events", $"{Kept}"), ("limits.stalled-after", "600s"));
-        builder.Services.AddSingleton(settings);
-        builder.AddLimits(settings.Limits);
-        builder.Services.AddSingleton(TimeProvider.System).AddSingleton<NodeMetrics>().AddSingleton(new LogBook(16)).AddSingleton<NodeHost>();
-        builder.Services.AddSingleton<OperatorGate>().AddSingleton<OperatorStreams>()
-            .AddGrpc().AddServiceOptions<SupervisionService>(supervision => supervision.Interceptors.Add<OperatorInterceptor>());
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseLimits(HttpProtocols.Http2)));
-        app = builder.Build();
-        app.UseLimits(LimitAnswers.Write, static _ => false);
-        app.MapGrpcService<SupervisionService>();
-        await app.StartAsync();
-        host = app.Services.GetRequiredService<NodeHost>();
-        await host.Start(limit.Token);
-        channel = GrpcChannel.ForAddress(app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First());
-    }
+    // Not ended for not reading: that is another test's.
+    public async Task InitializeAsync() =>
+        gateway = await InnerGateway.StartAsync(folder.FullName, [], ("supervision.keep-events", $"{Kept}"), ("limits.stalled-after", "600s"));
 
-    public async Task DisposeAsync()
-    {
-        channel.Dispose();
-        await app.StopAsync();
-        await app.DisposeAsync();
-    }
+    public async Task DisposeAsync() => await gateway.DisposeAsync();
 
     public void Dispose()
     {
@@ -78,7 +51,7 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
         var reading = ReadAsync(quick);
         for (var i = 0; i < Published; i++)
         {
-            host.Node.System.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, new string('x', 200)));
+            gateway.Node.ActorSystem().EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, new string('x', 200)));
             // Slow enough for who reads, whose page is 256.
             if (i % 64 == 0) await Task.Delay(20);
         }
@@ -91,7 +64,7 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task An_operator_watches_by_a_bounded_number_of_streams()
     {
-        var open = app.Services.GetRequiredService<OperatorStreams>();
+        var open = gateway.Services.GetRequiredService<OperatorStreams>();
         var streams = new List<AsyncServerStreamingCall<V1.WatchSupervisionResponse>>();
         for (var i = 0; i < OperatorStreams.PerOperator; i++) streams.Add(await WatchAsync());
         await SeenRefusal.IsAsync(StatusCode.ResourceExhausted, "CALLS_LIMITED", WatchAsync);
@@ -104,12 +77,10 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
     public void All_operators_together_watch_by_a_bounded_number_of_streams()
     {
         var open = new OperatorStreams();
-        for (var i = 0; i < OperatorStreams.InAll; i++) open.Open(Operator((byte)(i / 13)));
-        var refusal = Assert.Throws<RpcException>(() => open.Open(Operator(200)));
-        Assert.Equal("CALLS_LIMITED", refusal.GetRpcStatus()!.GetDetail<Google.Rpc.ErrorInfo>()!.Reason);
+        for (var i = 0; i < OperatorStreams.InAll; i++) open.Open($"operator {i / 13}");
+        var refusal = Assert.Throws<CallRefusedException>(() => open.Open("another"));
+        Assert.Equal(ErrorReason.CallsLimited, refusal.Reason);
         Assert.Equal(OperatorStreams.InAll, open.Count);
-
-        static Did Operator(byte number) => Did.OfKey(new PublicKey([number, .. new byte[31]]));
     }
 
     /// <summary>A stream that has begun.</summary>
@@ -118,9 +89,9 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
         // Its first event is one from before.
         using var key = SigningKey.ReadFrom(Path.Combine(folder.FullName, "keys", "operator.key"));
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var token = CallerToken.Sign(host.Node.Genesis.ChainId, "127.0.0.1", key, now, TimeSpan.FromMinutes(1)).ToText();
+        var token = CallerToken.Sign(gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId, "127.0.0.1", key, now, TimeSpan.FromMinutes(1)).ToText();
         var headers = new Metadata { { "authorization", $"Bearer {token}" } };
-        var call = new V1.Supervision.SupervisionClient(channel).Watch(new V1.WatchSupervisionRequest { Last = 1 }, headers, cancellationToken: limit.Token);
+        var call = new V1.Supervision.SupervisionClient(gateway.Channel).Watch(new V1.WatchSupervisionRequest { Last = 1 }, headers, cancellationToken: limit.Token);
         Assert.True(await call.ResponseStream.MoveNext(limit.Token));
         return call;
     }

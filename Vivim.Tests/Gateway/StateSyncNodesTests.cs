@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Ledger;
+using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
-using Vivim.Gateway.Workers;
+using Vivim.Chain.Workers;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -64,7 +65,7 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         var status = await StatusOf(nodes[3]);
         Assert.InRange(status.Result!.Height, before, ulong.MaxValue);
         Assert.Equal($"{poisoner}", Assert.Single(status.Refused).Peer.Value);
-        Assert.Equal(status.Result.Height, nodes[3].Node.Chain.Heights().Oldest);
+        Assert.Equal(status.Result.Height, nodes[3].Chain.Heights().Oldest);
         var serving = await Task.WhenAll(nodes[..3].Select(StatusOf));
         Assert.Equal(status.Result.Bytes, serving.Where((_, i) => i != poisoner).Sum(s => s.BytesServed));
 
@@ -76,12 +77,12 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Submit(late.Register());
         await nodes[0].Commits(late.Register());
         var common = (await nodes[3].Reaches((await nodes[0].Tip()).Height)).Height;
-        for (var height = status.Result.Height; height <= common; height++) Assert.Equal(Hash256.Of(nodes[0].Node.Chain.Read(height)!.Block), Hash256.Of(nodes[3].Node.Chain.Read(height)!.Block));
-        Assert.NotNull(await nodes[3].Node.Ledger.Read(ledger => ledger.Prove([StateKey.Identity(people[0].Did)])!.Verify(nodes[3].Node.Genesis)));
+        for (var height = status.Result.Height; height <= common; height++) Assert.Equal(Hash256.Of(nodes[0].Chain.Read(height)!.Block), Hash256.Of(nodes[3].Chain.Read(height)!.Block));
+        Assert.NotNull(await nodes[3].Node.Actor("ledger").Read(ledger => ledger.Prove([StateKey.Identity(people[0].Did)])!.Verify(nodes[3].Node.Offers.Require<IChain>().Genesis)));
         Assert.Empty(network.Contradictions());
         Assert.All(nodes, node => Assert.Null(node.Fault));
 
-        var health = await new StateSyncWorker(nodes[3].Node.StateSync).CheckHealth(CancellationToken.None);
+        var health = await new StateSyncWorker(nodes[3].Node.Actor("state-sync")).CheckHealth(CancellationToken.None);
         Assert.Equal(HealthStatus.Healthy, health.Status);
         Assert.Contains($"came up from height {status.Result.Height}", health.Message, StringComparison.Ordinal);
         Assert.Contains($"1 peers refused: {poisoner}", health.Message, StringComparison.Ordinal);
@@ -94,5 +95,5 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Reaches(common + 1);
     }
 
-    private static Task<StateSyncStatus> StatusOf(OperatorNode node) => node.Node.StateSync.Ask<StateSyncStatus>(new ReadStateSync(), Patience);
+    private static Task<StateSyncStatus> StatusOf(OperatorNode node) => node.Node.Actor("state-sync").Ask<StateSyncStatus>(new ReadStateSync(), Patience);
 }

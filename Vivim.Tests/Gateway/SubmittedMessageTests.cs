@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vivim.Gateway.Rpc;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
@@ -35,8 +36,8 @@ public sealed class SubmittedMessageTests
         Assert.Equal((null, RefusalReason.TooLarge), (messages.Current.Envelope, messages.Current.Refusal!.Reason));
         Assert.Equal([TransactionEnvelope.MaxBodySize + SubmittedMessage.BesideBody, SubmittedMessage.BesideBody], wanted);
 
-        waiting[2].SetException(RpcErrors.NotReady());
-        await Assert.ThrowsAsync<RpcException>(async () => await messages.MoveNextAsync());
+        waiting[2].SetException(ErrorReason.NotReady.Because());
+        await Assert.ThrowsAsync<CallRefusedException>(async () => await messages.MoveNextAsync());
     }
 
     [Theory]

@@ -1,4 +1,7 @@
 using Akka.Configuration;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Gateway;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 
@@ -9,8 +12,16 @@ internal static class TestSettings
 {
     public static string ReferenceFile { get; } = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
 
-    public static NodeSettings Of(params IEnumerable<(string Key, string Value)> changed) =>
-        NodeSettings.From(new SettingsReader(ReferenceFile, null, static _ => null, changed.ToDictionary(c => c.Key, c => c.Value, StringComparer.Ordinal)));
+    /// <summary>The parts that a node ships with.</summary>
+    public static IReadOnlyList<INodePart> Parts { get; } = [.. Wing.All.Select(wing => wing.Part)];
+
+    public static NodeSettings Of(params IEnumerable<(string Key, string Value)> changed) => Of(Parts, changed);
+
+    public static NodeSettings Of(IReadOnlyList<INodePart> parts, IEnumerable<(string Key, string Value)> changed)
+    {
+        var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
+        return NodeSettings.From(new SettingsReader(ReferenceFile, null, static _ => null, changed.ToDictionary(), defaults), parts);
+    }
 
     /// <summary>The actor system's configuration of a node on its own, with its journals in a folder.</summary>
     public static Config Akka(DirectoryInfo folder, string logLevel) => Akka(folder, logLevel, static cluster => cluster);
@@ -22,7 +33,7 @@ internal static class TestSettings
     {
         var settings = Of(("data", folder.FullName));
         using var locked = NodeFolder.Open(folder.FullName);
-        using var database = NodeDatabase.Open(settings.Database, locked);
-        return AkkaConfiguration.Of(logLevel, place(settings.Cluster), database);
+        using var database = NodeJournals.Open(settings.Database, locked);
+        return AkkaConfiguration.Of(logLevel, place(settings.Cluster), database, Parts);
     }
 }

@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
+using Vivim.Chain.Queries;
+using Vivim.Chain.Turns;
 using Vivim.Gateway.Node;
-using Vivim.Gateway.Rpc;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
@@ -18,8 +19,8 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         var settings = TestSettings.Of(("data", folder.PathOf("data")), ("log-level", "ERROR"));
-        node = await RunningNode.Start(settings, TimeProvider.System, NullLoggerFactory.Instance, reason => fault.TrySetResult(reason), CancellationToken.None);
-        await node.Serve(CancellationToken.None);
+        node = InnerNode.Create(settings, reason => fault.TrySetResult(reason!));
+        await node.Start(CancellationToken.None);
     }
 
     public async Task DisposeAsync() => await node.DisposeAsync();
@@ -33,7 +34,7 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     public async Task The_end_of_an_actor_that_the_node_needs_ends_the_node_by_name(string path)
     {
         await Eventually.Async(() => Task.FromResult(node.Health.Read().IsHealthy));
-        node.System.ActorSelection(path).Tell(PoisonPill.Instance);
+        node.ActorSystem().ActorSelection(path).Tell(PoisonPill.Instance);
         Assert.StartsWith($"the actor {path} has ended", await fault.Task.WaitAsync(TimeSpan.FromSeconds(30)), StringComparison.Ordinal);
     }
 
@@ -41,7 +42,7 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     public async Task A_ledger_that_hangs_is_told_by_name_and_the_node_is_well_again_with_it()
     {
         using var hangs = new ManualResetEventSlim();
-        node.Ledger.Tell(new ReadLedger(_ =>
+        node.Actor("ledger").Tell(new ReadLedger(_ =>
         {
             hangs.Wait();
             return "";
@@ -56,12 +57,13 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     public async Task Callers_who_leave_pile_up_no_reads_before_the_ledger()
     {
         using var hangs = new ManualResetEventSlim();
-        var busy = node.Ledger.Read(_ => hangs.Wait(TimeSpan.FromSeconds(15)));
+        var busy = node.Actor("ledger").Read(_ => hangs.Wait(TimeSpan.FromSeconds(15)));
+        var state = new StateReads(node.Actor("ledger"), new CallerTurns(1));
         var (reads, calls) = (0, new List<Task>());
         for (var i = 0; i < Environment.ProcessorCount + 20; i++)
         {
             using var leaves = new CancellationTokenSource();
-            calls.Add(node.ReadState(_ => reads++, new BareCall(leaves.Token)));
+            calls.Add(state.Read("caller", prove: false, _ => reads++, leaves.Token));
             await leaves.CancelAsync();
             // A call that gave its turn back would end now. A call that keeps its turn ends only with the ledger's answer.
             await Task.WhenAny(calls[^1], Task.Delay(200));
@@ -69,7 +71,7 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
 
         hangs.Set();
         await Record.ExceptionAsync(() => Task.WhenAll([busy, .. calls]));
-        Assert.InRange(await node.Ledger.Read(_ => reads), 1, Environment.ProcessorCount);
+        Assert.InRange(await node.Actor("ledger").Read(_ => reads), 1, Environment.ProcessorCount);
     }
 
     [Fact]

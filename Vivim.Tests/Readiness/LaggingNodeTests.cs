@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -31,7 +32,7 @@ public sealed class LaggingNodeTests : IAsyncLifetime
         await nodes[0].Reaches(5);
         await nodes[3].Stop();
         nodes[3].ForgetChain();
-        foreach (var node in nodes[..3]) await node.Node.Ledger.Ask<object>(new Vivim.Chain.Ledger.ReadLedger(ledger =>
+        foreach (var node in nodes[..3]) await node.Node.Actor("ledger").Ask<object>(new Vivim.Chain.Ledger.ReadLedger(ledger =>
         {
             ledger.DropBlocksBelow(ledger.Tip.Height);
             return "";
@@ -52,7 +53,7 @@ public sealed class LaggingNodeTests : IAsyncLifetime
         await nodes[3].Start().WaitAsync(TimeSpan.FromSeconds(90));
 
         Assert.InRange((await nodes[3].Tip()).Height, height, ulong.MaxValue);
-        Assert.NotNull((await nodes[3].Node.StateSync.Ask<StateSyncStatus>(new ReadStateSync())).Result);
+        Assert.NotNull((await nodes[3].Node.Actor("state-sync").Ask<StateSyncStatus>(new ReadStateSync())).Result);
         await nodes[3].Reaches((await nodes[0].Tip()).Height + 2);
     }
 
@@ -66,6 +67,6 @@ public sealed class LaggingNodeTests : IAsyncLifetime
 
         Assert.False(starting.IsCompleted, $"it serves, or has failed: {starting.Exception}");
         Assert.Equal(0UL, (await nodes[3].Tip()).Height);
-        Assert.Throws<Grpc.Core.RpcException>(() => nodes[3].Node.Workers);
+        Assert.Throws<Grpc.Core.RpcException>(() => nodes[3].Node.Offers.Require<NodeWorkers>());
     }
 }

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Gateway.Health;
+using Vivim.Actors.Health;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Readiness;

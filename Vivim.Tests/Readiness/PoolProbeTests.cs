@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Vivim.Chain.Hosting;
 using Vivim.Chain.Pool;
-using Vivim.Gateway.Health;
 
 namespace Vivim.Tests.Readiness;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Remoting;
+using Vivim.Actors.Settings;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
 
 namespace Vivim.Tests.Remoting;
 

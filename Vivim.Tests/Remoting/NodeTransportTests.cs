@@ -6,8 +6,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Cluster;
+using Vivim.Actors.Peers;
 using Vivim.Actors.Remoting;
-using Vivim.Chain.Sync;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Gateway;
 
@@ -43,8 +43,8 @@ public sealed class NodeTransportTests : IAsyncLifetime
         var one = await members.JoinAsync("one", "", tls: pki.Tls("one"));
         var two = await members.JoinAsync("two", "", tls: pki.Tls("two"));
         var heard = new BlockingCollection<string>();
-        two.ActorOf(Props.Create(() => new Listener(heard)), SyncActor.Name);
-        var sync = ((ExtendedActorSystem)one).Provider.ResolveActorRef($"{Cluster.Get(two).SelfAddress}/user/{SyncActor.Name}");
+        two.ActorOf(Props.Create(() => new Listener(heard)), MemberInbox.Name);
+        var sync = ((ExtendedActorSystem)one).Provider.ResolveActorRef($"{Cluster.Get(two).SelfAddress}/user/{MemberInbox.Name}");
         for (var i = 0; i < 2_000; i++) sync.Tell(i % 500 == 0 ? $"{i}{new string('x', 4 << 20)}" : $"{i}x");
         for (var i = 0; i < 2_000; i++)
         {
@@ -92,7 +92,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
         {
             using var listener = new TcpListener(IPAddress.Loopback, 0);
             listener.Start();
-            var place = $"akka.tcp://vivim@127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/user/{SyncActor.Name}";
+            var place = $"akka.tcp://vivim@127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/user/{MemberInbox.Name}";
             ((ExtendedActorSystem)node).Provider.ResolveActorRef(place).Tell("secret");
             using var connection = await listener.AcceptTcpClientAsync().WaitAsync(Patience);
             await answer(connection.GetStream());

@@ -6,8 +6,8 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Dispatch.SysMsg;
 using Akka.Routing;
+using Vivim.Actors.Peers;
 using Vivim.Actors.Remoting;
-using Vivim.Chain.Sync;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Gateway;
 
@@ -36,7 +36,7 @@ public sealed class StrangerTests : IAsyncLifetime
         node = await members.JoinAsync("node", "");
         address = Cluster.Get(node).SelfAddress;
         node.ActorOf(Props.Create(() => new Listener(heard)), "ledger");
-        node.ActorOf(Props.Create(() => new Listener(heard)), SyncActor.Name);
+        node.ActorOf(Props.Create(() => new Listener(heard)), MemberInbox.Name);
     }
 
     public async Task DisposeAsync()
@@ -68,25 +68,25 @@ public sealed class StrangerTests : IAsyncLifetime
             ConfigurationFactory.ParseString("a = 1"), new RoundRobinPool(3), new RemoteScope(address), new Send("/user/ledger", "hidden"), new Publish("topic", PoisonPill.Instance),
         ];
         Trap.Reset();
-        var sync = stranger.Ref(address, $"/user/{SyncActor.Name}");
+        var sync = stranger.Ref(address, $"/user/{MemberInbox.Name}");
         foreach (var message in messages) sync.Tell(message);
         await AllHasComeAsync();
         Assert.Equal(0, Trap.Made);
         Assert.Equal(messages.Length, refused[InboundRefusalReason.Form]);
         Assert.Equal(["hello"], heard);
-        await IsAliveAsync(SyncActor.Name);
+        await IsAliveAsync(MemberInbox.Name);
     }
 
     [Fact]
     public async Task A_selection_of_a_listed_path_brings_no_command_either()
     {
-        var sync = stranger.System.ActorSelection($"{address}/user/{SyncActor.Name}");
+        var sync = stranger.System.ActorSelection($"{address}/user/{MemberInbox.Name}");
         foreach (var message in new object[] { PoisonPill.Instance, Kill.Instance, new Trap() }) sync.Tell(message);
         Trap.Reset();
         await AllHasComeAsync();
         Assert.Equal(3, refused[InboundRefusalReason.Form]);
         Assert.Equal(0, Trap.Made);
-        await IsAliveAsync(SyncActor.Name);
+        await IsAliveAsync(MemberInbox.Name);
     }
 
     [Theory]
@@ -94,9 +94,9 @@ public sealed class StrangerTests : IAsyncLifetime
     [InlineData(typeof(Terminate))]
     public async Task A_system_message_that_is_no_death_watch_is_refused(Type type)
     {
-        stranger.Ref(address, $"/user/{SyncActor.Name}").SendSystemMessage((ISystemMessage)Activator.CreateInstance(type)!);
+        stranger.Ref(address, $"/user/{MemberInbox.Name}").SendSystemMessage((ISystemMessage)Activator.CreateInstance(type)!);
         await Eventually.Async(() => Task.FromResult(refused[InboundRefusalReason.Form] > 0));
-        await IsAliveAsync(SyncActor.Name);
+        await IsAliveAsync(MemberInbox.Name);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class StrangerTests : IAsyncLifetime
     public async Task An_answer_is_not_sent_to_an_actor_that_others_may_not_talk_to()
     {
         var ledger = stranger.Ref(address, "/user/ledger");
-        stranger.Ref(address, $"/user/{SyncActor.Name}").Tell(new Identify("who"), ledger);
+        stranger.Ref(address, $"/user/{MemberInbox.Name}").Tell(new Identify("who"), ledger);
         await AllHasComeAsync();
         Assert.Equal(1, refused[InboundRefusalReason.Sender]);
         Assert.Equal(["hello"], heard);
@@ -120,7 +120,7 @@ public sealed class StrangerTests : IAsyncLifetime
     /// <summary>What the stranger has sent before has been judged when this has come: a connection keeps its order.</summary>
     private async Task AllHasComeAsync()
     {
-        stranger.Ref(address, $"/user/{SyncActor.Name}").Tell("hello");
+        stranger.Ref(address, $"/user/{MemberInbox.Name}").Tell("hello");
         await Eventually.Async(() => Task.FromResult(!heard.IsEmpty));
     }
 

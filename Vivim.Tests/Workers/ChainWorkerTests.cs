@@ -2,14 +2,17 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Routing;
+using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Hosting;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
-using Vivim.Gateway.Node;
-using Vivim.Gateway.Workers;
+using Vivim.Chain.Sync;
+using Vivim.Chain.Workers;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -26,6 +29,7 @@ public sealed class ChainWorkerTests : ActorTests
     private readonly SigningKey person = SigningKey.Generate();
     private readonly SqliteSignerStore signers;
     private readonly List<SupervisionEvent> heard = [];
+    private readonly PoolRoute route = new();
     private IActorRef pool = ActorRefs.Nobody;
     private IActorRef workers = ActorRefs.Nobody;
 
@@ -143,21 +147,33 @@ public sealed class ChainWorkerTests : ActorTests
     {
         await Cluster.Get(Sys).JoinAsync(Cluster.Get(Sys).SelfAddress);
         Sys.StartSupervision(new SupervisionLog(1_000), new SupervisionTally(), null, TimeProvider.System);
-        var verifiers = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)).WithDispatcher(SignatureVerifier.Dispatcher).WithRouter(new RoundRobinPool(1)));
-        pool = await NodeEntities.HostPool(Sys, new PoolSettings(Ledger, verifiers, ChainReader, new PoolLimits(1_000, 1 << 20), TimeSpan.FromMilliseconds(5)), _ => true, CancellationToken.None);
+        await Entities([]).HostPool(CancellationToken.None);
+        pool = route.Region;
     }
 
     private async Task<IReadOnlyList<SigningKey>> HostValidators()
     {
-        await NodeEntities.HostValidators(Sys, ValidatorKeys, signers, Ledger, pool, Sys.DeadLetters, _ => true, TestSettings.Of(), TimeProvider.System);
+        await Entities(ValidatorKeys).HostValidators();
         return ValidatorKeys;
     }
 
-    private async Task HostWorkers(IReadOnlyList<SigningKey> validators)
+    private async Task HostWorkers(IReadOnlyList<SigningKey> validators) =>
+        workers = (await NodeWorkers.Host(Sys, new WorkerRegistry("local", [.. Entities(validators).WorkerTypes()]), TimeProvider.System)).Region;
+
+    private ChainEntities Entities(IReadOnlyList<SigningKey> validators)
     {
-        string[] types = ["txpool", "blockmaker", "validator"];
-        var settings = TestSettings.Of(types.Select(type => ($"workers.{type}.retry.first-pause", "10ms")));
-        workers = (await NodeWorkers.Host(Sys, NodeWorkers.RegistryOf(settings, [FileOf("chain")], Sys, Sys.DeadLetters, validators, null), TimeProvider.System)).Region;
+        var settings = TestSettings.Of(("workers.defaults.retry.first-pause", "10ms"));
+        var node = new PartContext(TimeProvider.System, NullLoggerFactory.Instance)
+        {
+            Settings = settings.Reader,
+            Cluster = settings.Cluster,
+            Database = settings.Database,
+            Stopping = CancellationToken.None,
+        };
+        node.Offers.Add(Sys);
+        var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
+        var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
+        return new(node, ChainSettings.From(settings.Reader), new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known));
     }
 
     private IActorRef RegionOf(string name) => ClusterSharding.Get(Sys).ShardRegion(name);

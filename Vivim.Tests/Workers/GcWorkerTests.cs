@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Actors.Workers;
-using Vivim.Gateway.Workers;
+using Vivim.Chain.Hosting;
+using Vivim.Chain.Workers;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
@@ -94,5 +95,5 @@ public sealed class GcWorkerTests : IDisposable
 
     private static Task<string> Read(GcWorker worker) => worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.Scrub, ""), CancellationToken.None);
 
-    private GcWorker Worker(long scrubBytes = 1 << 20) => new([Database], TestSettings.Of().Gc with { ScrubBytes = scrubBytes });
+    private GcWorker Worker(long scrubBytes = 1 << 20) => new([Database], ChainSettings.From(TestSettings.Of().Reader).Gc with { ScrubBytes = scrubBytes });
 }

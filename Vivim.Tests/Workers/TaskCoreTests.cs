@@ -9,7 +9,7 @@ public sealed class TaskCoreTests
 
     private static readonly TaskLimits Limits = new(5, 1 << 20, TimeSpan.FromSeconds(10), new RetryPolicy(3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30), 0));
 
-    private static readonly Dictionary<string, bool> Kinds = new() { ["store"] = true, ["charge"] = false };
+    private static readonly Job[] Kinds = [new("store", IsIdempotent: true), new("charge", IsIdempotent: false)];
 
     [Fact]
     public void A_task_is_intended_started_and_done_and_taken_once()

@@ -37,7 +37,7 @@ internal sealed class Effects
 /// <summary>A worker that does as the test says: <c>store</c> can be done again, <c>charge</c> cannot.</summary>
 internal sealed class ScriptedWorker(Effects effects) : ServiceWorker
 {
-    public override IReadOnlyDictionary<string, bool> Jobs { get; } = new Dictionary<string, bool> { ["store"] = true, ["charge"] = false };
+    public override IReadOnlyList<Job> Jobs { get; } = [new("store", IsIdempotent: true), new("charge", IsIdempotent: false)];
 
     public override Task Initialize(CancellationToken cancellationToken)
     {

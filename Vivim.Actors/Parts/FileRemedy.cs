@@ -1,0 +1,19 @@
+namespace Vivim.Actors.Parts;
+
+/// <summary>What an operator does about a file of the data folder that is damaged or gone; docs/operations.md says more.</summary>
+public static class FileRemedy
+{
+    private const string FromCopy = "remove it with its -wal and -shm files; then put back a copy";
+
+    /// <summary>A sentence without its end.</summary>
+    public static string Of(string file) => Path.GetFileName(file) switch
+    {
+        "chain.db" or "state.db" =>
+            "stop the node, remove chain.db and state.db, and start it: it gets the chain from its peers. Without peers restore a backup",
+        "signer.db" => "replace the validator's key. With an older copy of this file the key could sign twice",
+        "journal-pool.db" => $"{FromCopy}, or put an empty file in its place to go on without the transactions that wait in it",
+        "journal-consensus.db" => $"{FromCopy}, or put an empty file in its place to go on without the block that was under way",
+        "journal-tasks.db" => "put an empty file in its place to go on without the workers' tasks and schedules that are kept in it",
+        _ => "put back a copy",
+    };
+}

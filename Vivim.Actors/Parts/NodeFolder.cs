@@ -1,0 +1,149 @@
+using Vivim.Ledger.Storage;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Actors.Parts;
+
+/// <summary>The folder of everything that is a node's own (DESIGN §14), locked while the node runs.</summary>
+public sealed class NodeFolder : IDisposable
+{
+    private const string LockName = "LOCK";
+
+    /// <summary>All that the owner of a file may do with it.</summary>
+    private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly string[] OwnFiles = [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*"];
+
+    private readonly string path;
+    private readonly FileStream heldLock;
+
+    private NodeFolder(string path, FileStream heldLock)
+    {
+        this.path = path;
+        this.heldLock = heldLock;
+    }
+
+    /// <summary>The folder itself.</summary>
+    public string FullPath => path;
+
+    /// <summary>Held while the node runs.</summary>
+    public string Lock => Path.Combine(path, LockName);
+
+    public string ChainDatabase => Path.Combine(path, "chain.db");
+
+    public string StateDatabase => Path.Combine(path, "state.db");
+
+    /// <summary>Snapshots of the state that the node offers.</summary>
+    public string Snapshots => Path.Combine(path, "snapshots");
+
+    /// <summary>Chunks of a snapshot that the node is getting.</summary>
+    public string Staging => Path.Combine(path, "state-sync");
+
+    public string SignerDatabase => Path.Combine(path, "signer.db");
+
+    /// <summary>Whether this folder was restored from a backup.</summary>
+    public bool IsRestored => File.Exists(Path.Combine(path, BackupFolder.RestoredMark));
+
+    /// <summary>The journal file of one group of persistent actors.</summary>
+    public string JournalDatabase(string group) => Path.Combine(path, $"journal-{group}.db");
+
+    /// <summary>Sees that journals of a node that has made blocks are still there: a new journal would look as if nothing had waited in it.</summary>
+    /// <exception cref="StartException">A journal is missing.</exception>
+    public void RequireJournals(IEnumerable<string> groups)
+    {
+        if (groups.Select(JournalDatabase).FirstOrDefault(file => !File.Exists(file)) is { } missing)
+            throw new StartException($"{missing} is missing, although the node has made blocks: {FileRemedy.Of(missing)}");
+    }
+
+    /// <summary>Creates the folder where it is absent, takes its lock, and looks at the logs that a killed process has left.</summary>
+    /// <exception cref="StartException">Another process holds the lock, or the folder cannot be used.</exception>
+    /// <exception cref="DataDamagedException">A log is damaged.</exception>
+    public static NodeFolder Open(string folder)
+    {
+        var full = Path.GetFullPath(folder);
+        try
+        {
+            Directory.CreateDirectory(full);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartException($"the data folder {full} cannot be used: {e.Message}");
+        }
+
+        var opened = TakeLock(full);
+        try
+        {
+            foreach (var database in Directory.GetFiles(full, "*.db")) WriteAheadLog.Require(database);
+            return opened;
+        }
+        catch
+        {
+            opened.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Tells the command line at which address it may use this folder's operator key unasked (docs/decisions/0025).</summary>
+    /// <param name="grpc">Where the node listens.</param>
+    /// <exception cref="StartException">The folder cannot be written.</exception>
+    public static void NoteAddress(string folder, Uri grpc)
+    {
+        var host = grpc.Host is "0.0.0.0" or "[::]" ? "127.0.0.1" : grpc.Host;
+        try
+        {
+            var file = Path.Combine(folder, "address");
+            // It may be a link.
+            File.Delete(file);
+            File.WriteAllText(file, $"{host}:{grpc.Port}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NotWritable(Path.GetFullPath(folder), e);
+        }
+    }
+
+    public void Dispose() => heldLock.Dispose();
+
+    private static NodeFolder TakeLock(string full)
+    {
+        try
+        {
+            var opened = new NodeFolder(full, new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            opened.KeepToOwner();
+            return opened;
+        }
+        catch (IOException e) when (IsHeld(e))
+        {
+            throw new StartException($"another process is using the data folder {full}: stop it, or start with another --data");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NotWritable(full, e);
+        }
+    }
+
+    private static StartException NotWritable(string full, Exception e) =>
+        new($"the data folder {full} cannot be written: {e.Message.TrimEnd('.')}: let the node write there, or start with another --data");
+
+    /// <summary>
+    /// Takes other users' access to the node's files away, which a copy may have given them: a lock on a database that they can open stops the node.
+    /// </summary>
+    private void KeepToOwner()
+    {
+        if (OperatingSystem.IsWindows()) return;
+        foreach (var file in OwnFiles.SelectMany(pattern => Directory.EnumerateFiles(path, pattern)))
+        {
+            var mode = File.GetUnixFileMode(file);
+            if ((mode & ~Owner) != UnixFileMode.None) File.SetUnixFileMode(file, mode & Owner);
+        }
+    }
+
+    /// <summary>Whether a file cannot be opened because another process has it. The runtime tells it only by the system's own number.</summary>
+    private static bool IsHeld(IOException failure)
+    {
+        const int windows = unchecked((int)0x80070020);
+        const int linux = 11;
+        const int mac = 35;
+        return failure.HResult == (OperatingSystem.IsWindows() ? windows : OperatingSystem.IsMacOS() ? mac : linux);
+    }
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Health;
+using Vivim.Actors.Peers;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Telemetry;
+using Vivim.Actors.Workers;
+
+namespace Vivim.Actors.Parts;
+
+/// <summary>What the host gives the parts of one node, and what they add to it while they start.</summary>
+public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IDisposable
+{
+    private readonly Stack<IDisposable> owned = new();
+
+    /// <summary>All settings; a part reads its own section.</summary>
+    public required SettingsReader Settings { get; init; }
+
+    /// <summary>The node's place in its cluster.</summary>
+    public required ClusterSettings Cluster { get; init; }
+
+    /// <summary>Where the journals are.</summary>
+    public required DatabaseSettings Database { get; init; }
+
+    /// <summary>Cancelled when the node begins to stop: a part ends the waits of its callers then.</summary>
+    public required CancellationToken Stopping { get; init; }
+
+    /// <summary>The node's clock.</summary>
+    public TimeProvider Clock => clock;
+
+    /// <summary>For the log of what is no actor.</summary>
+    public ILoggerFactory Loggers => loggers;
+
+    /// <summary>How parts reach each other, and how the gateway reaches them.</summary>
+    public Offers Offers { get; } = new();
+
+    /// <summary>Takes a part's probes.</summary>
+    public NodeHealth Health { get; } = new(clock, loggers.CreateLogger<NodeHealth>());
+
+    /// <summary>Takes a part's figures.</summary>
+    public NodeMeter Meter { get; } = new();
+
+    /// <summary>Reaches other nodes.</summary>
+    public PeerRouter Peers { get; } = new();
+
+    /// <summary>The data folder, from <see cref="NodeStage.Stores"/> on.</summary>
+    public NodeFolder Folder => Offers.Require<NodeFolder>();
+
+    /// <summary>The actor system, from <see cref="NodeStage.Cluster"/> on.</summary>
+    public ActorSystem System => Offers.Require<ActorSystem>();
+
+    /// <summary>Paths of the SQLite files that the node watches and scrubs. A part adds its own in <see cref="NodeStage.Stores"/>.</summary>
+    public List<string> Databases { get; } = [];
+
+    /// <summary>A part adds its own types in <see cref="NodeStage.Workers"/>.</summary>
+    public List<WorkerType> WorkerTypes { get; } = [];
+
+    /// <summary>Keeps a resource until the node's actors have ended, also after a start that failed. The last one is disposed first.</summary>
+    public T Own<T>(T resource)
+        where T : IDisposable
+    {
+        owned.Push(resource);
+        return resource;
+    }
+
+    /// <summary>Ends the node when one of these actors ends.</summary>
+    /// <param name="name">Names the watching actor.</param>
+    public void DependOn(string name, params IReadOnlyList<IActorRef> actors) =>
+        System.ActorOf(Props.Create(() => new EssentialActors(actors)), $"essential-{name}");
+
+    /// <summary>For the host: lets go of all resources.</summary>
+    public void Dispose()
+    {
+        Meter.Dispose();
+        while (owned.TryPop(out var resource)) resource.Dispose();
+    }
+}

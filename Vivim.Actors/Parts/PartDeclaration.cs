@@ -1,0 +1,23 @@
+using Vivim.Actors.Serialization;
+
+namespace Vivim.Actors.Parts;
+
+/// <summary>What a part adds to the node's settings and to its actor system.</summary>
+/// <param name="Name">One word in lower case.</param>
+public sealed record PartDeclaration(string Name)
+{
+    /// <summary>HOCON with a section <c>vivim</c>: the part's settings and their defaults. Null where hocon/vivim.conf has them.</summary>
+    public string? Defaults { get; init; }
+
+    /// <summary>The part's <see cref="ManifestSerializer"/> and its forms; null where no message leaves a node or enters a journal.</summary>
+    public (Type Type, IReadOnlyList<MessageForm> Forms)? Serializer { get; init; }
+
+    /// <summary>The groups of persistent actors that get a journal each: a file, or tables that `init` makes.</summary>
+    public IReadOnlyList<string> Journals { get; init; } = [];
+
+    /// <summary>The part's shard regions. Remoting lets other members reach only regions that are declared.</summary>
+    public IReadOnlyList<string> Regions { get; init; } = [];
+
+    /// <summary>HOCON for the actor system, such as the part's dispatchers.</summary>
+    public string ActorSettings { get; init; } = "";
+}

@@ -1,0 +1,24 @@
+using Akka.Actor;
+using Google.Protobuf;
+using Vivim.Actors.Serialization;
+using Vivim.Protocol.Peers;
+
+namespace Vivim.Actors.Peers;
+
+/// <summary>The form of a <see cref="PeerEnvelope"/> between the members of a cluster.</summary>
+public sealed class PeerSerializer(ExtendedActorSystem system)
+    : ManifestSerializer(system, SerializerId.Peers, [MessageForm.Of<PeerEnvelope>("envelope/1", Write, Read)])
+{
+    private static byte[] Write(PeerEnvelope envelope) => new V1.PeerEnvelope
+    {
+        Peer = envelope.Peer.Value,
+        Channel = envelope.Channel,
+        Bytes = UnsafeByteOperations.UnsafeWrap(envelope.Bytes),
+    }.ToByteArray();
+
+    private static PeerEnvelope Read(byte[] bytes)
+    {
+        var message = V1.PeerEnvelope.Parser.ParseFrom(bytes);
+        return new PeerEnvelope(new PeerId(message.Peer), message.Channel, message.Bytes.Memory);
+    }
+}

@@ -1,0 +1,4 @@
+namespace Vivim.Actors.Settings;
+
+/// <summary>An address to listen on.</summary>
+public sealed record HostPort(string Host, int Port);

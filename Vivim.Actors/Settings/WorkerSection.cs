@@ -1,0 +1,68 @@
+using Vivim.Actors.Tasks;
+using Vivim.Actors.Workers;
+
+namespace Vivim.Actors.Settings;
+
+/// <summary>What the settings of every worker have: <c>workers.TYPE</c>, and <c>workers.defaults</c> where that is silent.</summary>
+public sealed class WorkerSection(SettingsReader reader, string type)
+{
+    private const string Defaults = "workers.defaults.";
+
+    private static readonly TimeSpan Longest = TimeSpan.FromHours(24);
+
+    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+
+    /// <exception cref="SettingsException">A value is not possible.</exception>
+    public WorkerConfig ReadConfig() => new()
+    {
+        WorkerId = new WorkerId(type, 0).ToString(),
+        WorkerType = type,
+        Priority = (int)reader.Number(Key("priority"), 1, WorkerConfig.MaxPriority),
+        MaxMemory = reader.Number(Key("max-memory"), WorkerConfig.MinMemory, 1L << 40),
+        MaxCpu = (int)reader.Number(Key("max-cpu"), 1, 100),
+        Timeout = reader.Duration(Key("timeout"), Shortest, Longest),
+        RetryPolicy = ReadRetry(),
+    };
+
+    /// <summary>The schedule of a job, named as the job.</summary>
+    /// <param name="setting">Where its times are.</param>
+    /// <exception cref="SettingsException">A value is not possible.</exception>
+    public Schedule ReadSchedule(string job, string setting = "schedule") => new(job, job, "", ReadTimes(Key(setting)), reader.OneOf(Key("missed"), "run-once", "skip") == "skip" ? MissedRuns.Skip : MissedRuns.RunOnce);
+
+    /// <summary>The keys that each worker type has beside its own.</summary>
+    internal static List<string> InheritedKeys(IReadOnlyCollection<string> keys) =>
+    [
+        .. from section in keys.Where(key => key.StartsWith("workers.", StringComparison.Ordinal)).Select(key => key.Split('.')[1]).Distinct()
+           from shared in keys.Where(key => key.StartsWith(Defaults, StringComparison.Ordinal))
+           select $"workers.{section}.{shared[Defaults.Length..]}",
+    ];
+
+    private string Key(string name) => reader.IsGiven($"workers.{type}.{name}") ? $"workers.{type}.{name}" : Defaults + name;
+
+    private RetryPolicy ReadRetry()
+    {
+        var (first, longest) = (Key("retry.first-pause"), Key("retry.longest-pause"));
+        var retry = new RetryPolicy(
+            (int)reader.Number(Key("retry.attempts"), 1, RetryPolicy.MaxAttempts),
+            reader.Duration(first, Shortest, Longest),
+            reader.Duration(longest, Shortest, Longest),
+            (int)reader.Number(Key("retry.jitter"), 0, 100));
+        reader.RequireTogether(first, longest, retry.First <= retry.Longest, "make the second at least as long as the first");
+        return retry;
+    }
+
+    private ScheduleTimes ReadTimes(string key)
+    {
+        var text = reader.Text(key);
+        try
+        {
+            // From a fixed time on, so that a setting is either always possible or never.
+            if (ScheduleTimes.Parse(text) is var times && times.NextAfter(0) is not null) return times;
+            throw reader.Wrong(key, text, "times that come: these never do");
+        }
+        catch (FormatException)
+        {
+            throw reader.Wrong(key, text, "'every 30s' (ms, s, m, h), or 'cron MINUTE HOUR DAY MONTH WEEKDAY' in UTC");
+        }
+    }
+}

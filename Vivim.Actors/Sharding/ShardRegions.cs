@@ -1,0 +1,20 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Vivim.Actors.Supervision;
+
+namespace Vivim.Actors.Sharding;
+
+/// <summary>What the shard regions of a node have in common.</summary>
+public static class ShardRegions
+{
+    /// <summary>Entities run on any node, and the supervision log sees their failures.</summary>
+    public static ClusterShardingSettings Settings(ActorSystem system) =>
+        ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node).WithSupervisorStrategy(new ObservedStrategy());
+
+    /// <summary>
+    /// A shard region, for as long as the node does not stop. What is sent while shards are handed over waits in the region for a place that is given
+    /// to no shard any more, and holds up the stop until the phase of shards is over.
+    /// </summary>
+    public static IActorRef WhileRunning(ActorSystem system, string name) =>
+        CoordinatedShutdown.Get(system).ShutdownReason is null ? ClusterSharding.Get(system).ShardRegion(name) : system.DeadLetters;
+}

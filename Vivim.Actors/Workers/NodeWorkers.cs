@@ -1,0 +1,105 @@
+using Akka;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Vivim.Actors.Messaging;
+using Vivim.Actors.Sharding;
+
+namespace Vivim.Actors.Workers;
+
+/// <summary>The service workers: the types that this version has, and those of them that this node hosts.</summary>
+public sealed class NodeWorkers
+{
+    private const string RegionName = "workers";
+
+    /// <summary>Also the pause before a worker is back whose actor has ended.</summary>
+    private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan ScaleAnswerLimit = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan PlaceLimit = TimeSpan.FromSeconds(2);
+
+    private readonly ActorSystem system;
+
+    private NodeWorkers(ActorSystem system, WorkerRegistry registry, WorkerBus bus, IActorRef region)
+    {
+        this.system = system;
+        Bus = bus;
+        Registry = registry;
+        Region = region;
+    }
+
+    public WorkerRegistry Registry { get; }
+
+    /// <summary>On which workers, and the node itself, talk.</summary>
+    public WorkerBus Bus { get; }
+
+    /// <summary>Reaches every worker of the cluster.</summary>
+    public IActorRef Region { get; }
+
+    /// <summary>The ids of all workers that should be there; of a type whose scale does not answer, none.</summary>
+    public async Task<IReadOnlyList<string>> Ids(CancellationToken cancellationToken)
+    {
+        var scaled = await Task.WhenAll(Registry.Scalable.Select(async type =>
+        {
+            try
+            {
+                return (await Region.Ask<ScaleReport>(new ReadScale(type), ScaleAnswerLimit, cancellationToken)).Workers(type);
+            }
+            catch (AskTimeoutException)
+            {
+                return [];
+            }
+        }));
+        return [.. Registry.Ids(Hosts()), .. scaled.SelectMany(ids => ids)];
+    }
+
+    /// <summary>Hosts workers from now on.</summary>
+    public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, TimeProvider clock)
+    {
+        var turns = system.ActorOf(Props.Create(() => new WorkerTurns(Math.Max(1, Environment.ProcessorCount - 1))), "worker-turns");
+        var bus = new WorkerBus(system, clock);
+        var settings = new WorkerSettings(registry, turns, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
+        var region = await ClusterSharding.Get(system).StartAsync(
+            RegionName,
+            id => PropsOf(id, settings),
+            ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
+            new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
+            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, host => NodeRoles.HostPrefix + host)),
+            new LeaveWorker());
+        // Nobody but the node itself wakes what is bound to it; a type that is scaled wakes its workers itself.
+        var ids = registry.Ids([registry.Host]);
+        var wake = ids.Concat(registry.Scalable).Select(object (id) => new WakeWorker(id)).ToList();
+        system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), "worker-keeper");
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "workers-placed", () => Placed(region, ids));
+        return new NodeWorkers(system, registry, bus, region);
+    }
+
+    /// <summary>Ends when every worker has answered, or soon: the first wake messages of a node that stops at once have found their places then.</summary>
+    private static async Task<Done> Placed(IActorRef region, IReadOnlyList<string> ids)
+    {
+        await Task.WhenAll(ids.Select(async id =>
+        {
+            try
+            {
+                await region.Ask<WorkerReport>(new ReadWorker(id), PlaceLimit);
+            }
+            catch (AskTimeoutException)
+            {
+                // Its node may be gone.
+            }
+        }));
+        return Done.Instance;
+    }
+
+    private static Props PropsOf(string id, WorkerSettings settings)
+    {
+        if (settings.Registry.ScaleOf(id) is not null) return Props.Create(() => new WorkerScale(id, settings));
+        if (settings.Registry.HostOf(id) is { } host && host != settings.Registry.Host) return Props.Create(() => new AwayWorker(id, host));
+        return Props.Create(() => new WorkerActor(id, settings));
+    }
+
+    /// <summary>The nodes that are there.</summary>
+    private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(member => member.Roles)
+        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..]).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+}

@@ -1,0 +1,77 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Chain.Hosting;
+using Vivim.Chain.Queries;
+using Vivim.Chain.StateSync;
+using Vivim.Chain.Workers;
+
+namespace Vivim.Chain;
+
+/// <summary>The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>.</summary>
+public sealed class ChainPart : INodePart
+{
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("chain")
+    {
+        Serializer = (typeof(ChainSerializer), ChainSerializer.Forms),
+        Journals = ChainStores.Journals,
+        Regions = ChainEntities.Regions,
+        // What may block does so on threads of its own.
+        ActorSettings = """
+            vivim-dispatchers {
+              ledger.type = PinnedDispatcher
+              consensus { type = ForkJoinDispatcher, throughput = 10, dedicated-thread-pool.thread-count = 2 }
+              verification { type = ForkJoinDispatcher, throughput = 1, dedicated-thread-pool.thread-count = 2 }
+            }
+            """,
+    };
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings) => ChainSettings.From(settings);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var settings = ChainSettings.From(node.Settings);
+
+        yield return NodeStage.Stores;
+        var stores = ChainStores.Open(node, settings);
+        node.Offers.Add(new NetworkIdentity(stores.Network.Genesis, stores.Network.Operator));
+
+        yield return NodeStage.Cluster;
+        var actors = new ChainActors(node, settings, stores);
+        var backups = BackupsOf(node, settings, stores, actors);
+
+        yield return NodeStage.Sync;
+        var entities = new ChainEntities(node, settings, new EntityNeeds(
+            stores.Network.Validators, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known));
+        actors.StateSync.Tell(new BeginStateSync());
+        await entities.ReachPool();
+        ChainMetrics.Watch(node, actors, backups);
+        node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
+        await new CatchUp(node.System, actors, node.Peers.HasOutsiders).Wait(missing => node.Health.WaitingFor = missing, cancellation);
+
+        yield return NodeStage.Entities;
+        await entities.HostPool(cancellation);
+        await entities.HostValidators();
+
+        yield return NodeStage.Workers;
+        node.WorkerTypes.Add(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc)));
+        node.WorkerTypes.Add(new WorkerType(settings.StateSync.Config, 0, _ => new StateSyncWorker(actors.StateSync)));
+        node.WorkerTypes.AddRange(entities.WorkerTypes());
+        if (backups is not null) node.WorkerTypes.Add(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
+
+        yield return NodeStage.Serve;
+        await entities.Watch();
+    }
+
+    private static NodeBackups? BackupsOf(PartContext node, ChainSettings settings, ChainStores stores, ChainActors actors)
+    {
+        if (settings.Backup is not { } backup) return null;
+        var source = BackupSource.Of(settings.Network, node.Database, node.Folder);
+        return new NodeBackups(backup, source, node.Cluster.NodeName, stores.Network, actors.Ledger, node.Clock);
+    }
+}

@@ -1,0 +1,92 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Routing;
+using Vivim.Actors.Health;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Supervision;
+using Vivim.Chain.Consensus;
+using Vivim.Chain.Ledger;
+using Vivim.Chain.Metrics;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Queries;
+using Vivim.Chain.StateSync;
+using Vivim.Chain.Sync;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>The chain's actors that run on every node from its start on, and what they tell to those who are no actors.</summary>
+internal sealed class ChainActors
+{
+    /// <summary>Starts them.</summary>
+    public ChainActors(PartContext node, ChainSettings settings, ChainStores stores)
+    {
+        var (system, clock, genesis) = (node.System, node.Clock, stores.Network.Genesis);
+        Heights.Advance(stores.Ledger.Tip.Height);
+        Known = new KnownHeights(Heights, clock);
+        Accepted = new AcceptedTransactions(clock);
+        system.ActorOf(Props.Create(() => new CommitBridge(Waits, Heights)), "commit-bridge");
+        system.ActorOf(Props.Create(() => new ClockWatch(clock)), "clock-watch");
+
+        var verified = new VerifiedSignatures();
+        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers: !node.Cluster.IsAlone || node.Peers.HasOutsiders);
+        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.Every));
+        Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
+        var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
+        var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());
+        Verifiers = system.ActorOf(verifier.WithRouter(router), "verifiers");
+
+        var peers = SyncActor.ChannelOn(node.Peers);
+        var stateSync = Props.Create(() => new StateSyncActor(snapshots, Ledger, stores.Reader, peers, clock));
+        StateSync = system.ActorOf(stateSync.WithDispatcher(SignatureVerifier.Dispatcher), "state-sync");
+        Sync = system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
+
+        node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
+        node.Own(node.Stopping.Register(EndWaits));
+        var due = TimeSpan.FromMilliseconds(genesis.Parameters.EmptyBlockIntervalMs);
+        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, due, clock).Probe);
+    }
+
+    public IActorRef Ledger { get; }
+
+    public IActorRef Verifiers { get; }
+
+    public IActorRef StateSync { get; }
+
+    public IActorRef Sync { get; }
+
+    public PoolRoute Pool { get; } = new();
+
+    public HeightSignal Heights { get; } = new();
+
+    public KnownHeights Known { get; }
+
+    public TransactionWaits Waits { get; } = new();
+
+    public AcceptedTransactions Accepted { get; }
+
+    /// <summary>The ledger executes blocks and answers reads.</summary>
+    private static Probe LedgerProbe(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>
+    {
+        await ledger.Read(read => read.Tip.Height, cancellation);
+        return null;
+    });
+
+    private void EndWaits()
+    {
+        Heights.Close(ErrorReason.NotReady.Because());
+        Waits.Close(ErrorReason.NotReady.Because());
+    }
+
+    private sealed class CommitBridge : ReceiveActor
+    {
+        public CommitBridge(TransactionWaits waits, HeightSignal heights) => Receive<BlockCommitted>(committed =>
+        {
+            // The receipts first: a caller that the height wakes finds them told.
+            waits.OnCommitted(committed.Receipts);
+            heights.Advance(committed.Tip.Height);
+        });
+
+        protected override void PreStart() => Context.System.EventStream.Subscribe<BlockCommitted>(Self);
+    }
+}

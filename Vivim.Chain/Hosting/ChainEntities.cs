@@ -1,0 +1,161 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Vivim.Actors.Health;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Sharding;
+using Vivim.Actors.Supervision;
+using Vivim.Actors.Workers;
+using Vivim.Chain.BlockMaking;
+using Vivim.Chain.Consensus;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Sync;
+using Vivim.Chain.Workers;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>What the chain's entities need of their node.</summary>
+/// <param name="Validators">The consensus keys, by number.</param>
+internal sealed record EntityNeeds(
+    IReadOnlyList<SigningKey> Validators,
+    ISignerStore Signers,
+    IChainReader Reader,
+    IActorRef Ledger,
+    IActorRef Verifiers,
+    PoolRoute Pool,
+    KnownHeights Known);
+
+/// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
+internal sealed class ChainEntities(PartContext node, ChainSettings settings, EntityNeeds needs)
+{
+    /// <summary>The shard region of <see cref="PoolPartition"/>.</summary>
+    public const string PoolRegion = "pool";
+
+    /// <summary>The shard region of <see cref="BlockMaker"/>.</summary>
+    public const string BlockMakerRegion = "block-makers";
+
+    /// <summary>All shard regions of the chain.</summary>
+    public static readonly IReadOnlyList<string> Regions = [PoolRegion, BlockMakerRegion, ValidatorDelivery.Region];
+
+    private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>To count costs the pool nothing, so that it is asked again soon; a start waits for it while partitions move.</summary>
+    private static readonly TimeSpan CountPatience = TimeSpan.FromSeconds(1);
+
+    private static readonly ShardPerEntity PoolShards = new(message => message is IPoolMessage pool ? pool.Partition.ToString() : null);
+
+    /// <summary>How long the entities may take to answer first.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
+
+    private readonly ActorSystem system = node.System;
+
+    private ClusterSharding Sharding => ClusterSharding.Get(system);
+
+    /// <summary>Reaches the pool where other nodes host it.</summary>
+    public async Task ReachPool() => needs.Pool.Region = await Sharding.StartProxyAsync(PoolRegion, NodeRoles.Node, PoolShards);
+
+    /// <summary>Hosts partitions of the pool; returns when all, here and elsewhere, have answered.</summary>
+    /// <exception cref="StartException">A partition has not answered.</exception>
+    public async Task HostPool(CancellationToken cancellation)
+    {
+        node.Health.WaitingFor = "the node has caught up and starts its part of the pool";
+        var pool = new PoolSettings(needs.Ledger, needs.Verifiers, needs.Reader, settings.PartitionLimits, settings.BatchDelay);
+        var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
+        var region = await Sharding.StartAsync(
+            PoolRegion,
+            id => Props.Create(() => new PoolPartition(int.Parse(id), pool)),
+            ShardRegions.Settings(system),
+            PoolShards,
+            new ObservedAllocation(PoolRegion, new AbleAllocation(evenly, KeepsUp), system),
+            new LeavePartition());
+        var partitions = Enumerable.Range(0, PoolPartitions.Count).ToList();
+        try
+        {
+            await Task.WhenAll(partitions.Select(partition =>
+                region.AskPool<PendingCount>(new CountPending(partition), StartLimit, cancellation, CountPatience)));
+        }
+        catch (AskTimeoutException)
+        {
+            throw new StartException($"the pool has not started within {StartLimit.TotalSeconds:N0} s: the log above says why");
+        }
+
+        Keep("pool-keeper", region, [.. partitions.Select(partition => new WakePartition(partition))]);
+        needs.Pool.Region = region;
+    }
+
+    /// <summary>Hosts validators, each with its block maker, at home on the node that has their number's role.</summary>
+    public async Task HostValidators()
+    {
+        var keys = needs.Validators.ToDictionary(key => key.PublicKey);
+        var roles = needs.Validators.Index().ToDictionary(key => key.Item.PublicKey.ToString(), key => NodeRoles.Home(key.Index + 1));
+        var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard, "")), KeepsUp);
+        var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline);
+        var makers = await Sharding.StartAsync(
+            BlockMakerRegion,
+            id => Props.Create(() => new BlockMaker(KeyOf(id), making)),
+            ShardRegions.Settings(system),
+            new ShardPerEntity(message => (message as IBlockMakingMessage)?.Validator.ToString()),
+            new ObservedAllocation(BlockMakerRegion, homes, system),
+            PoisonPill.Instance);
+        var (own, peers) = (keys.Keys.ToHashSet(), ValidatorDelivery.ChannelOn(node.Peers));
+        var delivery = system.ActorOf(Props.Create(() => new ValidatorDelivery(own, peers)), "delivery");
+        var validating = new ValidatorSettings(needs.Ledger, makers, delivery, needs.Signers, settings.Timeouts, node.Clock);
+        var validators = await Sharding.StartAsync(
+            ValidatorDelivery.Region,
+            id => Props.Create(() => new ValidatorActor(keys[KeyOf(id)], validating)).WithDispatcher(ValidatorActor.Dispatcher),
+            ShardRegions.Settings(system),
+            new ShardPerEntity(message => (message as IValidatorMessage)?.Validator.ToString()),
+            new ObservedAllocation(ValidatorDelivery.Region, homes, system),
+            new LeaveNode());
+        peers.Listen((_, message) => ValidatorDelivery.Deliver(message, own, validators));
+        Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
+        // A node without validators commits what others decide; it is not its fault when they do not.
+        if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit)), "stall-watch");
+    }
+
+    /// <summary>A worker for each entity. Partitions are numbered from 0, validators from 1 as their keys and homes are.</summary>
+    public IEnumerable<WorkerType> WorkerTypes()
+    {
+        var (configs, keys) = (settings.ChainWorkers, needs.Validators);
+        yield return new WorkerType(configs.Pool, PoolPartitions.Count, Worker(PoolRegion, "pool partition", number => $"{number}"));
+        if (keys.Count == 0) yield break;
+        yield return AtHome(configs.BlockMaker with { Dependencies = [ChainWorker.Pool] }, BlockMakerRegion, "block maker");
+        yield return AtHome(configs.Validator with { Dependencies = [ChainWorker.BlockMaker] }, ValidatorDelivery.Region, "validator");
+
+        WorkerType AtHome(WorkerConfig config, string region, string kind) =>
+            new(config, keys.Count, Worker(region, kind, number => keys[number - 1].PublicKey.ToString()))
+            {
+                FirstPartition = 1,
+                HomeOf = NodeRoles.Home,
+            };
+    }
+
+    /// <summary>Makes the node's life and health depend on its entities; returns when each probe has answered once.</summary>
+    public Task Watch()
+    {
+        node.DependOn("regions", [.. Regions.Select(Sharding.ShardRegion)]);
+        return node.Health.Watch(
+            new PoolProbe(needs.Pool.Region, node.Clock).Probe,
+            EntityProbe.For(system, BlockMakerRegion, "block maker"),
+            EntityProbe.For(system, ValidatorDelivery.Region, "validator"));
+    }
+
+    private Func<WorkerConfig, ServiceWorker> Worker(string region, string kind, Func<int, string> entityOf) => config =>
+    {
+        var number = WorkerId.Parse(config.WorkerId).Number ?? throw new BrokenInvariantException("the worker of an entity has a number");
+        return new ChainWorker(() => new ChainEntity(ShardRegions.WhileRunning(system, region), entityOf(number), $"{kind} {number}"));
+    };
+
+    private void Keep(string name, IActorRef region, IReadOnlyList<object> wake) =>
+        system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), name);
+
+    /// <summary>Only a node that has about the chain of the others gets entities, or keeps them.</summary>
+    private bool KeepsUp(Address address) =>
+        needs.Known.KeepsUp(address.HasLocalScope || address == Cluster.Get(system).SelfAddress ? null : new PeerId(address.ToString()));
+
+    private static PublicKey KeyOf(string entityId) => new(Convert.FromHexString(entityId));
+}

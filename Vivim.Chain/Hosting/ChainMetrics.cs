@@ -1,0 +1,69 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Vivim.Actors.Parts;
+using Vivim.Chain.Metrics;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Workers;
+using Vivim.Storage.Backups;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>The chain's figures. Commits are counted as they happen; the rest is read when somebody asks.</summary>
+internal static class ChainMetrics
+{
+    private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(2);
+
+    /// <param name="backups">Null where the node makes none.</param>
+    public static void Watch(PartContext node, ChainActors actors, NodeBackups? backups)
+    {
+        var meter = node.Meter;
+        var (commits, consensus) = (new CommitInstruments(meter, node.Clock), new ConsensusInstruments(meter, node.Clock));
+        node.System.ActorOf(Props.Create(() => new CommitMeter(commits, consensus, actors.Accepted)), "commit-meter");
+        meter.CreateObservableGauge(
+            "vivim.committed.height", () => (long)actors.Heights.Current, description: "Height of the last block committed on this node");
+        meter.CreateObservableGauge(
+            "vivim.commit.waiting", () => (long)actors.Accepted.Count, "transactions",
+            "Transactions that this node has taken, whose commit it waits for to measure it");
+        meter.CreateAskedGauge(
+            "vivim.pool.pending", () => CountPending(actors.Pool.Region), "transactions",
+            "Transactions that wait in the pool partitions on this node; the sum over the nodes is the pool");
+        if (backups is null) return;
+        meter.CreateObservableGauge(
+            "vivim.backup.age", () => OfNewest(backups, newest => backups.Age(newest).TotalSeconds), "s",
+            "Age of the newest backup of this node; without any, time since the node started");
+        meter.CreateObservableGauge(
+            "vivim.backup.size", () => OfNewest(backups, newest => newest?.Size ?? 0), "By",
+            "Bytes of the newest backup of this node; 0 without any");
+    }
+
+    /// <returns>Null where a partition does not answer in time.</returns>
+    private static async Task<long?> CountPending(IActorRef pool)
+    {
+        try
+        {
+            var region = await pool.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, PoolLimit);
+            var partitions = region.Shards.SelectMany(shard => shard.EntityIds).Select(int.Parse);
+            var counts = await Task.WhenAll(partitions.Select(partition => pool.Ask<PendingCount>(new CountPending(partition), PoolLimit)));
+            return counts.Sum(count => count.Count);
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static IEnumerable<Measurement<T>> OfNewest<T>(NodeBackups backups, Func<BackupManifest?, T> read)
+        where T : struct
+    {
+        try
+        {
+            return [new Measurement<T>(read(backups.Newest()))];
+        }
+        catch (BackupException)
+        {
+            // The worker's health says why its directory cannot be read.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Vivim.Actors.Settings;
+using Vivim.Chain.Consensus;
+using Vivim.Chain.Networks;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Workers;
+using Vivim.Protocol.Genesis;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>The settings of the chain's part, checked. hocon/vivim.conf documents each.</summary>
+internal sealed record ChainSettings
+{
+    /// <summary>Folder of the genesis and the keys.</summary>
+    public required string Network { get; init; }
+
+    public required PoolLimits PartitionLimits { get; init; }
+
+    public required TimeSpan BatchDelay { get; init; }
+
+    public required TimeSpan ReapDeadline { get; init; }
+
+    public required ConsensusTimeouts Timeouts { get; init; }
+
+    /// <summary>How long nothing may be committed.</summary>
+    public required TimeSpan StallLimit { get; init; }
+
+    public required long HistoryMemory { get; init; }
+
+    public required ulong KeepBlocks { get; init; }
+
+    /// <summary>The node's garbage collector.</summary>
+    public required GcSettings Gc { get; init; }
+
+    /// <summary>The workers of the chain's own entities.</summary>
+    public required ChainWorkerSettings ChainWorkers { get; init; }
+
+    /// <summary>Snapshots of the state.</summary>
+    public required StateSyncNodeSettings StateSync { get; init; }
+
+    /// <summary>The node's backups; null for none.</summary>
+    public required BackupSettings? Backup { get; init; }
+
+    public required GenesisSettings Genesis { get; init; }
+
+    /// <exception cref="SettingsException">A value is not possible, alone or with another.</exception>
+    public static ChainSettings From(SettingsReader reader)
+    {
+        var settings = new ChainSettings
+        {
+            Network = reader.Text("network") is { Length: > 0 } network ? network : reader.Text("data"),
+            PartitionLimits = new PoolLimits(
+                (int)(reader.Number("pool.max-transactions", PoolPartitions.Count, 10_000_000) / PoolPartitions.Count),
+                reader.Number("pool.max-bytes", 1 << 20, 8L << 30) / PoolPartitions.Count),
+            BatchDelay = reader.Duration("pool.batch-delay", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(1)),
+            ReapDeadline = reader.Duration("block-maker.reap-deadline", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
+            Timeouts = new ConsensusTimeouts(
+                reader.Duration("consensus.timeout-propose", TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1)),
+                reader.Duration("consensus.timeout-vote", TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1)),
+                reader.Duration("consensus.timeout-per-round", TimeSpan.Zero, TimeSpan.FromMinutes(1))),
+            StallLimit = reader.Duration("consensus.stall-limit", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
+            HistoryMemory = reader.Number("ledger.history-memory", 0, 8L << 30),
+            KeepBlocks = (ulong)reader.Number("ledger.keep-blocks", 0, long.MaxValue),
+            Gc = GcSettings.From(reader),
+            ChainWorkers = ChainWorkerSettings.From(reader),
+            StateSync = StateSyncNodeSettings.From(reader),
+            Backup = BackupSettings.From(reader),
+            Genesis = ReadGenesis(reader),
+        };
+        SettingsRules.Check(settings, reader);
+        return settings;
+    }
+
+    private static GenesisSettings ReadGenesis(SettingsReader reader)
+    {
+        var chainId = reader.Text("genesis.chain-id");
+        if (chainId.Length > 0 && !GenesisFile.IsChainId(chainId)) throw reader.Wrong("genesis.chain-id", chainId, $"{GenesisFile.ChainIdForm}, or nothing");
+        var shortest = TimeSpan.FromMilliseconds(250);
+        return new GenesisSettings(chainId, (int)reader.Number("genesis.validators", 1, 100), new ChainParameters
+        {
+            BlockIntervalMs = (uint)reader.Duration("genesis.block-interval", shortest, TimeSpan.FromMinutes(10)).TotalMilliseconds,
+            EmptyBlockIntervalMs = (uint)reader.Duration("genesis.empty-block-interval", shortest, TimeSpan.FromHours(1)).TotalMilliseconds,
+            QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
+            MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),
+        });
+    }
+}

@@ -1,0 +1,68 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Chain.Networks;
+using Vivim.Ledger;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Keys;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>The chain's files and signer rows, opened.</summary>
+/// <param name="Scanned">The same blocks as <paramref name="Reader"/>, by another connection: a scan keeps nobody else from reading.</param>
+internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLedger Ledger, IChainReader Reader, IChainReader Scanned)
+{
+    /// <summary>The chain's groups of persistent actors.</summary>
+    public static readonly IReadOnlyList<string> Journals = ["consensus", "pool"];
+
+    /// <summary>Opens all of them. At the first start of a node on its own it makes a network.</summary>
+    /// <exception cref="StartException">Something is missing, or does not belong to the rest.</exception>
+    public static ChainStores Open(PartContext node, ChainSettings settings)
+    {
+        var folder = node.Folder;
+        var shared = node.Database as DatabaseSettings.PostgreSql;
+        ISignerStore signers = shared is null
+            ? node.Own(new SqliteSignerStore(folder.SignerDatabase))
+            : node.Own(PostgresSignerStore.Open(shared.ConnectionString));
+        var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.SignerDatabase));
+        var place = $"the interval of empty blocks in {Path.GetFullPath(settings.Network)}/genesis";
+        SettingsRules.Check(settings, network.Genesis.Parameters, place);
+        var chain = node.Own(new SqliteChainStore(folder.ChainDatabase));
+        var state = node.Own(new SqliteStateStore(folder.StateDatabase));
+        var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryMemory);
+        if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) folder.RequireJournals([.. Journals, WorkerActor.JournalGroup]);
+        node.Databases.AddRange([folder.ChainDatabase, folder.StateDatabase]);
+        return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());
+
+        SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.ChainDatabase));
+    }
+
+    private static Network ReadNetwork(PartContext node, ChainSettings settings, ISignerStore signers, string signerPlace)
+    {
+        var (files, folder) = (new NetworkFolder(settings.Network), node.Folder);
+        if (node.Cluster.IsAlone && !files.HasGenesis)
+        {
+            if (File.Exists(folder.ChainDatabase)) throw new StartException($"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: put it back, or start in an empty data folder");
+            SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+            files.Create(settings.Genesis, signers, node.Clock);
+        }
+
+        // Where the rows are in a database of their own, restoring a node's files does not touch them, and they must be there.
+        if (folder.IsRestored && node.Database is DatabaseSettings.Sqlite)
+        {
+            var restored = files.Read(settings.Genesis, isRestored: true).OnlyWithRows(signers, out var silent);
+            var log = node.Loggers.CreateLogger<ChainStores>();
+            foreach (var key in silent) log.LogWarning("the validator {Validator} has no signer row in {Place} and does not sign: what it signed after the backup nobody knows; replace its key", key, signerPlace);
+            if (restored.Validators.Count == 0) log.LogWarning("this node was restored and signs nothing: it serves the chain and follows others");
+            return restored;
+        }
+
+        var read = files.Read(settings.Genesis);
+        read.RequireSignerRows(signers, signerPlace);
+        return read;
+    }
+}

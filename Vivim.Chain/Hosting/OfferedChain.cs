@@ -1,0 +1,52 @@
+using Vivim.Actors.Parts;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Queries;
+using Vivim.Chain.Turns;
+using Vivim.Protocol.Genesis;
+
+namespace Vivim.Chain.Hosting;
+
+/// <summary>The queries over one node's stores and actors.</summary>
+internal sealed class OfferedChain : IChain
+{
+    private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(10);
+
+    public OfferedChain(PartContext node, ChainStores stores, ChainActors actors)
+    {
+        // Half of the processors are left to the chain's own work.
+        var atOnce = Math.Max(1, Environment.ProcessorCount / 2);
+        var (scans, reads) = (new CallerTurns(atOnce), new CallerTurns(atOnce));
+        var state = new StateReads(actors.Ledger, reads);
+        var pool = new PoolLookup(find => actors.Pool.Region.AskPool<TransactionsFound>(find, PoolLimit, CancellationToken.None));
+        Genesis = stores.Network.Genesis;
+        Identities = new IdentityQueries(state);
+        Graph = new GraphQueries(state);
+        Validators = new ValidatorQueries(node.System, actors.Ledger, stores.Reader, node.Clock);
+        Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known);
+        Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);
+        Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
+        Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
+        Submissions = new Submissions(Genesis, actors.Pool, actors.Heights, actors.Known, actors.Accepted);
+        Senders = new PoolSenders(actors.Pool);
+    }
+
+    public GenesisFile Genesis { get; }
+
+    public IdentityQueries Identities { get; }
+
+    public GraphQueries Graph { get; }
+
+    public ValidatorQueries Validators { get; }
+
+    public BlockQueries Blocks { get; }
+
+    public TransactionQuery Transactions { get; }
+
+    public EventQuery Events { get; }
+
+    public StatusQuery Status { get; }
+
+    public Submissions Submissions { get; }
+
+    public PoolSenders Senders { get; }
+}

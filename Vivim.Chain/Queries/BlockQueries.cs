@@ -1,0 +1,99 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Vivim.Chain.Ledger;
+using Vivim.Chain.Sync;
+using Vivim.Chain.Turns;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Peers;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Chain.Queries;
+
+/// <summary>Reads committed blocks and their receipts. Each read may be refused with BLOCK_PRUNED.</summary>
+/// <param name="reads">The turns of single reads.</param>
+/// <param name="scans">The turns of streams.</param>
+public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTurns scans, HeightSignal heights, KnownHeights known)
+{
+    /// <summary>The last height of this node.</summary>
+    public ulong Newest => chain.Heights().Newest;
+
+    /// <summary>The last height that another node has told; null where it has told none.</summary>
+    public ulong? NewestOf(PeerId peer) => known.HeightOf(peer);
+
+    /// <summary>The bytes that a read of a block occupies; 0 where the block is not held.</summary>
+    public long SizeOf(ulong height) => chain.SizeOf(height) ?? 0;
+
+    /// <summary>Waits a few seconds for a height that the caller may have from another node.</summary>
+    /// <param name="height">0 for the newest.</param>
+    /// <returns>The height, which is committed here.</returns>
+    /// <exception cref="CallRefusedException">HEIGHT_IN_FUTURE.</exception>
+    public async Task<ulong> Reach(ulong height, CancellationToken cancellation)
+    {
+        await known.Reach(height, cancellation);
+        var newest = Newest;
+        if (height > newest || newest == 0) throw ErrorReason.HeightInFuture.Because(NoBlockYet(height, newest));
+        return height == 0 ? newest : height;
+    }
+
+    /// <summary>Waits for the block that certifies what a height has done.</summary>
+    public Task AwaitCertified(ulong height, CancellationToken cancellation) => heights.WaitAbove(height, cancellation);
+
+    /// <summary>The committed heights from one on; without an end where it follows.</summary>
+    /// <exception cref="CallRefusedException">HEIGHT_IN_FUTURE.</exception>
+    public async IAsyncEnumerable<ulong> Heights(ulong from, bool follow, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var height = Math.Max(1, from);
+        await known.Reach(height - 1, cancellation);
+        while (true)
+        {
+            var newest = Newest;
+            if (height > newest + 1)
+                throw (ErrorReason.HeightInFuture with { Code = StatusCode.OutOfRange }).Because(NoBlockYet(height, newest));
+            for (; height <= newest; height++) yield return height;
+            if (!follow) yield break;
+            await heights.WaitAbove(newest, cancellation);
+        }
+    }
+
+    /// <summary>A committed block as it is stored, and where asked the proof that it is final.</summary>
+    public async Task<(BlockRecord Block, ProofFile? Proof)> Read(string caller, ulong height, bool prove, CancellationToken cancellation)
+    {
+        using var turn = await reads.Next(caller, cancellation);
+        var record = Stored(height);
+        return (record, prove ? ProofBy(record, []) : null);
+    }
+
+    /// <summary>A committed block as one of many, so that it delays no single read.</summary>
+    public async Task<BlockRecord> Scan(string caller, ulong height, CancellationToken cancellation)
+    {
+        using var turn = await scans.Next(caller, cancellation);
+        return Stored(height);
+    }
+
+    /// <summary>The receipt at a position. Its proof needs the next block too.</summary>
+    /// <exception cref="CallRefusedException">NOT_YET_CERTIFIED.</exception>
+    public async Task<(Receipt Receipt, ProofFile? Proof)> ReadReceipt(
+        string caller, TransactionPosition position, bool prove, CancellationToken cancellation)
+    {
+        using var turn = await reads.Next(caller, cancellation);
+        var stored = Stored(position.Height).Receipts;
+        var receipt = StoredReceipts.At(stored, position.Index);
+        if (!prove) return (receipt, null);
+        var next = chain.Read(position.Height + 1) ?? throw ErrorReason.NotYetCertified.Because();
+        var path = MerkleTree.InclusionProof(MerkleTree.LeafHashes(stored, Receipt.Size), (int)position.Index);
+        return (receipt, ProofBy(next, [new ProofEntry.Included(receipt, (uint)(stored.Length / Receipt.Size), path)]));
+    }
+
+    private BlockRecord Stored(ulong height) => chain.Read(height) ?? throw ErrorReason.BlockPruned.Because(
+        $"block {height} is no longer kept here, the oldest is {chain.Heights().Oldest}: ask a node that keeps all");
+
+    private ProofFile ProofBy(BlockRecord record, IReadOnlyList<ProofEntry> entries) => new(
+        Block.FromBytes(record.Block).Header, CommitCertificate.FromBytes(record.Certificate), chain.SetChangesBelow(record.Height), entries);
+
+    private static string NoBlockYet(ulong height, ulong newest) => $"there is no block {height} yet; the chain is at height {newest}";
+}

@@ -1,0 +1,40 @@
+using Vivim.Protocol.Genesis;
+
+namespace Vivim.Chain.Queries;
+
+/// <summary>
+/// The chain as the gateway and other parts see it. Queries answer with the chain's own types, and refuse with a
+/// <c>CallRefusedException</c>. Costly work is done in turns between callers: a caller is an address, or the name of a part.
+/// </summary>
+public interface IChain
+{
+    /// <summary>What the chain has started from.</summary>
+    GenesisFile Genesis { get; }
+
+    /// <summary>Identities and their accounts.</summary>
+    IdentityQueries Identities { get; }
+
+    /// <summary>Who follows whom.</summary>
+    GraphQueries Graph { get; }
+
+    /// <summary>The validators, and where they run.</summary>
+    ValidatorQueries Validators { get; }
+
+    /// <summary>Committed blocks and receipts.</summary>
+    BlockQueries Blocks { get; }
+
+    /// <summary>What became of a transaction.</summary>
+    TransactionQuery Transactions { get; }
+
+    /// <summary>Events from a cursor on, for subscribers and projections.</summary>
+    EventQuery Events { get; }
+
+    /// <summary>Where this node is.</summary>
+    StatusQuery Status { get; }
+
+    /// <summary>Takes transactions.</summary>
+    Submissions Submissions { get; }
+
+    /// <summary>Who waits in the pool, for operators.</summary>
+    PoolSenders Senders { get; }
+}

@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Vivim.Chain.Ledger;
+using Vivim.Chain.Metrics;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Sync;
+using Vivim.Ledger.Execution;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Chain.Queries;
+
+/// <summary>Brings transactions to their pool partitions, and the outcomes back.</summary>
+public sealed class Submissions(GenesisFile genesis, PoolRoute pool, HeightSignal heights, KnownHeights known, AcceptedTransactions accepted)
+{
+    /// <summary>The most transactions of one call.</summary>
+    public const int MaxBatch = SubmitTransactions.MaxTransactions;
+
+    /// <summary>Refusals that the next block may take back: the sender may have it from another node already.</summary>
+    private static readonly HashSet<RefusalReason> EarlyReasons =
+        [RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.ExpiryTooFar, RefusalReason.NonceTooFar];
+
+    private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);
+
+    /// <summary>The time to the next window of quota and registrations, at the fastest pace of blocks.</summary>
+    public TimeSpan UntilNextWindow()
+    {
+        var parameters = genesis.Parameters;
+        var next = heights.Current + 1;
+        return TimeSpan.FromMilliseconds((InclusionRules.NextWindow(next, parameters) - next) * (double)parameters.BlockIntervalMs);
+    }
+
+    /// <summary>Submits at most <see cref="MaxBatch"/> transactions. A transaction that is not refused is durable.</summary>
+    /// <param name="caller">The address that they come from.</param>
+    /// <param name="trace">The call's W3C traceparent, or nothing.</param>
+    /// <returns>The outcomes, in order. Null where the partition did not answer: the same bytes can be sent again.</returns>
+    public async Task<IReadOnlyList<SubmitOutcome?>> Submit(
+        string caller, IReadOnlyList<TransactionEnvelope> envelopes, string trace, CancellationToken cancellation)
+    {
+        var outcomes = new SubmitOutcome?[envelopes.Count];
+        var decoded = new List<(int Index, Transaction Transaction)>(envelopes.Count);
+        foreach (var (index, envelope) in envelopes.Index())
+        {
+            if (Transaction.TryDecode(envelope, out var transaction, out var refusal)) decoded.Add((index, transaction));
+            else outcomes[index] = new SubmitOutcome(envelope.IdOn(genesis.ChainId), null, refusal);
+        }
+
+        await Task.WhenAll(decoded.GroupBy(item => PoolPartitions.Of(item.Transaction.Sender)).Select(async group =>
+        {
+            foreach (var item in group) accepted.Take(item.Transaction.Id);
+            var message = new SubmitTransactions(group.Key, [.. group.Select(item => item.Transaction.Envelope)], heights.Current)
+            {
+                TraceParent = trace,
+                Origin = caller,
+            };
+            foreach (var (item, outcome) in group.Zip(await AskPartition(message, cancellation)))
+            {
+                // What is committed already, or never will be, has nothing to wait for.
+                if (outcome.Receipt is not null || outcome.Refusal is not null) accepted.Forget(item.Transaction.Id);
+                outcomes[item.Index] = outcome;
+            }
+        }));
+        return outcomes;
+    }
+
+    /// <summary>Asks for all once more where the next block may be on its way here: the same bytes again do no harm.</summary>
+    /// <returns>No outcomes where the partition does not answer.</returns>
+    private async Task<IReadOnlyList<SubmitOutcome>> AskPartition(SubmitTransactions message, CancellationToken cancellation)
+    {
+        try
+        {
+            var first = (await pool.Region.AskPool<SubmitOutcomes>(message, PoolLimit, cancellation)).Outcomes;
+            var isEarly = first.Any(outcome => outcome.Refusal is { } refusal && EarlyReasons.Contains(refusal.Reason));
+            if (!isEarly || !await known.Reach(message.Height + 1, cancellation)) return first;
+            var again = await pool.Region.AskPool<SubmitOutcomes>(message with { Height = message.Height + 1 }, PoolLimit, cancellation);
+            // A partition that is busy by now refuses also what it has admitted.
+            return [.. first.Zip(again.Outcomes, (earlier, later) => earlier.Refusal is null ? earlier : later)];
+        }
+        catch (Exception e) when (e is AskTimeoutException or TaskCanceledException { CancellationToken.IsCancellationRequested: false })
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Vivim.Actors.Tasks;
+using Vivim.Actors.Workers;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Chain.Workers;
+
+/// <summary>
+/// Looks after the node's database files, one per node and bound to it. Journals delete what is settled and the ledger drops old blocks by themselves,
+/// but their files never get shorter by that: this gives the space back to the file system. And it reads the files, so that damage is found early.
+/// </summary>
+/// <param name="files">The node's SQLite databases.</param>
+internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings) : ServiceWorker
+{
+    /// <summary>The name of its type.</summary>
+    public const string TypeName = "gc";
+
+    /// <summary>The job that gives space back. Doing it again finds nothing to do.</summary>
+    public const string FreeSpace = "free-space";
+
+    /// <summary>The job that reads the files.</summary>
+    public const string Scrub = "scrub";
+
+    /// <summary>With less left on the disk the node is close to its end.</summary>
+    private const long LowDisk = 1L << 30;
+
+    private readonly FileScrub scrub = new(files, settings.ScrubBytes);
+
+    public override IReadOnlyList<Job> Jobs { get; } = [new(FreeSpace, IsIdempotent: true), new(Scrub, IsIdempotent: true)];
+
+    public override IReadOnlyList<Schedule> Schedules => [settings.Schedule, settings.ScrubSchedule];
+
+    /// <exception cref="InvalidDataException">A file cannot be read as a database.</exception>
+    public override Task Initialize(CancellationToken cancellationToken)
+    {
+        foreach (var file in files) SqliteSpace.Measure(file);
+        return Task.CompletedTask;
+    }
+
+    public override Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
+        attempt.Kind == Scrub ? scrub.Read(cancellationToken) : Free(cancellationToken);
+
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    {
+        var folder = Path.GetDirectoryName(Path.GetFullPath(files[0]))!;
+        if (DataDamage.In(folder) is [_, ..] damaged)
+            return Task.FromResult(new WorkerHealth(HealthStatus.Unhealthy, string.Join("; ", damaged.Select(damage => damage.Message))));
+        var free = files.Select(SqliteSpace.Measure).Sum(space => space.FreePages * space.PageSize);
+        var left = new DriveInfo(folder).AvailableFreeSpace;
+        return Task.FromResult(left < LowDisk
+            ? new WorkerHealth(HealthStatus.Degraded, $"only {left >> 20} MiB are left on the disk")
+            : new WorkerHealth(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free"));
+    }
+
+    private async Task<string> Free(CancellationToken cancellationToken)
+    {
+        var freed = new List<(string File, long Bytes)>();
+        foreach (var file in files) freed.Add((file, await SqliteSpace.Free(file, cancellationToken)));
+        var parts = freed.Where(f => f.Bytes > 0).Select(f => $"{Path.GetFileName(f.File)} {f.Bytes}").ToList();
+        return parts.Count == 0 ? $"nothing to free in {files.Count} files" : $"freed {freed.Sum(f => f.Bytes)} bytes: {string.Join(", ", parts)}";
+    }
+}

@@ -1,0 +1,41 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+using Vivim.Gateway.Limits;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Gateway.Callers;
+
+/// <summary>What a caller has proven of itself, from the least to the most.</summary>
+internal enum CallerKind
+{
+    /// <summary>It has shown no valid token.</summary>
+    Anonymous,
+
+    /// <summary>Its token is by the signing key of a registered identity.</summary>
+    Person,
+
+    /// <summary>Its token is by a key that may administer this node.</summary>
+    Operator,
+}
+
+/// <summary>Who makes a call.</summary>
+/// <param name="Did">A person's did:vivim, or an operator's did:key; null for an anonymous caller.</param>
+internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
+{
+    /// <summary>The address, by which turns and registrations are shared: many identities at one address get no more of them.</summary>
+    public string Origin => Address.ToString();
+
+    /// <summary>The DID, or else the address.</summary>
+    public string Name => Did?.ToString() ?? Origin;
+}
+
+/// <summary>How a service learns who calls.</summary>
+internal static class CallerOfCall
+{
+    /// <summary>The caller that <see cref="CallerGate"/> has let in.</summary>
+    public static Caller Caller(this ServerCallContext context) => context.GetHttpContext().Features.GetRequiredFeature<Caller>();
+}
+
+/// <summary>Opens a service or method to persons. Without this, what is not public is for operators alone.</summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class ForPersonsAttribute : Attribute;

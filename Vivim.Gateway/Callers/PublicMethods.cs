@@ -1,0 +1,45 @@
+using System.Collections.Frozen;
+using Grpc.AspNetCore.Server;
+
+namespace Vivim.Gateway.Callers;
+
+/// <summary>What anybody may call. Every other method and page needs a token, also one that nobody has thought of here.</summary>
+internal static class PublicMethods
+{
+    /// <summary>A gRPC method stands for its JSON routes too.</summary>
+    public static readonly FrozenSet<string> All =
+    [
+        "/vivim.v1.Chain/GetStatus",
+        "/vivim.v1.Chain/GetGenesis",
+        "/vivim.v1.Chain/Submit",
+        "/vivim.v1.Chain/SubmitMany",
+        "/vivim.v1.Chain/GetTransaction",
+        "/vivim.v1.Chain/GetBlock",
+        "/vivim.v1.Chain/StreamBlocks",
+        "/vivim.v1.Chain/ListValidators",
+        "/vivim.v1.Chain/SubscribeEvents",
+        "/vivim.v1.Identity/GetIdentity",
+        "/vivim.v1.Identity/GetAccount",
+        "/vivim.v1.Graph/GetEdge",
+        "/vivim.v1.Graph/ListFollowers",
+        "/grpc.health.v1.Health/Check",
+        "/grpc.health.v1.Health/Watch",
+        "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+        "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
+        "GET /",
+        "GET /status.css",
+        "GET /status.js",
+        "GET /events/status",
+        "GET /metrics",
+        "GET /healthz",
+        "ANY /readyz",
+    ];
+
+    /// <summary>An endpoint as the list spells it; null for the framework's answer to a method that does not exist.</summary>
+    public static string? NameOf(Endpoint? endpoint)
+    {
+        if (endpoint is not RouteEndpoint { RoutePattern: var route } || route.GetParameter("unimplementedMethod") is not null) return null;
+        if (endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } grpc) return grpc.Method.FullName;
+        return $"{string.Join(',', endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["ANY"])} {route.RawText}";
+    }
+}

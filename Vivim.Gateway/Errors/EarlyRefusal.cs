@@ -1,0 +1,42 @@
+using System.Globalization;
+using Grpc.Core;
+using Vivim.Actors.Parts;
+using Vivim.Gateway.Limits;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Gateway.Errors;
+
+/// <summary>Refuses a call before any service has seen it, in the form in which that service would: gRPC or JSON.</summary>
+internal static class EarlyRefusal
+{
+    /// <summary>Answers a call that a limit refuses.</summary>
+    public static Task Write(HttpContext http, LimitRefusal refusal) => Write(http, refusal.ToException());
+
+    /// <summary>Answers the call. It names the chain: an operator needs that for a token, which gets past the limits.</summary>
+    public static Task Write(HttpContext http, CallRefusedException refusal)
+    {
+        var status = refusal.ToStatus(http.RequestServices.GetService<Offers>()?.Find<NetworkIdentity>()?.Genesis.ChainId);
+        if (IsGrpc(http))
+        {
+            http.Response.ContentType = "application/grpc";
+            status.WriteStatusTo(http.Response.Headers);
+            return Task.CompletedTask;
+        }
+
+        http.Response.StatusCode = refusal.Reason.Code switch
+        {
+            StatusCode.Unauthenticated => StatusCodes.Status401Unauthorized,
+            StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
+            StatusCode.ResourceExhausted => StatusCodes.Status429TooManyRequests,
+            StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
+            _ => StatusCodes.Status500InternalServerError,
+        };
+        if (refusal.RetryAfter is { } delay) http.Response.Headers.RetryAfter = delay.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+        http.Response.ContentType = "application/json";
+        return http.Response.WriteAsync(RpcErrors.Json.Format(status), http.RequestAborted);
+    }
+
+    /// <summary>Whether the caller expects an answer of gRPC. Of a call that no service knows, only its header says so.</summary>
+    public static bool IsGrpc(HttpContext http) =>
+        !CallForm.IsJson(http) && http.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+}

@@ -1,0 +1,57 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+
+namespace Vivim.Gateway.Errors;
+
+/// <summary>
+/// Stands before every method of every service, in gRPC and in JSON: a fault of the node reaches the caller with a code and a reason, and
+/// the log with what happened. A caller who has gone is no fault.
+/// </summary>
+internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Interceptor
+{
+    public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
+        Guard(context, () => continuation(request, context));
+
+    public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream,
+        ServerCallContext context,
+        ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
+        Guard(context, () => continuation(requestStream, context));
+
+    public override Task ServerStreamingServerHandler<TRequest, TResponse>(
+        TRequest request,
+        IServerStreamWriter<TResponse> responseStream,
+        ServerCallContext context,
+        ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
+        Guard(context, () => Streamed(continuation(request, responseStream, context)));
+
+    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream,
+        IServerStreamWriter<TResponse> responseStream,
+        ServerCallContext context,
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
+        Guard(context, () => Streamed(continuation(requestStream, responseStream, context)));
+
+    private static async Task<bool> Streamed(Task call)
+    {
+        await call;
+        return true;
+    }
+
+    private async Task<T> Guard<T>(ServerCallContext context, Func<Task<T>> call)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Exception e) when (e.GetBaseException() is RpcException refused)
+        {
+            throw new RpcException(refused.Status, refused.Trailers);
+        }
+        catch (Exception e)
+        {
+            throw CallFailure.Explain(e, context.Method, log, context.CancellationToken).ToStatus().ToRpcException();
+        }
+    }
+}

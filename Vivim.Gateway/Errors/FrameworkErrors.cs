@@ -1,0 +1,120 @@
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Google.Rpc;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+using Vivim.Gateway.Limits;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Gateway.Errors;
+
+/// <summary>
+/// Gives a reason to the errors that no service makes but the server before it: a route that does not exist, JSON that is none, a message
+/// that is too long. What has a reason already is left as it is.
+/// </summary>
+internal static class FrameworkErrors
+{
+    private const string TooLong = "the request is longer than this node takes";
+
+    private static readonly JsonParser Json = new(
+        JsonParser.Settings.Default.WithTypeRegistry(RpcErrors.ErrorDetails).WithIgnoreUnknownFields(true));
+
+    /// <summary>Looks at every answer after it is made.</summary>
+    public static void UseReasons(this WebApplication app) =>
+        app.Use((http, next) => EarlyRefusal.IsGrpc(http) ? ServeGrpc(http, next) : ServeHttp(http, next));
+
+    private static async Task ServeGrpc(HttpContext http, RequestDelegate next)
+    {
+        // A method bounds its message by the announced length. The server's bound would race with that one, and gives no reason.
+        if (CallForm.IsGrpc(http)) http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
+        await next(http);
+        // An answer without a message has its status in the headers.
+        var headers = http.Response.HasStarted ? http.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : http.Response.Headers;
+        if (headers is null or { IsReadOnly: true } || headers.ContainsKey(RpcErrors.DetailsHeader)) return;
+        if (!int.TryParse(headers.GrpcStatus, CultureInfo.InvariantCulture, out var code) || code == (int)StatusCode.OK) return;
+        var status = (StatusCode)code != StatusCode.Unknown
+            ? WithReason((StatusCode)code, Uri.UnescapeDataString(headers.GrpcMessage.ToString()))
+            : WithReason(StatusCode.Internal, "the node has failed at this call");
+        status.WriteStatusTo(headers);
+    }
+
+    private static async Task ServeHttp(HttpContext http, RequestDelegate next)
+    {
+        var server = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
+        using var body = new ErrorBody(server, http.Response);
+        http.Features.Set<IHttpResponseBodyFeature>(body);
+        try
+        {
+            await next(http);
+        }
+        catch (BadHttpRequestException e) when (!http.Response.HasStarted)
+        {
+            http.Response.StatusCode = e.StatusCode;
+        }
+        finally
+        {
+            http.Features.Set(server);
+        }
+
+        var written = body.TakeWritten();
+        if (written is not null && IsTooLong(http))
+        {
+            http.Response.StatusCode = StatusCodes.Status413PayloadTooLarge;
+            await WriteStatus(http);
+        }
+        else if (written is not null) await server.Stream.WriteAsync(WithReason(written), http.RequestAborted);
+        else if (http.Response is { StatusCode: >= StatusCodes.Status400BadRequest, HasStarted: false, ContentType: null })
+            await WriteStatus(http);
+    }
+
+    /// <summary>What reads the body takes one that is too long for a fault, or for JSON that is none.</summary>
+    private static bool IsTooLong(HttpContext http) =>
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize is { } most && http.Request.ContentLength > most;
+
+    /// <summary>The framework has said no more than a number.</summary>
+    private static Task WriteStatus(HttpContext http)
+    {
+        var route = $"{http.Request.Method} {http.Request.Path}";
+        var (code, message) = http.Response.StatusCode switch
+        {
+            StatusCodes.Status404NotFound => (StatusCode.NotFound, $"there is no {route}: the .proto files list the routes"),
+            StatusCodes.Status405MethodNotAllowed =>
+                (StatusCode.Unimplemented, $"there is no {route}, but the same path with another HTTP method"),
+            StatusCodes.Status413PayloadTooLarge => (StatusCode.ResourceExhausted, TooLong),
+            >= StatusCodes.Status500InternalServerError => (StatusCode.Internal, $"the node has failed at {route}"),
+            _ => (StatusCode.InvalidArgument, "the request is not one that HTTP allows here"),
+        };
+        http.Response.ContentType = "application/json";
+        return http.Response.WriteAsync(RpcErrors.Json.Format(WithReason(code, message)), http.RequestAborted);
+    }
+
+    private static byte[] WithReason(byte[] written)
+    {
+        try
+        {
+            var status = Json.Parse<Google.Rpc.Status>(Encoding.UTF8.GetString(written));
+            if (status.GetDetail<ErrorInfo>() is not null) return written;
+            return Encoding.UTF8.GetBytes(RpcErrors.Json.Format(WithReason((StatusCode)status.Code, status.Message)));
+        }
+        catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException)
+        {
+            // No error of the API: whoever wrote it knows what it is.
+            return written;
+        }
+    }
+
+    private static Google.Rpc.Status WithReason(StatusCode code, string message) =>
+        ReasonOf(code).Because(message.TrimEnd('.')).ToStatus();
+
+    private static ErrorReason ReasonOf(StatusCode code) => code switch
+    {
+        StatusCode.InvalidArgument => ErrorReason.RequestMalformed,
+        StatusCode.NotFound => ErrorReason.RouteUnknown,
+        StatusCode.Unimplemented => ErrorReason.MethodUnknown,
+        StatusCode.ResourceExhausted => ErrorReason.MessageTooLarge,
+        StatusCode.DeadlineExceeded => ErrorReason.DeadlineExceeded,
+        StatusCode.Cancelled => ErrorReason.CallCancelled,
+        _ => ErrorReason.Internal,
+    };
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Google.Protobuf.WellKnownTypes;
+using Google.Rpc;
+using Vivim.Gateway.Telemetry;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Gateway.Errors;
+
+/// <summary>Errors as clients get them: a canonical code, and google.rpc.ErrorInfo with a reason to act on (docs/spec/errors.md).</summary>
+internal static class RpcErrors
+{
+    /// <summary>The domain of every ErrorInfo of this project.</summary>
+    public const string Domain = "vivim";
+
+    /// <summary>The header that carries the whole status.</summary>
+    public const string DetailsHeader = "grpc-status-details-bin";
+
+    /// <summary>The messages that stand as details in errors.</summary>
+    public static TypeRegistry ErrorDetails { get; } =
+        TypeRegistry.FromMessages(ErrorInfo.Descriptor, RetryInfo.Descriptor, RequestInfo.Descriptor);
+
+    /// <summary>Writes errors as JSON.</summary>
+    public static JsonFormatter Json { get; } = new(JsonFormatter.Settings.Default.WithTypeRegistry(ErrorDetails));
+
+    /// <summary>A refusal as callers get it. What it quotes of the request is made printable, and cut.</summary>
+    /// <param name="chainId">For the ErrorInfo's metadata; null for none.</param>
+    public static Google.Rpc.Status ToStatus(this CallRefusedException refusal, string? chainId = null)
+    {
+        var info = new ErrorInfo { Domain = Domain, Reason = refusal.Reason.Name };
+        if (chainId is not null) info.Metadata["chainId"] = chainId;
+        var status = new Google.Rpc.Status
+        {
+            Code = (int)refusal.Reason.Code,
+            Message = PrintableText.Of(refusal.Message, PrintableText.MaxFieldLength),
+            Details = { Any.Pack(info) },
+        };
+        if (refusal.RetryAfter is { } delay) status.Details.Add(Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }));
+        status.Details.Add(Any.Pack(new RequestInfo { RequestId = Correlation.Id }));
+        return status;
+    }
+
+    /// <summary>Writes a status as the gRPC protocol has it in trailers, or in the headers of an answer without a message.</summary>
+    public static void WriteStatusTo(this Google.Rpc.Status status, IHeaderDictionary headers)
+    {
+        headers.GrpcStatus = status.Code.ToString(CultureInfo.InvariantCulture);
+        headers.GrpcMessage = Uri.EscapeDataString(status.Message);
+        headers[DetailsHeader] = Convert.ToBase64String(status.ToByteArray());
+    }
+}

@@ -1,0 +1,76 @@
+using Akka.Configuration;
+using Akka.Persistence.Sql;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Ledger.Storage;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Gateway.Node;
+
+/// <summary>Where a node's journals are: its own files, or the database of its cluster.</summary>
+internal abstract class NodeJournals : IDisposable
+{
+    // A connection to each file keeps its log in place, so that a log which is gone was taken away.
+    private readonly List<IDisposable> journals = [];
+
+    /// <summary>The groups of persistent actors that have a journal each.</summary>
+    public static IReadOnlyList<string> GroupsOf(IEnumerable<INodePart> parts) =>
+        [.. parts.SelectMany(part => part.Declaration.Journals), WorkerActor.JournalGroup];
+
+    /// <summary>Nothing is opened before a journal is asked for.</summary>
+    public static NodeJournals Open(DatabaseSettings settings, NodeFolder folder) =>
+        settings is DatabaseSettings.PostgreSql shared ? new Shared(shared) : new Files(folder);
+
+    /// <inheritdoc cref="Open(DatabaseSettings, NodeFolder)"/>
+    public static NodeJournals Open(DatabaseSettings.PostgreSql shared) => new Shared(shared);
+
+    /// <summary>The journal of one group of persistent actors: a place of its own, the settings of akka.conf, and the plugin's own for the rest.</summary>
+    public Config Journal(string group, Config own) => PlaceOf(group)
+        .WithFallback(own.GetConfig("vivim-journal-defaults"))
+        .WithFallback(SqlPersistence.DefaultConfiguration.GetConfig("akka.persistence.journal.sql"))
+        .Root.AtKey(group).Root.AtKey("vivim-journals");
+
+    public void Dispose() => journals.ForEach(journal => journal.Dispose());
+
+    protected abstract Config PlaceOf(string group);
+
+    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>A file for each journal: SQLite has one writer per file, and a second one would have to wait for it.</summary>
+    private sealed class Files(NodeFolder folder) : NodeJournals
+    {
+        protected override Config PlaceOf(string group)
+        {
+            var file = folder.JournalDatabase(group);
+            // The plugin opens the file itself. What is a property of the file must be set before: its write-ahead log, and the room for checksums.
+            journals.Add(SqliteDatabase.OpenWriter(file, SqliteJournal.Schema));
+            // An actor whose journal cannot be read would be tried again and again, and say why to nobody.
+            PageScrub.Require(file);
+            return ConfigurationFactory.ParseString($"""
+                provider-name = "SQLite.MS"
+                connection-string = {Quoted(SqliteDatabase.ConnectionString(file, isPooled: true))}
+                held-file = {Quoted(file)}
+                # More writers would only wait for each other.
+                parallelism = 1
+                """);
+        }
+    }
+
+    /// <summary>Tables for each journal.</summary>
+    private sealed class Shared(DatabaseSettings.PostgreSql settings) : NodeJournals
+    {
+        protected override Config PlaceOf(string group) => ConfigurationFactory.ParseString($"""
+            provider-name = "PostgreSQL.15"
+            connection-string = {Quoted(settings.ConnectionString)}
+            # The plugin names a process as the writer, not an actor: what moves away and back would look like two writers in turns. That the
+            # tables only grow keeps a stale one out.
+            replay-filter.mode = off
+            default {'{'}
+              journal.table-name = "{group}_journal"
+              metadata.table-name = "{group}_journal_metadata"
+              tag.table-name = "{group}_journal_tags"
+            {'}'}
+            """);
+    }
+}

@@ -1,0 +1,16 @@
+using Vivim.Actors.Parts;
+using Vivim.Chain;
+using Vivim.Gateway.Rpc;
+
+namespace Vivim.Gateway;
+
+/// <summary>A part of the node, and the services that face the world for it (docs/parts.md).</summary>
+/// <param name="Map">Maps the services. They are for operators, unless <see cref="Callers.PublicMethods"/> lists them.</param>
+internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map)
+{
+    /// <summary>The wings of a node, in the order in which they go through each stage.</summary>
+    public static readonly IReadOnlyList<Wing> All =
+    [
+        new(new ChainPart(), ChainServices.Map),
+    ];
+}

@@ -1,0 +1,152 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+
+namespace Vivim.Protocol.Errors;
+
+/// <summary>Why a call fails. This is the table of all reasons; a test compares docs/spec/errors.md with it.</summary>
+/// <param name="Name">As callers get it in google.rpc.ErrorInfo, e.g. NONCE_STALE.</param>
+/// <param name="Remedy">What the caller can do.</param>
+public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
+{
+    // First, because each row enters itself.
+    private static readonly Dictionary<string, ErrorReason> Rows = new(StringComparer.Ordinal);
+
+    // Transactions
+    public static readonly ErrorReason Malformed =
+        Row(StatusCode.InvalidArgument, "build the transaction with a client library, or compare with encoding.md");
+    public static readonly ErrorReason TooLarge = Row(StatusCode.InvalidArgument, "a body has at most 4,096 bytes");
+    public static readonly ErrorReason WrongChain = Row(StatusCode.InvalidArgument, "ask GetStatus for the chain id and sign again");
+    public static readonly ErrorReason UnknownAction =
+        Row(StatusCode.Unimplemented, "this node's rules do not know the action: use another node or an older client");
+    public static readonly ErrorReason BadSignature = Row(StatusCode.InvalidArgument, "sign again; keys of small order never verify");
+    public static readonly ErrorReason FeeNotZero = Row(StatusCode.InvalidArgument, "set the fee to 0");
+    public static readonly ErrorReason ExpiryTooFar = Row(StatusCode.InvalidArgument, "at most 10,000 heights ahead");
+    public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height");
+    public static readonly ErrorReason SenderUnknown =
+        Row(StatusCode.FailedPrecondition, "register, wait for the receipt, then send as the did:vivim");
+    public static readonly ErrorReason SignerNotAuthorized = Row(StatusCode.PermissionDenied, "sign with the sender's signing key");
+    public static readonly ErrorReason NotAnAuthority =
+        Row(StatusCode.PermissionDenied, "only the did:key of a current validator proposes and approves validator changes");
+    public static readonly ErrorReason NonceStale =
+        Row(StatusCode.FailedPrecondition, "the nonce is used by another transaction: ask GetAccount for the next one");
+    public static readonly ErrorReason NonceConflict =
+        Row(StatusCode.AlreadyExists, "another transaction with this nonce is waiting: take the next free one, or wait");
+    public static readonly ErrorReason NonceTooFar =
+        Row(StatusCode.ResourceExhausted, "at most 1,024 beyond the committed nonce: wait for commits");
+    public static readonly ErrorReason QuotaExceeded =
+        Row(StatusCode.ResourceExhausted, "wait until the height that the message names; GetAccount shows what is left");
+    public static readonly ErrorReason RegistrationsExceeded =
+        Row(StatusCode.ResourceExhausted, "wait until the height that the message names");
+    public static readonly ErrorReason RegistrationsLimited = Row(
+        StatusCode.ResourceExhausted,
+        "your network address has had its share of the window: wait until the height that the message names");
+    public static readonly ErrorReason NonceGap = Row(
+        StatusCode.FailedPrecondition,
+        "an earlier nonce is missing, and only few transactions wait for one: send the missing nonce first, then the same bytes again");
+    public static readonly ErrorReason PoolFull = Row(
+        StatusCode.ResourceExhausted,
+        "send again after the next block; where the message says that signatures are being verified, a moment later");
+    public static readonly ErrorReason DroppedByOperator = Row(StatusCode.Aborted, "use another node, or ask the operator");
+    public static readonly ErrorReason OutcomeUnknown = Row(StatusCode.Unavailable, "send the same bytes again: submitting is idempotent");
+
+    // Reads
+    public static readonly ErrorReason InvalidArgument = Row(StatusCode.InvalidArgument, "the message says which value is wrong");
+    public static readonly ErrorReason NotReady = Row(StatusCode.Unavailable, "the node is starting or stopping: try again shortly");
+    public static readonly ErrorReason PoolSilent =
+        Row(StatusCode.Unavailable, "a partition of the pool did not answer in time: try again shortly");
+    public static readonly ErrorReason NotYetCertified =
+        Row(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
+    public static readonly ErrorReason HeightInFuture = Row(StatusCode.NotFound, "there is no such block yet");
+    public static readonly ErrorReason BlockPruned = Row(StatusCode.OutOfRange, "ask a node that keeps all blocks");
+    public static readonly ErrorReason CursorInFuture = Row(StatusCode.OutOfRange, "start at or before the end");
+    public static readonly ErrorReason DataDamaged = Row(
+        StatusCode.DataLoss,
+        "a file of the node is damaged, and the answer would have been wrong: ask another node, and tell its operator");
+    public static readonly ErrorReason CursorTooOld =
+        Row(StatusCode.OutOfRange, "events before the height named are not kept here: there would be a gap");
+
+    // Any call
+    public static readonly ErrorReason RequestMalformed =
+        Row(StatusCode.InvalidArgument, "the request is no JSON, or no message of the method: compare it with the .proto files");
+    public static readonly ErrorReason MessageTooLarge =
+        Row(StatusCode.ResourceExhausted, "a request has at most limits.max-message-bytes, 128 KiB: send less in one");
+    public static readonly ErrorReason MethodUnknown = Row(
+        StatusCode.Unimplemented,
+        "there is no such method, or not with this HTTP method: compare with the .proto files, or use a newer node");
+    public static readonly ErrorReason RouteUnknown = Row(StatusCode.NotFound, "there is no such path: the .proto files have all");
+    public static readonly ErrorReason NotAnswered =
+        Row(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
+    public static readonly ErrorReason DatabaseUnavailable =
+        Row(StatusCode.Unavailable, "the node cannot use its database: try again shortly, or ask another node");
+    public static readonly ErrorReason DiskFull =
+        Row(StatusCode.ResourceExhausted, "ask another node; the operator of this one must make room");
+    public static readonly ErrorReason OutOfMemory =
+        Row(StatusCode.ResourceExhausted, "ask for less, try again shortly, or ask another node");
+    public static readonly ErrorReason CallCancelled = Row(StatusCode.Cancelled, "the caller has ended the call");
+    public static readonly ErrorReason DeadlineExceeded =
+        Row(StatusCode.DeadlineExceeded, "the deadline that the caller set has passed: set a later one");
+    public static readonly ErrorReason Internal =
+        Row(StatusCode.Internal, "the node has failed at the call; its log says why under the id of the call: tell the operator");
+
+    // Limits
+    public static readonly ErrorReason ConnectionsLimited = Row(
+        StatusCode.ResourceExhausted,
+        "the address, or all together, have as many busy connections as they may: share one, or try again");
+    public static readonly ErrorReason CallsLimited = Row(
+        StatusCode.ResourceExhausted,
+        "the address, or all together, have as many calls and streams under way as they may: end some, or try again");
+    public static readonly ErrorReason RateLimited =
+        Row(StatusCode.ResourceExhausted, "call less often: the header vivim-calls-left of each answer tells what is left");
+    public static readonly ErrorReason AnswersLimited = Row(
+        StatusCode.ResourceExhausted,
+        "calls under way, unfinished requests and answers that nobody has read occupy what the address may hold: end or read them, or "
+        + "try again");
+
+    // Administration
+    public static readonly ErrorReason TokenMissing = Row(StatusCode.Unauthenticated, "send authorization: Bearer TOKEN");
+    public static readonly ErrorReason TokenMalformed =
+        Row(StatusCode.Unauthenticated, "make the token with a client library, or compare with tokens.md");
+    public static readonly ErrorReason TokenWrongNode = Row(
+        StatusCode.Unauthenticated,
+        "sign one for the name by which the node is called; if that name is the node's, add it to its setting names");
+    public static readonly ErrorReason TokenWrongChain = Row(StatusCode.Unauthenticated, "ask GetStatus for the chain id and sign again");
+    public static readonly ErrorReason TokenBadSignature = Row(StatusCode.Unauthenticated, "sign with the key that the token names");
+    public static readonly ErrorReason TokenNotYetValid = Row(StatusCode.Unauthenticated, "the clocks differ by more than 30 s: set them");
+    public static readonly ErrorReason TokenExpired = Row(StatusCode.Unauthenticated, "sign another");
+    public static readonly ErrorReason NotAnOperator =
+        Row(StatusCode.PermissionDenied, "use the node's keys/operator.key, or a key that its setting operators names");
+    public static readonly ErrorReason NotAPerson =
+        Row(StatusCode.PermissionDenied, "sign the token with the signing key of a registered identity");
+    public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take an address that Show lists; the message has them");
+    public static readonly ErrorReason ActorUnknown = Row(StatusCode.NotFound, "take a path that the hierarchy without a start lists");
+    public static readonly ErrorReason RegionUnknown = Row(StatusCode.NotFound, "the message lists the types there are");
+    public static readonly ErrorReason MemberIsUp =
+        Row(StatusCode.FailedPrecondition, "let it leave; set force to declare a living member dead");
+    public static readonly ErrorReason WorkerUnknown = Row(StatusCode.NotFound, "take a worker that List has; the message has them");
+    public static readonly ErrorReason WorkerAway =
+        Row(StatusCode.Unavailable, "it does not answer, or its node is not there: try again shortly");
+    public static readonly ErrorReason WorkersNotScalable =
+        Row(StatusCode.FailedPrecondition, "the number of its workers is fixed; the message has the types whose number is not");
+    public static readonly ErrorReason WorkerBusy =
+        Row(StatusCode.ResourceExhausted, "too many messages wait for it, or too many requests of the node: ask again later");
+    public static readonly ErrorReason TaskIdTaken =
+        Row(StatusCode.AlreadyExists, "the worker has another task of this id: choose another id");
+    public static readonly ErrorReason TaskUnknown =
+        Row(StatusCode.NotFound, "it never was, or is over and no longer kept: ListTasks has the others");
+    public static readonly ErrorReason TaskNotInDoubt =
+        Row(StatusCode.FailedPrecondition, "there is nothing to decide: its phase is in the message");
+
+    /// <summary>All reasons, by name.</summary>
+    public static IReadOnlyDictionary<string, ErrorReason> All => Rows;
+
+    /// <summary>The refusal of one call for this reason, to be thrown.</summary>
+    /// <param name="message">A sentence for the caller; null takes the remedy.</param>
+    /// <param name="retryAfter">When another try is worth it; null where nobody knows.</param>
+    public CallRefusedException Because(string? message = null, TimeSpan? retryAfter = null) => new(this, message ?? Remedy, retryAfter);
+
+    private static ErrorReason Row(StatusCode code, string remedy, [CallerMemberName] string field = "")
+    {
+        var name = UpperSnakeCase.Of(field);
+        return Rows[name] = new ErrorReason(name, code, remedy);
+    }
+}

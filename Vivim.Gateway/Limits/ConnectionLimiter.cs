@@ -42,9 +42,15 @@ internal sealed class ConnectionLimiter(
         try
         {
             await next(connection);
+            // The socket lives on until its caller has read the last bytes. It keeps its place meanwhile.
+            await connection.Transport.Output.CompleteAsync();
+            var patience = Task.Delay(settings.StalledAfter, clock, connection.ConnectionClosed);
+            await patience.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            if (!patience.IsCanceled) tally.Connection("stalled");
         }
         finally
         {
+            place.Close();
             Leave(place);
         }
     }

@@ -42,7 +42,7 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         connection.Features.Set(book);
         connection.Transport = new Transport(
             new WatchedInput(connection.Transport.Input, Pause, Watch),
-            new WatchedOutput(connection.Transport.Output, isClogged => SetClogged(book, isClogged)));
+            protocol == HttpProtocols.Http2 ? Watched(connection.Transport.Output, book) : connection.Transport.Output);
         try
         {
             await next(connection);
@@ -72,8 +72,9 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
 
         void Watch(ReadOnlySequence<byte> bytes)
         {
-            pace.Charge(address, bytes.Length);
-            if (protocol != HttpProtocols.Http2 || TryRead(book, bytes)) return;
+            var (frames, fits) = protocol == HttpProtocols.Http2 ? Read(book, bytes) : (0, true);
+            pace.Charge(address, Math.Max(bytes.Length, (long)frames * ReadingPace.FrameBytes));
+            if (fits) return;
             tally.Connection("streams");
             var reason = new ConnectionAbortedException("the address has opened too many streams");
             connection.Abort(reason);
@@ -119,18 +120,20 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         }
     }
 
-    private void SetClogged(StreamBook book, bool isClogged)
-    {
-        lock (gate) book.IsClogged = isClogged;
-    }
-
-    private bool TryRead(StreamBook book, ReadOnlySequence<byte> bytes)
-    {
-        lock (gate)
+    private WatchedOutput Watched(PipeWriter output, StreamBook book) => new(
+        output,
+        bytes =>
         {
-            book.Read(bytes, Now);
-            return TryCharge(book, book.Kept);
-        }
+            lock (gate) book.Write(bytes);
+        },
+        isClogged =>
+        {
+            lock (gate) book.IsClogged = isClogged;
+        });
+
+    private (int Frames, bool Fits) Read(StreamBook book, ReadOnlySequence<byte> bytes)
+    {
+        lock (gate) return (book.Read(bytes, Now), TryCharge(book, book.Kept));
     }
 
     private bool TryCharge(StreamBook book, int kept)

@@ -10,6 +10,9 @@ internal sealed class ReadingPace(long bytesPerSecond, TimeProvider clock)
     /// <summary>What a call counts for beside its bytes, also a refused one: a request of 34 bytes is as much work.</summary>
     public const int CallBytes = 4 << 10;
 
+    /// <summary>The least that an HTTP/2 frame counts for: a wrong frame of 10 bytes costs the server an exception.</summary>
+    public const int FrameBytes = 512;
+
     /// <summary>Added to each pause: all connections of an address wake at its end, and should find something left.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(50);
 

@@ -1,10 +1,9 @@
 using System.Buffers;
-using System.Buffers.Binary;
 
 namespace Vivim.Gateway.Limits;
 
 /// <summary>
-/// Counts the streams that the server keeps for one HTTP/2 connection, by the headers of incoming frames (RFC 9113 §4.1). The server makes
+/// Counts the streams that the server keeps for one HTTP/2 connection, by the headers of its frames. The server makes
 /// a stream of about 25 KB before any limit of calls is asked. It keeps it for 5 s after the call, to drain or to reuse it.
 /// A deterministic core.
 /// </summary>
@@ -13,13 +12,16 @@ internal sealed class StreamBook
     /// <summary>How long a stream counts that no call uses.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromSeconds(8);
 
-    private const int PrefaceBytes = 24, FrameHeaderBytes = 9;
-    private const byte Data = 0, Headers = 1, Reset = 3, EndStream = 1;
+    private const int PrefaceBytes = 24;
 
     private readonly Dictionary<int, OpenStream> streams = [];
-    private readonly byte[] header = new byte[FrameHeaderBytes];
-    private int headerBytes;
-    private long bytesToSkip = PrefaceBytes;
+    private readonly FrameScanner input = new(PrefaceBytes), output = new(0);
+
+    // What the server may still send on the whole connection (RFC 9113 §6.9.2).
+    private long windowBytes = 65_535;
+
+    // Streams that are over, and that wait in the server for the socket or the window.
+    private int unwritten;
     private int lastId;
     private int peak;
     private int formerPeak;
@@ -31,19 +33,27 @@ internal sealed class StreamBook
     /// <summary>Whether the socket takes no more. The server then keeps every stream, because it cannot write the stream's end.</summary>
     public bool IsClogged { get; set; }
 
+    private bool CanWrite => !IsClogged && windowBytes > 0;
+
     /// <summary>Takes the next bytes that the caller has sent.</summary>
-    public void Read(ReadOnlySequence<byte> bytes, TimeSpan now)
+    /// <returns>How many frames begin in them.</returns>
+    public int Read(ReadOnlySequence<byte> bytes, TimeSpan now)
     {
-        var reader = new SequenceReader<byte>(bytes);
-        while (true)
+        var frames = 0;
+        foreach (var segment in bytes)
         {
-            var skipped = Math.Min(bytesToSkip, reader.Remaining);
-            reader.Advance(skipped);
-            bytesToSkip -= skipped;
-            while (headerBytes < FrameHeaderBytes && reader.TryRead(out header[headerBytes])) headerBytes++;
-            if (headerBytes < FrameHeaderBytes) return;
-            (headerBytes, bytesToSkip) = (0, BinaryPrimitives.ReadUInt32BigEndian(header) >> 8);
-            OnFrame(type: header[3], flags: header[4], BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)) & int.MaxValue, now);
+            for (var rest = segment.Span; input.Next(ref rest) is { } frame; frames++) OnFrame(frame, now);
+        }
+
+        return frames;
+    }
+
+    /// <summary>Takes the next bytes that the server has written.</summary>
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        while (output.Next(ref bytes) is { } frame)
+        {
+            if (frame.Type == Frame.Data) windowBytes -= frame.Length;
         }
     }
 
@@ -56,29 +66,36 @@ internal sealed class StreamBook
     /// <summary>Forgets what the server has dropped by now.</summary>
     public void Sweep(TimeSpan now)
     {
-        if (IsClogged) return;
-        var dropped = streams.Where(stream => stream.Value.IsOver || now - stream.Value.UnusedSince >= Linger).ToList();
+        if (!CanWrite) return;
+        unwritten = 0;
+        var dropped = streams.Where(stream => now - stream.Value.UnusedSince >= Linger).ToList();
         foreach (var (id, _) in dropped) streams.Remove(id);
         if (now - peakSince >= Linger) (formerPeak, peak, peakSince) = (peak, streams.Count, now);
     }
 
-    private void OnFrame(byte type, byte flags, int id, TimeSpan now)
+    private void OnFrame(Frame frame, TimeSpan now)
     {
-        if (type == Headers && id > lastId)
+        if (frame is { Type: Frame.WindowUpdate, Stream: 0 })
         {
-            lastId = id;
-            Note(id, new OpenStream(now, IsServed: false, HasEnded: false));
+            windowBytes += frame.Increment;
+            // With any increment the server goes through all streams that wait for the window.
+            if (CanWrite) unwritten = 0;
         }
 
-        var ends = type == Reset || (type is Data or Headers && (flags & EndStream) != 0);
-        if (ends && streams.TryGetValue(id, out var stream)) Note(id, stream with { HasEnded = true });
+        if (frame.Type == Frame.Headers && frame.Stream > lastId)
+        {
+            lastId = frame.Stream;
+            Note(lastId, new OpenStream(now, IsServed: false, HasEnded: false));
+        }
+
+        if (frame.EndsStream && streams.TryGetValue(frame.Stream, out var stream)) Note(frame.Stream, stream with { HasEnded = true });
     }
 
     private void Note(int id, OpenStream stream)
     {
-        if (stream.IsOver && !IsClogged) streams.Remove(id);
-        else streams[id] = stream;
-        peak = Math.Max(peak, streams.Count);
+        if (!stream.IsOver) streams[id] = stream;
+        else if (streams.Remove(id) && !CanWrite) unwritten++;
+        peak = Math.Max(peak, streams.Count + unwritten);
     }
 
     /// <param name="UnusedSince">Null during its call.</param>

@@ -2,10 +2,13 @@ using System.IO.Pipelines;
 
 namespace Vivim.Gateway.Limits;
 
-/// <summary>A connection's output, which tells when the socket takes no more.</summary>
+/// <summary>A connection's output, whose bytes the limits see, and which tells when the socket takes no more.</summary>
+/// <param name="watch">Gets the bytes as they are written.</param>
 /// <param name="setClogged">Gets true when a flush begins to wait, and false when that flush is over.</param>
-internal sealed class WatchedOutput(PipeWriter output, Action<bool> setClogged) : PipeWriter
+internal sealed class WatchedOutput(PipeWriter output, Action<ReadOnlySpan<byte>> watch, Action<bool> setClogged) : PipeWriter
 {
+    private Memory<byte> lent;
+
     public override bool CanGetUnflushedBytes => output.CanGetUnflushedBytes;
 
     public override long UnflushedBytes => output.UnflushedBytes;
@@ -16,11 +19,16 @@ internal sealed class WatchedOutput(PipeWriter output, Action<bool> setClogged) 
         return flush.IsCompleted ? flush : Await(flush);
     }
 
-    public override Memory<byte> GetMemory(int sizeHint = 0) => output.GetMemory(sizeHint);
+    public override Memory<byte> GetMemory(int sizeHint = 0) => lent = output.GetMemory(sizeHint);
 
-    public override Span<byte> GetSpan(int sizeHint = 0) => output.GetSpan(sizeHint);
+    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    public override void Advance(int bytes) => output.Advance(bytes);
+    public override void Advance(int bytes)
+    {
+        watch(lent.Span[..bytes]);
+        lent = lent[bytes..];
+        output.Advance(bytes);
+    }
 
     public override void CancelPendingFlush() => output.CancelPendingFlush();
 

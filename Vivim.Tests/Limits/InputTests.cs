@@ -3,7 +3,12 @@ using System.IO.Pipelines;
 using System.Net;
 using FsCheck;
 using FsCheck.Xunit;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Gateway.Limits;
+using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Limits;
 
@@ -19,7 +24,8 @@ public sealed class InputTests
     {
         var book = new StreamBook();
         var frames = payloadLengths.SelectMany((length, i) => RawCaller.Frame(Headers, 0, (2 * i) + 1, [.. Enumerable.Repeat(Headers, length)]));
-        foreach (var part in Preface.Concat(frames).Chunk(cut.Get)) book.Read(new ReadOnlySequence<byte>(part), TimeSpan.Zero);
+        var found = Preface.Concat(frames).Chunk(cut.Get).Sum(part => book.Read(new ReadOnlySequence<byte>(part), TimeSpan.Zero));
+        Assert.Equal(payloadLengths.Length, found);
         Assert.Equal(payloadLengths.Length, book.Kept);
     }
 
@@ -49,7 +55,7 @@ public sealed class InputTests
     public async Task Streams_count_as_long_as_their_answers_cannot_be_written()
     {
         var (book, socket) = (new StreamBook(), new Pipe());
-        var write = new WatchedOutput(socket.Writer, isClogged => book.IsClogged = isClogged).WriteAsync(new byte[1 << 20]).AsTask();
+        var write = new WatchedOutput(socket.Writer, _ => { }, isClogged => book.IsClogged = isClogged).WriteAsync(new byte[1 << 20]).AsTask();
         book.Read(new ReadOnlySequence<byte>(Preface), TimeSpan.Zero);
         for (var id = 1; id < 200; id += 2)
         {
@@ -64,6 +70,64 @@ public sealed class InputTests
         book.Sweep(200 * StreamBook.Linger);
         book.Sweep(201 * StreamBook.Linger);
         Assert.Equal(0, book.Kept);
+    }
+
+    [Theory]
+    [InlineData(65_534, 0, 1)]
+    [InlineData(65_535, 0, 100)]
+    [InlineData(65_535, 1, 1)]
+    public void Streams_count_as_long_as_the_connections_window_is_shut(int sent, byte increment, int kept)
+    {
+        var book = new StreamBook();
+        new WatchedOutput(new Pipe().Writer, book.Write, _ => { }).Write(RawCaller.Frame(Data, 0, 1, new byte[sent]));
+        byte[] start = [.. Preface, .. RawCaller.Frame(Frame.WindowUpdate, 0, 0, [0, 0, 0, increment])];
+        foreach (var part in start.Chunk(1)) book.Read(new ReadOnlySequence<byte>(part), TimeSpan.Zero);
+        for (var id = 1; id < 200; id += 2)
+        {
+            book.Sweep(id * StreamBook.Linger);
+            book.Read(new ReadOnlySequence<byte>(RawCaller.Frame(Headers, EndStream, id, [])), TimeSpan.Zero);
+            book.EndCall(id, TimeSpan.Zero);
+        }
+
+        Assert.Equal(kept, book.Kept);
+    }
+
+    [Theory]
+    [InlineData(1, 60_000, false)]
+    [InlineData(6_000, 1, true)]
+    public async Task Many_small_frames_cost_more_than_their_bytes(int frames, int bytes, bool pauses)
+    {
+        var (clock, socket) = (new VirtualTime(), new Pipe());
+        await using var connection = new DefaultConnectionContext { Transport = new Ends(socket.Reader, new Pipe().Writer) };
+        connection.Features.Set(new ConnectionPlace(CallerAddress.Of(IPAddress.Parse("192.0.2.1")), TimeSpan.Zero, () => { }));
+        using var tally = new LimitTally();
+        await new InputLimiter(TestSettings.Of().Limits, tally, clock).Serve(connection, HttpProtocols.Http2, async served =>
+        {
+            var (input, frame) = (served.Transport.Input, RawCaller.Frame(Data, 0, 1, new byte[bytes]));
+            await socket.Writer.WriteAsync(Preface.Concat(Enumerable.Repeat(frame, frames).SelectMany(all => all)).ToArray());
+            input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+            await socket.Writer.WriteAsync(frame);
+            Assert.Equal(pauses, !input.ReadAsync().AsTask().IsCompleted);
+        });
+    }
+
+    [Fact]
+    public async Task A_connection_keeps_its_place_until_its_socket_is_closed_and_is_ended_where_nobody_reads_its_last_bytes()
+    {
+        var (clock, settings) = (new VirtualTime(), TestSettings.Of().Limits);
+        using var tally = new LimitTally();
+        var limiter = new ConnectionLimiter(settings, new BytesInFlight(1 << 20, clock), tally, clock, NullLogger<ConnectionLimiter>.Instance);
+        var ends = new Ends(new Pipe().Reader, new Pipe().Writer);
+        await using var connection = new DefaultConnectionContext { Transport = ends };
+        connection.Features.Set<IMemoryPoolFeature>(ends);
+
+        var serving = limiter.Serve(connection, _ => Task.CompletedTask);
+        Assert.Equal(1, limiter.Count);
+        clock.Advance(settings.StalledAfter);
+        await serving.WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(0, limiter.Count);
+        await Eventually.Async(() => Task.FromResult(connection.ConnectionClosed.IsCancellationRequested));
     }
 
     [Fact]
@@ -86,5 +150,10 @@ public sealed class InputTests
         Assert.False(stays.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(1));
         await stays.WaitAsync(TimeSpan.FromSeconds(30));
+    }
+
+    private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe, IMemoryPoolFeature
+    {
+        public MemoryPool<byte> MemoryPool => MemoryPool<byte>.Shared;
     }
 }

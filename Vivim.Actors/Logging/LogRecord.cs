@@ -1,4 +1,5 @@
 using Vivim.Actors.Supervision;
+using Vivim.Protocol;
 
 namespace Vivim.Actors.Logging;
 
@@ -21,6 +22,7 @@ public readonly record struct LogProperty(string Name, string Value);
 /// <param name="Template">The message with its properties' names in place of their values; empty where it is the message.</param>
 /// <param name="CorrelationId">The request that it belongs to: 32 hexadecimal digits, or empty.</param>
 /// <param name="Failure">The exception, if there was one.</param>
+[Deterministic]
 public sealed record LogRecord(ulong Sequence, long At, LogSeverity Severity, string Source, string Message, string Template, IReadOnlyList<LogProperty> Properties, string CorrelationId, FailureCause Failure)
 {
     /// <summary>Properties kept.</summary>
@@ -51,6 +53,7 @@ public sealed record LogRecord(ulong Sequence, long At, LogSeverity Severity, st
 /// <param name="SourcePrefix">What the source begins with; empty: any.</param>
 /// <param name="Since">Unix milliseconds; older ones are left out.</param>
 /// <param name="CorrelationId">The only request wanted; empty: all.</param>
+[Deterministic]
 public sealed record LogFilter(LogSeverity Least, string SourcePrefix, long Since, string CorrelationId)
 {
     /// <summary>Wants all.</summary>

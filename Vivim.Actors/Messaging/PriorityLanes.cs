@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Messaging;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Vivim.Actors.Messaging;
 /// </summary>
 /// <param name="maxItems">Items that a lane holds.</param>
 /// <param name="maxBytes">Bytes that a lane holds.</param>
+[Deterministic]
 internal sealed class PriorityLanes<T>(int maxItems, long maxBytes)
 {
     /// <summary>The turns of each lane, the highest first.</summary>

@@ -1,8 +1,10 @@
 using Vivim.Actors.Messaging;
+using Vivim.Protocol;
 
 namespace Vivim.Actors.Supervision;
 
 /// <summary>What an actor's path says of the actor: whether its comings and goings are news, and which entity it is.</summary>
+[Deterministic]
 public static class SupervisedPath
 {
     private const string Sharding = "/system/sharding/";

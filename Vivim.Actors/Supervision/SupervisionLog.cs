@@ -1,8 +1,11 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Supervision;
 
 /// <summary>Which events a reader wants; one that asks for nothing wants all.</summary>
 /// <param name="Kinds">Empty: all.</param>
 /// <param name="PathPrefix">What the path begins with; empty: any.</param>
+[Deterministic]
 public sealed record SupervisionFilter(IReadOnlyList<SupervisionKind> Kinds, string PathPrefix)
 {
     /// <summary>Wants all.</summary>
@@ -27,6 +30,7 @@ public sealed record SupervisionPage(IReadOnlyList<SupervisionEvent> Events, ulo
 
 /// <summary>The newest events of a node, in a <see cref="NumberedRing{T}"/>. Not safe for concurrent use.</summary>
 /// <param name="capacity">Events kept; at least 1.</param>
+[Deterministic]
 public sealed class SupervisionLog(int capacity)
 {
     private readonly NumberedRing<SupervisionEvent> ring = new(capacity);

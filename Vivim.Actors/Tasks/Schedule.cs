@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>What becomes of runs that passed while nobody was there to do them. Several missed runs are never done more than once.</summary>
@@ -53,6 +55,7 @@ public abstract record ScheduleTimes
 
 /// <summary>At even distances from when the schedule was first declared.</summary>
 /// <param name="Interval">Milliseconds.</param>
+[Deterministic]
 public sealed record IntervalTimes(long Interval) : ScheduleTimes
 {
     /// <summary>Longest first; the last fits everything.</summary>

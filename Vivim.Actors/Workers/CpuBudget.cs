@@ -1,9 +1,12 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>
 /// A share of one processor's time, measured: what a worker spends on its tasks is drawn from a budget that fills with time, and while the budget
 /// is overdrawn the next task waits. Over a window at most the share is used, plus the one task that overdrew it.
 /// </summary>
+[Deterministic]
 public sealed class CpuBudget
 {
     /// <summary>Up to the share of this much time may be saved up.</summary>

@@ -1,9 +1,12 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>Worker types depend on each other in a way that lets them never start.</summary>
 public sealed class DependencyException(string message) : Exception(message);
 
 /// <summary>In which order types start: each after all it depends on.</summary>
+[Deterministic]
 public static class StartOrder
 {
     /// <summary>The types in order; those that may start at the same time by name.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Vivim.Protocol;
 
 namespace Vivim.Actors.Workers;
 
@@ -8,6 +9,7 @@ namespace Vivim.Actors.Workers;
 /// Which worker of a scalable type takes a task, by its id: jump consistent hashing (Lamping and Veach 2014, figure 1), by which one more worker
 /// takes an even share from the others, and nothing moves among those.
 /// </summary>
+[Deterministic]
 public static class TaskPlacement
 {
     /// <summary>The partition among so many workers, from 0.</summary>

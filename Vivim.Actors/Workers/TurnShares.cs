@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Vivim.Actors.Workers;
 /// priority, and the lowest pass goes first, so that time is shared in proportion to priority and nobody starves.
 /// </summary>
 /// <param name="atOnce">How many may work at the same time.</param>
+[Deterministic]
 public sealed class TurnShares(int atOnce)
 {
     private readonly Dictionary<string, double> passes = new(StringComparer.Ordinal);

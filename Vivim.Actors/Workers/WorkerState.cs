@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>Where a worker is in its life. The numbers are in journals and on the wire.</summary>
@@ -35,6 +37,7 @@ public enum WorkerSignal
 }
 
 /// <summary>The life of a worker: the transitions that exist, and no others.</summary>
+[Deterministic]
 public static class WorkerLifecycle
 {
     /// <summary>Every transition there is. A life begins as <see cref="WorkerState.Initialized"/>, and fails at once where the one before crashed.</summary>

@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Supervision;
 using Vivim.Actors.Workers;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;

@@ -12,6 +12,9 @@ namespace Vivim.Chain.Pool;
 /// <param name="Reason">Why the last of them is parked; null where it is not.</param>
 public sealed record PoolSender(Did Sender, int Transactions, int Parked, int Places, long Bytes, ulong NextNonce, RefusalReason? Reason)
 {
+    /// <summary>The partition that holds its transactions.</summary>
+    public int Partition => PoolPartitions.Of(Sender);
+
     /// <summary>The order of lists.</summary>
     public static readonly Comparer<PoolSender> MostPlacesFirst =
         Comparer<PoolSender>.Create(static (a, b) => a.Places != b.Places ? b.Places.CompareTo(a.Places) : SenderQueue.Compare(b.Sender, a.Sender));

@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Chain.Turns;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Vivim.Chain.Turns;
 /// </summary>
 /// <typeparam name="T">A member: one piece of a caller's work, which has turn after turn until it is done.</typeparam>
 /// <param name="atOnce">Turns at the same time.</param>
+[Deterministic]
 public sealed class TurnRing<T>(int atOnce)
     where T : class
 {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Vivim.Cli.Load;
 using Vivim.Cli.Output;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;

@@ -23,9 +23,6 @@ public sealed record LoadResult(
     long Identities, long Submitted, long Committed, long Rejected, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, long>? Rejections, long Lost, double Seconds, double TxPerSecond, ulong Height, string StateRoot,
     [property: JsonIgnore] bool IsComplete);
 
-/// <summary>Told how far a phase is: its name, the steps done and the steps in all.</summary>
-public delegate void LoadProgress(string phase, long done, long total);
-
 /// <summary>
 /// Puts a graph on the chain: registers everybody who is not registered, then makes the follows of each person in their order. A person's
 /// nonce is the position in their list, so the committed nonce is where to go on after any interruption.

@@ -1,6 +1,5 @@
 using Spectre.Console;
 using Spectre.Console.Rendering;
-using Vivim.Cli.Load;
 using Vivim.Protocol;
 
 namespace Vivim.Cli.Output;

@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Gateway.Limits;
 
 /// <summary>Somebody who waits for bytes.</summary>
@@ -12,6 +14,7 @@ internal sealed record ByteWaiter(CallerAddress Address, long Bytes, TimeSpan Si
 /// </summary>
 /// <param name="total">Bytes in all.</param>
 /// <param name="maxWaiting">Waiters in all; of these, too, an address gets a share.</param>
+[Deterministic]
 internal sealed class ByteBudget(long total, int maxWaiting)
 {
     /// <summary>For its calls under way an address may hold half of what is free.</summary>

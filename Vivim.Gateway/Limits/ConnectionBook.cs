@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Gateway.Limits;
 
 /// <summary>What a connection's place is worth.</summary>
@@ -69,6 +71,7 @@ internal readonly record struct Entry(ConnectionPlace? Place, ConnectionPlace? G
 /// busy, a few trial places are left, for operators. A deterministic core.
 /// </summary>
 /// <param name="total">Connections within the limits.</param>
+[Deterministic]
 internal sealed class ConnectionBook(int total)
 {
     /// <summary>Places beyond the limits, for operators and those who are still to show that they are.</summary>

@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Gateway.Limits;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Vivim.Gateway.Limits;
 /// </summary>
 /// <param name="total">How much there is.</param>
 /// <param name="negligible">Whoever holds no more than this counts as one that holds nothing.</param>
+[Deterministic]
 internal sealed class FairShares(long total, long negligible = 0)
 {
     /// <summary>One in so many is kept for the node's own machine.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Vivim.Protocol;
 
 namespace Vivim.Gateway.Limits;
 
@@ -7,6 +8,7 @@ namespace Vivim.Gateway.Limits;
 /// a stream of about 25 KB before any limit of calls is asked. It keeps it for 5 s after the call, to drain or to reuse it.
 /// A deterministic core.
 /// </summary>
+[Deterministic]
 internal sealed class StreamBook
 {
     /// <summary>How long a stream counts that no call uses.</summary>

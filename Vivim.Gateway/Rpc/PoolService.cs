@@ -55,6 +55,6 @@ internal sealed class PoolService(Offered<IChain> chain) : V1.Pool.PoolBase
         Bytes = (ulong)sender.Bytes,
         NextNonce = sender.NextNonce,
         ParkedReason = sender.Reason is { } reason ? Refusal.CodeOf(reason) : "",
-        Partition = (uint)PoolPartitions.Of(sender.Sender),
+        Partition = (uint)sender.Partition,
     };
 }

@@ -1,27 +1,23 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Mono.Cecil;
-using Mono.Cecil.Cil;
+using Vivim.Protocol;
+using static Vivim.Tests.Architecture.CompiledCode;
 
 namespace Vivim.Tests.Architecture;
 
 /// <summary>The layers, and what the deterministic cores may not touch (DESIGN §3, §4), read from the project files and the compiled code.</summary>
 public sealed class ArchitectureTests
 {
-    /// <summary>From the top: a project may reference only those above it.</summary>
-    private static readonly string[] Layers =
+    private static readonly string[] Clocks =
     [
-        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Gateway", "Vivim.Cli",
-        "Vivim.Simulator", "Vivim.Faults",
+        "System.DateTime.get_Now", "System.DateTime.get_UtcNow", "System.DateTime.get_Today", "System.DateTimeOffset.get_Now",
+        "System.DateTimeOffset.get_UtcNow", "System.TimeProvider", "System.Diagnostics.Stopwatch", "System.Threading.Timer",
+        "System.Environment.get_TickCount", "System.Environment.get_TickCount64",
     ];
 
-    private static readonly Dictionary<string, string> Assemblies = Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
-
-    /// <summary>What the protobuf compiler makes.</summary>
-    private const string GeneratedNamespace = "Vivim.Protocol.V1";
-
-    private static readonly string[] Clocks = ["System.DateTime", "System.DateTimeOffset", "System.TimeProvider", "System.Diagnostics.Stopwatch", "System.Threading.Timer", "System.Environment.get_TickCount", "System.Environment.get_TickCount64"];
     private static readonly string[] Disks = ["System.IO.File", "System.IO.Directory", "System.IO.FileStream", "System.IO.FileInfo", "System.IO.DirectoryInfo", "Microsoft.Data.Sqlite"];
     private static readonly string[] Chances = ["System.Random", "System.Security.Cryptography.RandomNumberGenerator", "System.Guid"];
     private static readonly string[] Floats = ["System.Single", "System.Double", "System.Decimal", "System.Half"];
@@ -39,7 +35,7 @@ public sealed class ArchitectureTests
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
             _ => Layers.TakeWhile(name => name != project),
         };
-        var file = XDocument.Load(Path.Combine(Root, project, project + ".csproj"));
+        var file = XDocument.Load(Path.Combine(Repository.Root, project, project + ".csproj"));
         var references = file.Descendants("ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Attribute("Include")!.Value.Replace('\\', '/')));
         Assert.Empty(references.Except(above));
         Assert.Empty(Load(project).MainModule.AssemblyReferences.Select(r => r.Name).Where(name => name.StartsWith("Vivim", StringComparison.Ordinal)).Except(above));
@@ -47,7 +43,7 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Every_project_has_its_layer() =>
-        Assert.Empty(Directory.GetFiles(Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
+        Assert.Empty(Directory.GetFiles(Repository.Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
             .Select(file => Path.GetFileNameWithoutExtension(file)).Except(Layers).Except(["Vivim.Tests", "Vivim.Benchmarks"]));
 
     [Theory]
@@ -60,19 +56,66 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(Load(project).MainModule.AssemblyReferences, reference => reference.Name.StartsWith("Akka", StringComparison.Ordinal));
 
     [Fact]
+    public void The_client_library_brings_neither_a_database_nor_Akka()
+    {
+        var packages = File.ReadAllText(Path.Combine(Repository.Root, "artifacts", "obj", "Vivim.Client", "project.assets.json"));
+        var resolved = JsonNode.Parse(packages)!["libraries"]!.AsObject().Select(library => library.Key).ToList();
+        Assert.Contains(resolved, name => name.StartsWith("Grpc.Net.Client/", StringComparison.Ordinal));
+        Assert.All(resolved, name => Assert.DoesNotMatch("(?i)sql|akka", name));
+    }
+
+    /// <summary>A folder's subfolders belong to it, and the files at a project's top count as one more folder.</summary>
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void No_folders_of_a_project_import_each_other(string project)
+    {
+        var types = Written(project);
+        var imports = types.Values.SelectMany(type => Used(type, types), (type, used) => (From: FolderOf(type), To: FolderOf(used)))
+            .Where(import => import.From != import.To).Distinct().ToLookup(import => import.From, import => import.To);
+        var reach = imports.ToDictionary(folder => folder.Key, folder => Reach(folder.Key, from => imports[from]));
+        var cycles = reach.Select(folder => folder.Value.Where(other => reach.GetValueOrDefault(other)?.Contains(folder.Key) == true))
+            .Select(cycle => string.Join(", ", cycle.Order())).Where(cycle => cycle.Length > 0).Distinct().ToList();
+        Assert.True(cycles.Count == 0, $"{cycles.Count} cycles: {string.Join("; ", cycles)}");
+
+        static string FolderOf(TypeDefinition type) => type.Namespace.Split('.').ElementAtOrDefault(2) ?? "(top)";
+    }
+
+    /// <summary>Protocol and ledger are cores as a whole. Elsewhere a core says so by its name or an attribute, and all that it uses counts.</summary>
+    [Fact]
     public void The_cores_touch_no_clock_disk_network_chance_or_actor()
     {
-        var cores = Types("Vivim.Protocol").Where(t => t.Namespace != GeneratedNamespace && t.FullName is not ("Vivim.Protocol.DurableFile" or "Vivim.Protocol.HeldFile" or "Vivim.Protocol.RegularFile" or "Vivim.Protocol.Keys.SigningKey"))
-            .Concat(Types("Vivim.Ledger").Where(t => t.Namespace is "Vivim.Ledger.Execution" or "Vivim.Ledger.Events" || t.FullName is "Vivim.Ledger.State.StateTree" or "Vivim.Ledger.State.LedgerState" || t.Name is "Subtree" or "ChunkMap" or "ChunkBody" or "ChunkPlan" or "SnapshotManifest"))
-            .Concat(Types("Vivim.Chain").Where(t => t.Name is "TendermintCore" or "VoteKeeper" or "SignerRow" or "PoolCore" or "StateSyncCore" or "TurnRing`1"))
-            .Concat(Types("Vivim.Actors").Where(t => t.Name is "SupervisionLog" or "NumberedRing`1" or "LogRecord" or "LogFilter" or "SupervisionEvent" or "SupervisionFilter" or "SupervisedPath" or "PriorityLanes`1"
-                or "TaskCore" or "TaskBook" or "ScaleCore" or "TaskPlacement" or "WorkerLifecycle" or "StartOrder" or "CpuBudget" or "TurnShares" or "RetryPolicy" or "IntervalTimes"))
-            .Concat(Types("Vivim.Gateway").Where(t => t.Name is "FairShares" or "ByteBudget" or "ConnectionBook" or "ConnectionPlace"))
-            .ToList();
-        Assert.Superset(new HashSet<string>(["FairShares", "ByteBudget", "ConnectionBook", "TendermintCore", "VoteKeeper", "SignerRow", "PoolCore", "TaskCore", "TaskBook", "WorkerLifecycle", "StateTree", "LedgerState", "StateSyncCore", "SnapshotManifest", "ChunkBody", "RulesV1", "Vote", "SupervisionLog"]), cores.Select(t => t.Name).ToHashSet());
-        string[] forbidden = [.. Clocks, .. Disks, .. Chances, "Akka", "System.Net", "Microsoft.Extensions.Logging"];
-        Assert.Empty(cores.SelectMany(t => UsesOf(t, forbidden)));
+        string[] ofFiles = [.. new[] { "DurableFile", "FileStatus", "HeldFile", "RegularFile" }.Select(name => $"Vivim.Protocol.{name}")];
+        var whole = Written("Vivim.Protocol", "Vivim.Ledger").Values.Where(t => !ofFiles.Contains(t.FullName) && t.Name != "SigningKey");
+        var above = Written(Layers.Except(["Vivim.Protocol", "Vivim.Ledger"]));
+        var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole).ToList();
+        Assert.Empty(((string[])["ValidatorCore", "SyncCore", "EvidencePool", "FrameScanner"]).Except(cores.Select(type => type.Name)));
+
+        string[] forbidden =
+            [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net.Dns", "System.Net.Http", "System.Net.Sockets.Socket", "Microsoft"];
+        var uses = cores.SelectMany(t => UsesOf(t, forbidden)).ToList();
+        Assert.True(uses.Count == 0, string.Join('\n', uses));
+
+        static bool IsCore(TypeDefinition type) => type.Name.EndsWith("Core", StringComparison.Ordinal)
+            || type.CustomAttributes.Any(attribute => attribute.AttributeType.Name == nameof(DeterministicAttribute));
     }
+
+    [Fact]
+    public void No_service_sees_the_ledger_or_the_host_and_each_reaches_the_chain_by_its_queries()
+    {
+        var faces = Types("Vivim.Gateway").Where(t => t.Namespace.Split('.') is [_, _, "Rpc" or "StatusPage" or "Callers"]).ToList();
+        Assert.Contains(faces, t => t.Name == "ChainService");
+        string[] insides = ["Vivim.Ledger.NodeLedger", "Vivim.Ledger.Storage.IChainReader", "Vivim.Storage", "Vivim.Gateway.Node"];
+        Assert.Empty(faces.SelectMany(t => UsesOf(t, insides)));
+
+        var chain = Written("Vivim.Chain");
+        Assert.DoesNotContain(faces.SelectMany(t => Used(t, chain)), t => t.Namespace != "Vivim.Chain.Queries" && !IsValue(t));
+
+        static bool IsValue(TypeDefinition type) => type.IsEnum || type.Methods.Any(method => method.Name == "PrintMembers");
+    }
+
+    [Fact]
+    public void The_host_knows_no_part() =>
+        Assert.Empty(Types("Vivim.Gateway").Where(t => t.Namespace == "Vivim.Gateway.Node").SelectMany(t => UsesOf(t, ["Vivim.Chain"])));
 
     /// <summary>A judge that calls the accused's code finds nothing: the oracle shares the encodings alone, and counts for itself.</summary>
     [Fact]
@@ -99,7 +142,8 @@ public sealed class ArchitectureTests
     }
 
     [Fact]
-    public void Execution_has_no_floating_point() => Assert.Empty(Types("Vivim.Ledger").Where(t => t.Namespace == "Vivim.Ledger.Execution").SelectMany(t => UsesOf(t, Floats)));
+    public void Execution_has_no_floating_point() =>
+        Assert.Empty(Types("Vivim.Ledger").Where(t => t.Namespace.StartsWith("Vivim.Ledger.Execution", StringComparison.Ordinal)).SelectMany(t => UsesOf(t, Floats)));
 
     /// <summary>A command that wrote past the terminal could print what a node sends as it is.</summary>
     [Fact]
@@ -139,7 +183,7 @@ public sealed class ArchitectureTests
         using var tests = AssemblyDefinition.ReadAssembly(typeof(ArchitectureTests).Assembly.Location);
         var offender = tests.MainModule.GetType(typeof(Offender).FullName!.Replace('+', '/'));
         var found = UsesOf(offender, [.. Clocks, .. Disks, .. Chances, .. Floats]).Select(use => use.Split(" uses ")[1]).ToHashSet();
-        Assert.Superset(new HashSet<string>(["System.DateTime", "System.Double", "System.Environment.get_TickCount64", "System.Guid", "System.IO.File", "System.Random"]), found);
+        Assert.Superset(new HashSet<string>(["System.DateTime.get_UtcNow", "System.Double", "System.Environment.get_TickCount64", "System.Guid", "System.IO.File", "System.Random"]), found);
     }
 
     [Fact]
@@ -156,60 +200,6 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(
             Reflected().Where(t => !t.Name.StartsWith('<')).Select(t => t.Name.Split('`')[0]),
             name => new[] { "Util", "Utils", "Utilities", "Helper", "Helpers", "Common", "Manager" }.Any(empty => name.EndsWith(empty, StringComparison.Ordinal)));
-
-    private static string Root
-    {
-        get
-        {
-            var folder = new DirectoryInfo(AppContext.BaseDirectory);
-            while (!File.Exists(Path.Combine(folder.FullName, "Vivim.sln"))) folder = folder.Parent!;
-            return folder.FullName;
-        }
-    }
-
-    private static AssemblyDefinition Load(string project) => AssemblyDefinition.ReadAssembly(Assemblies[project]);
-
-    private static IEnumerable<TypeDefinition> Types(string project) => Load(project).MainModule.Types;
-
-    private static IEnumerable<Type> Reflected(params string[] projects) => (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
-
-    /// <summary>Where a type, with all that is nested in it and that the compiler made of it, names one of the types or namespaces.</summary>
-    private static IEnumerable<string> UsesOf(TypeDefinition type, string[] forbidden) =>
-        from name in Named(type).Distinct()
-        from prefix in forbidden
-        where name == prefix || name.StartsWith(prefix + ".", StringComparison.Ordinal)
-        select $"{type.FullName} uses {name}";
-
-    private static IEnumerable<string> Named(TypeDefinition type) =>
-    [
-        .. type.Fields.SelectMany(f => Parts(f.FieldType)),
-        .. type.Methods.SelectMany(Named),
-        .. type.NestedTypes.SelectMany(Named),
-    ];
-
-    private static IEnumerable<string> Named(MethodDefinition method)
-    {
-        IEnumerable<string> signature = [.. Parts(method.ReturnType), .. method.Parameters.SelectMany(p => Parts(p.ParameterType))];
-        return method.HasBody
-            ? [.. signature, .. method.Body.Variables.SelectMany(v => Parts(v.VariableType)), .. method.Body.Instructions.SelectMany(Named)]
-            : signature;
-    }
-
-    private static IEnumerable<string> Named(Instruction instruction) => instruction.Operand switch
-    {
-        MethodReference method => [.. Parts(method.DeclaringType), $"{method.DeclaringType.FullName}.{method.Name}", .. Parts(method.ReturnType), .. method is GenericInstanceMethod generic ? generic.GenericArguments.SelectMany(Parts) : []],
-        FieldReference field => [.. Parts(field.DeclaringType), .. Parts(field.FieldType)],
-        TypeReference named => Parts(named),
-        _ => instruction.OpCode.Code is Code.Ldc_R4 or Code.Ldc_R8 or Code.Conv_R4 or Code.Conv_R8 or Code.Conv_R_Un ? ["System.Double"] : [],
-    };
-
-    private static IEnumerable<string> Parts(TypeReference type) => type switch
-    {
-        GenericInstanceType generic => [generic.ElementType.FullName, .. generic.GenericArguments.SelectMany(Parts)],
-        FunctionPointerType function => [.. Parts(function.ReturnType), .. function.Parameters.SelectMany(p => Parts(p.ParameterType))],
-        TypeSpecification wrapped => Parts(wrapped.ElementType),
-        _ => [type.FullName],
-    };
 
     /// <summary>Does all that is forbidden, each in another way.</summary>
     private sealed class Offender

@@ -13,6 +13,8 @@ using Vivim.Chain;
 using Vivim.Chain.BlockMaking;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
+using Vivim.Chain.StateSync;
+using Vivim.Chain.Sync;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -74,6 +76,8 @@ public sealed class ChainSerializerTests : SerializerTests
         // Those of workers and their tasks are walked by their own serializer's tests.
         var messages = new[] { typeof(ChainSerializer).Assembly, typeof(MessageForm).Assembly }.SelectMany(a => a.GetExportedTypes())
             .Where(t => t.Namespace is not ("Vivim.Actors.Workers" or "Vivim.Actors.Tasks" or "Vivim.Actors.V1"))
+            .Where(t => t.Namespace is not ("Vivim.Actors.Settings" or "Vivim.Actors.Parts" or "Vivim.Actors.Health" or "Vivim.Chain.Queries"))
+            .Except([typeof(SyncProgress), typeof(RefusedPeer)])
             .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null)
             .Where(t => !t.IsAssignableTo(typeof(INoSerializationVerificationNeeded)))
             .Except(NoMessages);

@@ -162,7 +162,7 @@ public sealed class ChainWorkerTests : ActorTests
 
     private ChainEntities Entities(IReadOnlyList<SigningKey> validators)
     {
-        var settings = TestSettings.Of(("workers.defaults.retry.first-pause", "10ms"));
+        var settings = TestSettings.Of(("workers.defaults.retry.first-pause", "10ms"), ("pool.max-transactions", "8000"));
         var node = new PartContext(TimeProvider.System, NullLoggerFactory.Instance)
         {
             Settings = settings.Reader,

@@ -43,6 +43,7 @@ public sealed class WorkerSerializerTests : SerializerTests
     /// <summary>Records that are no messages: settings, parts of messages, what the cores work with.</summary>
     private static readonly Type[] NoMessages =
     [
+        typeof(Job),
         typeof(MessageForm), typeof(RetryPolicy), typeof(WorkerConfig), typeof(WorkerType), typeof(ScaleLimits), typeof(WorkerSettings), typeof(WorkerHealth), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
         typeof(WorkerTask), typeof(TaskLease), typeof(Schedule), typeof(ScheduleState), typeof(IntervalTimes), typeof(CronTimes), typeof(TaskBookState), typeof(TaskLimits), typeof(TaskVerdict),
     ];

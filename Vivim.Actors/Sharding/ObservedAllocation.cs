@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Vivim.Actors.Sharding;
+using Vivim.Actors.Supervision;
 
-namespace Vivim.Actors.Supervision;
+namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Tells the supervision stream of each shard that another strategy gives to another node than it was on before. It runs on the node of the

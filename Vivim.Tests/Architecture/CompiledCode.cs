@@ -1,0 +1,85 @@
+using System.Reflection;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Vivim.Faults.Table;
+
+namespace Vivim.Tests.Architecture;
+
+/// <summary>Reads which types the compiled projects have, and what each of them uses.</summary>
+internal static class CompiledCode
+{
+    /// <summary>From the top: a project may reference only those above it.</summary>
+    public static readonly string[] Layers =
+    [
+        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Gateway", "Vivim.Cli",
+        "Vivim.Simulator", "Vivim.Faults",
+    ];
+
+    private static readonly Dictionary<string, string> Assemblies = Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
+
+    public static AssemblyDefinition Load(string project) => AssemblyDefinition.ReadAssembly(Assemblies[project]);
+
+    public static IEnumerable<TypeDefinition> Types(string project) => Load(project).MainModule.Types;
+
+    public static IEnumerable<Type> Reflected(params string[] projects) => (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
+
+    public static IEnumerable<string> Named(TypeDefinition type) =>
+    [
+        .. type.Interfaces.Select(i => i.InterfaceType).Append(type.BaseType).OfType<TypeReference>().SelectMany(Parts),
+        .. type.Fields.SelectMany(f => Parts(f.FieldType)),
+        .. type.Methods.SelectMany(Named),
+        .. type.NestedTypes.SelectMany(Named),
+    ];
+
+    private static IEnumerable<string> Named(MethodDefinition method)
+    {
+        IEnumerable<string> signature = [.. Parts(method.ReturnType), .. method.Parameters.SelectMany(p => Parts(p.ParameterType))];
+        return method.HasBody
+            ? [.. signature, .. method.Body.Variables.SelectMany(v => Parts(v.VariableType)), .. method.Body.Instructions.SelectMany(Named)]
+            : signature;
+    }
+
+    private static IEnumerable<string> Named(Instruction instruction) => instruction.Operand switch
+    {
+        MethodReference method => [.. Parts(method.DeclaringType), $"{method.DeclaringType.FullName}.{method.Name}", .. Parts(method.ReturnType), .. method is GenericInstanceMethod generic ? generic.GenericArguments.SelectMany(Parts) : []],
+        FieldReference field => [.. Parts(field.DeclaringType), .. Parts(field.FieldType)],
+        TypeReference named => Parts(named),
+        _ => instruction.OpCode.Code is Code.Ldc_R4 or Code.Ldc_R8 or Code.Conv_R4 or Code.Conv_R8 or Code.Conv_R_Un ? ["System.Double"] : [],
+    };
+
+    private static IEnumerable<string> Parts(TypeReference type) => type switch
+    {
+        GenericInstanceType generic => [generic.ElementType.FullName, .. generic.GenericArguments.SelectMany(Parts)],
+        FunctionPointerType function => [.. Parts(function.ReturnType), .. function.Parameters.SelectMany(p => Parts(p.ParameterType))],
+        TypeSpecification wrapped => Parts(wrapped.ElementType),
+        _ => [type.FullName],
+    };
+
+    /// <summary>All that can be reached from a start in one step or more.</summary>
+    public static HashSet<T> Reach<T>(T start, Func<T, IEnumerable<T>> next)
+    {
+        var (reached, open) = (new HashSet<T>(), new Stack<T>([start]));
+        while (open.TryPop(out var at))
+        {
+            foreach (var found in next(at).Where(reached.Add)) open.Push(found);
+        }
+
+        return reached;
+    }
+
+    /// <summary>Those of the known types that a type uses.</summary>
+    public static IEnumerable<TypeDefinition> Used(TypeDefinition type, Dictionary<string, TypeDefinition> known) =>
+        Named(type).Select(name => known.GetValueOrDefault(name.Split('/')[0])).OfType<TypeDefinition>().Distinct();
+
+    /// <summary>The types of projects that somebody has written, by their full names.</summary>
+    public static Dictionary<string, TypeDefinition> Written(params IEnumerable<string> projects) => projects.SelectMany(Types)
+        .Where(type => type.Namespace.Split('.') is ["Vivim", .., not "V1"])
+        .ToDictionary(type => type.FullName);
+
+    /// <summary>Where a type, with all that is nested in it and that the compiler made of it, names one of the types or namespaces.</summary>
+    public static IEnumerable<string> UsesOf(TypeDefinition type, string[] forbidden) =>
+        from name in Named(type).Distinct()
+        from prefix in forbidden
+        where name == prefix || name.StartsWith(prefix + ".", StringComparison.Ordinal)
+        select $"{type.FullName} uses {name}";
+}

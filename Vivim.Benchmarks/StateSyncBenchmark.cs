@@ -6,7 +6,6 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Ledger;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Snapshots;

@@ -3,7 +3,6 @@ using Vivim.Actors.Serialization;
 using Vivim.Chain.Pool;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
-using Vivim.Protocol.Proofs.Ics23;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -17,6 +18,11 @@ public sealed class Person
 
     /// <summary>The code of a receipt whose action was carried out.</summary>
     public const string Succeeded = "OK";
+
+    /// <summary>About ten minutes of one processor. A node may ask for anything.</summary>
+    private const uint MaxWorkBits = 30;
+
+    private const int MaxPayments = 3;
 
     private readonly VivimClient client;
     private readonly SigningKey key;
@@ -45,10 +51,37 @@ public sealed class Person
     /// <summary>The did:vivim that a key's <see cref="Registration"/> creates. Needs no node.</summary>
     public static Did DidOf(PublicKey key) => Did.OfRegistration(Registration(key).ToByteArray());
 
-    /// <summary>Registers <see cref="Did"/> and waits for the receipt.</summary>
+    /// <summary>
+    /// Registers <see cref="Did"/> and waits for the receipt. Where the chain asks a price, it pays by the key's invitation or else by work.
+    /// It works again where the price has risen meanwhile.
+    /// </summary>
     /// <exception cref="VivimException">Refused, or failed with e.g. IDENTITY_EXISTS.</exception>
-    public Task<V1.Receipt> RegisterAsync(CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(KeyDid, new V1.TransactionBody { RegisterIdentity = Registration(key.PublicKey) }, cancellationToken);
+    public async Task<V1.Receipt> RegisterAsync(CancellationToken cancellationToken = default)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var body = await PayAsync(cancellationToken);
+            try
+            {
+                return await ExecuteAsync(body, cancellationToken);
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.RegistrationUnpaid.Name && attempt < MaxPayments)
+            {
+                // Others were faster.
+            }
+        }
+    }
+
+    /// <summary>Lets a new did:key register without work, and waits for the receipt.</summary>
+    /// <param name="asValidator">Spends an invitation of this key as a validator's, not one of its identity.</param>
+    /// <exception cref="VivimException">Refused, or failed with NO_INVITATION_LEFT or KEY_NOT_NEW.</exception>
+    public Task<V1.Receipt> InviteAsync(Did invited, bool asValidator = false, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(asValidator ? KeyDid : Did, new() { Invite = new() { Key = invited.ToString() } }, cancellationToken);
+
+    /// <summary>As an authority, agrees that the next rules-version is in force from a height on, and waits for the receipt.</summary>
+    /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with ACTIVATION_IMPOSSIBLE.</exception>
+    public Task<V1.Receipt> ActivateRulesAsync(uint version, ulong height, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(KeyDid, new() { ActivateRules = new() { Version = version, Height = height } }, cancellationToken);
 
     /// <summary>
     /// As an authority, asks for another power of a validator, and waits for the receipt; its transaction id is the proposal's. Counts as
@@ -77,6 +110,26 @@ public sealed class Person
 
     /// <summary>Signs a body as it is. Chain id, sender, nonce and expiry are the caller's.</summary>
     public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
+
+    private async Task<V1.TransactionBody> PayAsync(CancellationToken cancellationToken)
+    {
+        var account = await client.GetAccountAsync(KeyDid, cancellationToken);
+        var status = await client.GetStatusAsync(cancellationToken);
+        var body = new V1.TransactionBody { Sender = KeyDid.ToString(), Nonce = account.Nonce };
+        if (status.WorkBits == 0) body.RegisterIdentity = Registration(key.PublicKey);
+        else body.PaidRegistration = new() { Registration = Registration(key.PublicKey) };
+        if (status.WorkBits == 0 || account is { InvitedBy.Length: > 0, Nonce: 0 }) return body;
+        if (status.WorkBits > MaxWorkBits)
+        {
+            var price = $"the chain asks for work of {status.WorkBits} bits now";
+            throw new VivimException(ErrorReason.RegistrationUnpaid.Name, $"{price}: get an invitation, or wait for its next window");
+        }
+
+        var anchor = Hash256.FromHex(status.WorkAnchor);
+        var work = await Task.Run(() => RegistrationWork.Find(anchor, Did, body.Nonce, status.WorkBits, cancellationToken), cancellationToken);
+        (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
+        return body;
+    }
 
     private async Task<V1.Receipt> ExecuteNextAsync(Did sender, V1.TransactionBody body, CancellationToken cancellationToken)
     {
@@ -107,6 +160,9 @@ public sealed class Person
         "CHANGE_IMPOSSIBLE" => "the validators cannot be changed so: it is so already, nobody would be left, or there would be too many or too much power",
         "PROPOSAL_UNKNOWN" => "that authority has no such open proposal; see: vivim validators list",
         "ALREADY_APPROVED" => "you have approved this proposal already; there is nothing left to do",
+        "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at a height that is still ahead; see: vivim status",
+        "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 heights, a validator 100 in each window",
+        "KEY_NOT_NEW" => "that key is invited already, or has been used; it needs no invitation",
         _ => $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",
     };
 }

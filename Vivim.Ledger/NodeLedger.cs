@@ -28,6 +28,7 @@ public sealed class NodeLedger
     private readonly IStateStore values;
     private readonly ISignatureScheme scheme;
     private readonly long historyBudget;
+    private readonly uint newestRules;
     private readonly JudgedBlocks judged = new();
 
     /// <summary>All changes of the validators since the genesis, since every proof has them.</summary>
@@ -38,10 +39,18 @@ public sealed class NodeLedger
     /// <summary>Opens a chain, or starts one from the genesis; rebuilds the state from the stored values and newer change sets.</summary>
     /// <param name="scheme">Judges certificates; transactions are always signed with Ed25519.</param>
     /// <param name="historyBudget">Bytes of memory for undoing recent heights, so that they can be proven.</param>
+    /// <param name="newestRules">Lower to act as an older program.</param>
     /// <exception cref="LedgerMismatchException">The stores belong to another genesis, or not together.</exception>
     /// <exception cref="RulesVersionUnknownException">The chain needs newer rules than this program has.</exception>
-    public NodeLedger(GenesisFile genesis, IChainStore chain, IStateStore values, ISignatureScheme scheme, long historyBudget = 64 << 20)
+    public NodeLedger(
+        GenesisFile genesis,
+        IChainStore chain,
+        IStateStore values,
+        ISignatureScheme scheme,
+        long historyBudget = 64 << 20,
+        uint newestRules = ExecutionRules.Newest)
     {
+        this.newestRules = newestRules;
         this.chain = chain;
         this.values = values;
         this.scheme = scheme;
@@ -65,7 +74,7 @@ public sealed class NodeLedger
 
         if (state.Height != newest) throw new LedgerMismatchException($"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
         Tip = last is null ? ChainTip.Of(genesis, state.Root, state) : RestoreTip(last);
-        ExecutionRules.For(Tip.System.RulesVersion, newest + 1);
+        RequireRules();
     }
 
     /// <summary>What the next block is made from.</summary>
@@ -94,12 +103,20 @@ public sealed class NodeLedger
     /// <summary>True when a flush of the state's values is due.</summary>
     public bool FlushIsDue => state.Unflushed > FlushThreshold;
 
+    /// <summary>The tip, for those who are to work on the next block.</summary>
+    /// <exception cref="RulesVersionUnknownException">This program lacks that block's rules: it must not assemble, judge or sign it.</exception>
+    public ChainTip RequireRules()
+    {
+        ExecutionRules.For(Tip.System.RulesVersion, Tip.Height + 1, newestRules);
+        return Tip;
+    }
+
     /// <summary>Makes the next block from candidates, whose signatures have been verified, and evidence: those that may be included, in order, up to the chain's limits.</summary>
     /// <param name="proposer">To be valid, the one whose turn it is in <paramref name="round"/>.</param>
     public Block Assemble(IEnumerable<Transaction> candidates, IReadOnlyList<Evidence> evidence, uint round, long time, PublicKey proposer)
     {
         var parameters = Tip.System.Parameters;
-        var rules = new InclusionRules(state, Tip.ChainId, Tip.Height + 1, parameters, Tip.Validators);
+        var rules = new InclusionRules(state, RequireRules());
         var included = new List<TransactionEnvelope>();
         var bytes = 0L;
         foreach (var candidate in candidates)
@@ -210,7 +227,7 @@ public sealed class NodeLedger
     private IReadOnlyList<Transaction> Judge(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {
         if (judged.Find(block) is { } known) return known;
-        var transactions = BlockValidity.Check(block, Tip, state, scheme, isKnownValid);
+        var transactions = BlockValidity.Check(block, RequireRules(), state, scheme, isKnownValid);
         judged.Add(block, transactions);
         return transactions;
     }

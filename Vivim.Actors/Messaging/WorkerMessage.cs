@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Vivim.Actors.Messaging;
 
 /// <summary>In which order a worker takes what waits for it.</summary>

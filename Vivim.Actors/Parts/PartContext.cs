@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;

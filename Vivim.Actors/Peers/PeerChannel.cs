@@ -1,3 +1,4 @@
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Actors.Peers;

@@ -16,7 +16,7 @@ public sealed class PeerRouter
         "vivim.envelopes.dropped", description: "Envelopes from or to other nodes that this node could not pass on, by reason");
 
     private readonly ConcurrentDictionary<string, Action<PeerEnvelope>> listeners = new(StringComparer.Ordinal);
-    private volatile IPeerLink? members;
+    private volatile MemberLink? members;
     private volatile IPeerLink? outsiders;
 
     /// <summary>Whether a link leads beyond the cluster.</summary>

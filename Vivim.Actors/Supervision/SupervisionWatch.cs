@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Event;
 
 namespace Vivim.Actors.Supervision;
 

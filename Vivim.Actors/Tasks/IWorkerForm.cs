@@ -1,4 +1,4 @@
 namespace Vivim.Actors.Tasks;
 
-/// <summary>What <see cref="WorkerSerializer"/> has a form for.</summary>
+/// <summary>What <see cref="Workers.WorkerSerializer"/> has a form for.</summary>
 public interface IWorkerForm;

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Persistence;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
 

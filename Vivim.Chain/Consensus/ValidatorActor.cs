@@ -56,7 +56,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         this.key = key;
         this.settings = settings;
         Recover<HeightDecided>(_ => { });
-        Recover<RecoveryCompleted>(_ => settings.Ledger.Read(l => new TipRead(l.Tip, l.HasUncertifiedState)).PipeTo(Self, failure: e => new ReadFailed(e)));
+        Recover<RecoveryCompleted>(_ =>
+            settings.Ledger.Read(l => new TipRead(l.RequireRules(), l.HasUncertifiedState)).PipeTo(Self, failure: e => new ReadFailed(e)));
         Command<TipRead>(Start);
         Command<LeaveNode>(_ => Context.Stop(Self));
         Command<ReadFailed>(failed => throw failed.Cause);

@@ -96,7 +96,7 @@ public sealed partial class ValidatorCore
     private DropReason? OnAccused(Evidence accusation)
     {
         if (!evidence.Lacks(accusation.First.Validator)) return DropReason.Duplicate;
-        if (Tip.NextValidators.IndexOf(accusation.First.Validator) < 0) return DropReason.NotAValidator;
+        if (!evidence.Pursues(accusation.First.Validator, Tip)) return DropReason.NotAValidator;
         if (EvidenceRules.FormProblem(accusation, Tip, scheme) is not null) return DropReason.BadEvidence;
         Accuse(accusation);
         return null;

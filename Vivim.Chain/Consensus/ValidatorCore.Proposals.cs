@@ -1,5 +1,4 @@
 using Vivim.Chain.Drops;
-using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;

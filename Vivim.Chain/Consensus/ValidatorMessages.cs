@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Vivim.Protocol;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 

@@ -12,20 +12,24 @@ using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;
 
 /// <summary>The chain's actors that run on every node from its start on, and what they tell to those who are no actors.</summary>
 internal sealed class ChainActors
 {
+    private volatile ChainParameters parameters;
+
     /// <summary>Starts them.</summary>
     public ChainActors(PartContext node, ChainSettings settings, ChainStores stores)
     {
         var (system, clock, genesis) = (node.System, node.Clock, stores.Network.Genesis);
+        parameters = stores.Ledger.Tip.System.Parameters;
         Heights.Advance(stores.Ledger.Tip.Height);
         Known = new KnownHeights(Heights, clock);
         Accepted = new AcceptedTransactions(clock);
-        system.ActorOf(Props.Create(() => new CommitBridge(Waits, Heights)), "commit-bridge");
+        system.ActorOf(Props.Create(() => new CommitBridge(this)), "commit-bridge");
         system.ActorOf(Props.Create(() => new ClockWatch(clock)), "clock-watch");
 
         var verified = new VerifiedSignatures();
@@ -43,9 +47,11 @@ internal sealed class ChainActors
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
         node.Own(node.Stopping.Register(EndWaits));
-        var due = TimeSpan.FromMilliseconds(genesis.Parameters.EmptyBlockIntervalMs);
-        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, due, clock).Probe);
+        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => parameters, clock).Probe);
     }
+
+    /// <summary>As the last commit has left them.</summary>
+    public ChainParameters Parameters => parameters;
 
     public IActorRef Ledger { get; }
 
@@ -80,11 +86,12 @@ internal sealed class ChainActors
 
     private sealed class CommitBridge : ReceiveActor
     {
-        public CommitBridge(TransactionWaits waits, HeightSignal heights) => Receive<BlockCommitted>(committed =>
+        public CommitBridge(ChainActors told) => Receive<BlockCommitted>(committed =>
         {
+            told.parameters = committed.Tip.System.Parameters;
             // The receipts first: a caller that the height wakes finds them told.
-            waits.OnCommitted(committed.Receipts);
-            heights.Advance(committed.Tip.Height);
+            told.Waits.OnCommitted(committed.Receipts);
+            told.Heights.Advance(committed.Tip.Height);
         });
 
         protected override void PreStart() => Context.System.EventStream.Subscribe<BlockCommitted>(Self);

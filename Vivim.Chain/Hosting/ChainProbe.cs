@@ -3,12 +3,13 @@ using Vivim.Actors.Health;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
+using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;
 
 /// <summary>Asks whether the node's chain is as long as the others', and whether it grows.</summary>
-/// <param name="due">The longest time from one block to the next, in a chain that runs.</param>
-internal sealed class ChainProbe(IActorRef sync, IActorRef stateSync, HeightSignal heights, TimeSpan due, TimeProvider clock)
+/// <param name="parameters">The chain's present ones.</param>
+internal sealed class ChainProbe(IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<ChainParameters> parameters, TimeProvider clock)
 {
     /// <summary>Heights by which a node may be behind that executes blocks as they come.</summary>
     private const ulong Lag = 10;
@@ -28,6 +29,7 @@ internal sealed class ChainProbe(IActorRef sync, IActorRef stateSync, HeightSign
         var progress = await sync.Ask<SyncProgress>(new ReadSyncProgress(), cancellation);
         if (progress.IsCutOff || progress.NetworkHeight > progress.Height + Lag)
             return CatchUp.Describe(progress, await stateSync.Ask<StateSyncStatus>(new ReadStateSync(), cancellation));
+        var due = TimeSpan.FromMilliseconds(parameters().EmptyBlockIntervalMs);
         var stands = clock.GetElapsedTime(since);
         return stands > due + Patience
             ? $"the chain stands at height {height}: no block for {stands.TotalSeconds:N0} s, though one is due every {due.TotalSeconds:N0} s"

@@ -3,6 +3,7 @@ using Vivim.Chain.Consensus;
 using Vivim.Chain.Networks;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Workers;
+using Vivim.Ledger.Execution;
 using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;
@@ -42,6 +43,9 @@ internal sealed record ChainSettings
 
     public required GenesisSettings Genesis { get; init; }
 
+    /// <summary>The node acts as a program that has no later rules: for tests of an activation.</summary>
+    public required uint NewestRules { get; init; }
+
     /// <exception cref="SettingsException">A value is not possible, alone or with another.</exception>
     public static ChainSettings From(SettingsReader reader)
     {
@@ -65,6 +69,7 @@ internal sealed record ChainSettings
             StateSync = StateSyncNodeSettings.From(reader),
             Backup = BackupSettings.From(reader),
             Genesis = ReadGenesis(reader),
+            NewestRules = ExecutionRules.Newest - (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1),
         };
         SettingsRules.Check(settings, reader);
         return settings;
@@ -80,6 +85,7 @@ internal sealed record ChainSettings
             BlockIntervalMs = (uint)reader.Duration("genesis.block-interval", shortest, TimeSpan.FromMinutes(10)).TotalMilliseconds,
             EmptyBlockIntervalMs = (uint)reader.Duration("genesis.empty-block-interval", shortest, TimeSpan.FromHours(1)).TotalMilliseconds,
             QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
+            RegistrationWorkBits = (uint)reader.Number("genesis.registration-work-bits", 0, 32),
             MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),
         });
     }

@@ -26,7 +26,7 @@ internal sealed class OfferedChain : IChain
         Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
-        Submissions = new Submissions(Genesis, actors.Pool, actors.Heights, actors.Known, actors.Accepted);
+        Submissions = new Submissions(Genesis.ChainId, () => actors.Parameters, actors.Pool, actors.Heights, actors.Known, actors.Accepted);
         Senders = new PoolSenders(actors.Pool);
     }
 

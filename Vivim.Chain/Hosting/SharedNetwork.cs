@@ -1,3 +1,4 @@
+using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Networks;
 using Vivim.Ledger.Storage;

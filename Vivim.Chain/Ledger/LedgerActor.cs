@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Health;
 using Vivim.Ledger;
+using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
@@ -39,7 +40,10 @@ public sealed class LedgerActor : ReceiveActor
         this.keepBlocks = keepBlocks;
         this.snapshotEvery = snapshotEvery;
         Receive<ReadLedger>(Answer);
-        Receive<JudgeBlock>(message => Sender.Tell(new BlockJudged(ledger.Validate(message.Block, verified.Contains))));
+        Receive<JudgeBlock>(message =>
+        {
+            if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Validate(message.Block, verified.Contains)));
+        });
         Receive<CommitBlock>(Commit);
         Receive<FlushState>(_ => StartFlush());
         Receive<FlushWritten>(OnFlushed);
@@ -67,7 +71,7 @@ public sealed class LedgerActor : ReceiveActor
     private void Commit(CommitBlock message)
     {
         // Every validator of the node decides a height, and it may come from a peer as well.
-        if (message.Block.Header.Height <= ledger.Tip.Height) return;
+        if (message.Block.Header.Height <= ledger.Tip.Height || !HasNextRules()) return;
 
         IReadOnlyList<Receipt> receipts;
         try
@@ -80,6 +84,7 @@ public sealed class LedgerActor : ReceiveActor
             throw;
         }
 
+        if (!HasNextRules()) return;
         var committed = new BlockCommitted(ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence);
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
@@ -106,11 +111,27 @@ public sealed class LedgerActor : ReceiveActor
             throw;
         }
 
+        if (!HasNextRules()) return;
         var block = Block.FromBytes(message.Manifest.Base.Block);
         var receipts = StoredReceipts.Decode(message.Manifest.Base.Receipts);
         Context.System.EventStream.Publish(new BlockCommitted(ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(block), ledger.RegistrationsLeft, block.Evidence));
         log.Info("installed the state of height {0} from a snapshot: {1} keys, state root {2}", ledger.Tip.Height, ledger.KeyCount, ledger.Tip.StateRoot);
         Sender.Tell(new SnapshotInstalled(null));
+    }
+
+    /// <summary>Ends the node where it lacks the rules of the next height. No validator hears of that height, so none signs in it.</summary>
+    private bool HasNextRules()
+    {
+        try
+        {
+            ledger.RequireRules();
+            return true;
+        }
+        catch (RulesVersionUnknownException e)
+        {
+            Fail(e.Message);
+            return false;
+        }
     }
 
     private void OnFlushed(FlushWritten message)

@@ -14,6 +14,7 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.QuotaExceeded => "the pool needed its place, since its sender had no actions left: send the same bytes in the next window",
         RefusalReason.RegistrationsExceeded => "the pool needed its place, since the window was full: send the same bytes in the next window",
         RefusalReason.NotAnAuthority => "the pool needed its place, since its sender is no validator any more: do not send it again",
+        RefusalReason.RegistrationUnpaid => "the price of a registration has risen, or its work is too old: do new work, and sign again",
         RefusalReason.DroppedByOperator => "an operator has dropped what its sender had waiting: ask them, or use another node",
         _ => "the pool was full, and its sender held the most places: send the same bytes again after the next block",
     });

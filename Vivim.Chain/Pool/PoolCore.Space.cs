@@ -80,6 +80,15 @@ public sealed partial class PoolCore
         return gone;
     }
 
+    /// <summary>Drops the registrations whose work pays no more. To wait would not help them, and would hold their nonces.</summary>
+    /// <returns>What is dropped, to be journalled.</returns>
+    public IReadOnlyList<DroppedTransaction> DropUnpaid()
+    {
+        if (Parameters.RegistrationWorkBits == 0) return [];
+        var unpaid = byId.Values.Where(waiting => tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is not null).ToList();
+        return unpaid.ConvertAll(waiting => Drop(waiting, RefusalReason.RegistrationUnpaid));
+    }
+
     /// <summary>Transactions of a sender that are dropped, and the journal does not say so yet.</summary>
     public int LeavingOf(Did sender) => leaving.Values.Count(waiting => waiting.Transaction.Sender == sender);
 
@@ -138,7 +147,7 @@ public sealed partial class PoolCore
 
         var gone = new List<DroppedTransaction>();
         while (!isParked && space.Missing(places, isParked) > 0 && space.MostParked is { } parked) gone.Add(DropLast(parked));
-        for (; count > 0; count--) gone.Add(DropLast(giver!));
+        for (; count > 0; count--) gone.Add(DropLast(Invariant.Present(giver, "places are taken from a sender")));
         return gone;
     }
 

@@ -24,7 +24,7 @@ public readonly record struct Admission(bool Admit, Refusal? Refusal, IReadOnlyL
 /// core: it is told of admissions, journal writes and committed blocks, and reads no clock.
 /// </summary>
 /// <param name="tip">The chain as the partition knows it when it starts.</param>
-public sealed partial class PoolCore(string chainId, ChainParameters parameters, PoolLimits limits, PoolTip tip)
+public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip tip)
 {
     /// <summary>Expired transactions that are remembered, so that their senders can ask.</summary>
     private const int MaxExpired = 10_000;
@@ -61,13 +61,15 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
     /// <summary>Whether the next block could include anything.</summary>
     public bool HasWork => space.HasWork;
 
+    private ChainParameters Parameters => tip.Terms.Parameters;
+
     /// <summary>Decides on a transaction whose form and signature are good, and takes it in when it is to be admitted.</summary>
     /// <param name="sender">The sender as of a height not below <see cref="Height"/>.</param>
     /// <param name="origin">See <see cref="SubmitTransactions.Origin"/>.</param>
     public Admission Admit(Transaction transaction, SenderState sender, string origin = "")
     {
         if (byId.ContainsKey(transaction.Id)) return Admission.Known;
-        if (InclusionRules.CheckAlone(transaction, sender, chainId, tip.NextHeight, parameters) is { } wrong) return Admission.Refused(wrong);
+        if (InclusionRules.CheckAlone(transaction, sender, chainId, tip.Terms) is { } wrong) return Admission.Refused(wrong);
         if (senders.TryGetValue(transaction.Sender, out var queue)) Advance(queue, sender.Account);
         queue = senders.GetValueOrDefault(transaction.Sender);
         var account = queue?.Account ?? sender.Account;
@@ -153,7 +155,7 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
             if (!senders.TryGetValue(sender, out var queue)) continue;
             turns.Remove(queue.Turn);
             turns.AddLast(queue.Turn);
-            Advance(queue, queue.AccountAfter(committed.Height, nonce, parameters));
+            Advance(queue, queue.AccountAfter(committed.Height, nonce, before.Terms.Parameters));
         }
 
         foreach (var waiting in expiries.UpTo(Height))
@@ -166,7 +168,8 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
         var isNewWindow = WindowOf(before) != WindowOf(tip);
         if (isNewWindow) ShareAgain();
         var opensOrCloses = (before.RegistrationsLeft == 0) != (tip.RegistrationsLeft == 0);
-        if (isNewWindow || opensOrCloses || before.Authorities.Hash != tip.Authorities.Hash) JudgeAll();
+        var hasOtherTerms = before.Authorities.Hash != tip.Authorities.Hash || before.Terms.Parameters != Parameters;
+        if (isNewWindow || opensOrCloses || hasOtherTerms) JudgeAll();
     }
 
     /// <summary>The senders with waiting transactions.</summary>
@@ -197,9 +200,9 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
         var next = account.Nonce;
         var nonce = transaction.Nonce;
         if (nonce < next) return new Refusal(RefusalReason.NonceStale, $"nonce {nonce} is used by another transaction, the next is {next}");
-        if (nonce - next >= parameters.MaxNonceAhead)
+        if (nonce - next >= Parameters.MaxNonceAhead)
         {
-            var ahead = $"nonce {nonce} is {nonce - next} ahead of the committed {next}, less than {parameters.MaxNonceAhead} is allowed";
+            var ahead = $"nonce {nonce} is {nonce - next} ahead of the committed {next}, less than {Parameters.MaxNonceAhead} is allowed";
             return new Refusal(RefusalReason.NonceTooFar, $"{ahead}: wait for commits");
         }
 
@@ -211,8 +214,8 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
 
         if (leaving.ContainsKey(transaction.Id))
             return new Refusal(RefusalReason.PoolFull, "the pool is dropping this transaction to make room: send it again shortly");
-        var quota = account.QuotaLeft(tip.NextHeight, parameters.QuotaWindowHeights, parameters.QuotaActions);
-        if (quota <= (uint)(queue?.Count ?? 0)) return InclusionRules.QuotaExceeded(tip.NextHeight, parameters);
+        var quota = account.QuotaLeft(tip.NextHeight, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
+        if (quota <= (uint)(queue?.Count ?? 0)) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
         var behind = queue?.RegistrationsBehind(nonce) ?? [];
         return transaction.Action is RegisterIdentity || behind.Count > 0 ? CheckShare(origin, behind) : null;
     }
@@ -225,10 +228,10 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
     {
         // A partition gives out its part of what the chain has left.
         var free = ((tip.RegistrationsLeft + PoolPartitions.Count - 1L) / PoolPartitions.Count) - space.Registrations - behind.Count;
-        if (free <= 0) return InclusionRules.RegistrationsExceeded(tip.NextHeight, parameters);
+        if (free <= 0) return InclusionRules.RegistrationsExceeded(tip.NextHeight, Parameters);
         if (origin.Length == 0 || !shares.HasHadItsShare(origin, free, behind.Count(waiting => waiting.Origin != origin))) return null;
-        var height = InclusionRules.NextWindow(tip.NextHeight, parameters);
-        var share = $"this address has had its share of the registrations that the chain takes per {parameters.QuotaWindowHeights} heights";
+        var height = InclusionRules.NextWindow(tip.NextHeight, Parameters);
+        var share = $"this address has had its share of the registrations that the chain takes per {Parameters.QuotaWindowHeights} heights";
         return new Refusal(RefusalReason.RegistrationsLimited, $"{share}: send again from height {height}");
     }
 
@@ -313,7 +316,7 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
     {
         space.TakeOut(queue);
         change();
-        queue.Judge(tip, parameters);
+        queue.Judge(tip, Parameters);
         space.PutBack(queue);
         if (queue.Count > 0) return;
         senders.Remove(queue.Sender);
@@ -336,7 +339,7 @@ public sealed partial class PoolCore(string chainId, ChainParameters parameters,
         }
     }
 
-    private ulong WindowOf(PoolTip at) => at.NextHeight / parameters.QuotaWindowHeights;
+    private ulong WindowOf(PoolTip at) => at.NextHeight / Parameters.QuotaWindowHeights;
 
     private void RememberExpired(in Hash256 id)
     {

@@ -5,7 +5,6 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
-using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;

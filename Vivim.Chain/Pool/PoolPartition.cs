@@ -7,7 +7,6 @@ using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -73,7 +72,6 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// <param name="Entries">Admitted transactions one by one, dropped ones by events.</param>
     private sealed record Recovered(
         string ChainId,
-        ChainParameters Parameters,
         PoolTip Tip,
         IReadOnlyDictionary<Did, AccountRecord> Accounts,
         IReadOnlyList<(object Entry, long SequenceNr)> Entries) : INoSerializationVerificationNeeded;
@@ -117,7 +115,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         recovered.TrimExcess();
         var senders = entries.Select(e => e.Entry).OfType<Transaction>().Select(t => t.Sender).Distinct().ToList();
         settings.Ledger
-            .Read(ledger => new Recovered(ledger.Tip.ChainId, ledger.Tip.System.Parameters, PoolTip.Of(ledger), Accounts(ledger, senders), entries))
+            .Read(ledger => new Recovered(ledger.Tip.ChainId, PoolTip.Of(ledger), Accounts(ledger, senders), entries))
             .PipeTo(Self, failure: e => new ReadFailed(e));
     }
 
@@ -128,7 +126,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private void Start(Recovered state)
     {
         chainId = state.ChainId;
-        core = new PoolCore(chainId, state.Parameters, settings.Limits, state.Tip);
+        core = new PoolCore(chainId, settings.Limits, state.Tip);
         foreach (var (entry, sequenceNr) in state.Entries)
         {
             if (entry is Transaction transaction) core.Recover(transaction, state.Accounts[transaction.Sender], sequenceNr);
@@ -198,7 +196,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private void OnCommitted(BlockCommitted block)
     {
         var isNext = block.Tip.Height <= core.Height + 1;
-        core.OnCommitted(new PoolTip(block.Tip.Height, block.RegistrationsLeft, block.Tip.Validators), block.NextNonces);
+        core.OnCommitted(new PoolTip(BlockTerms.After(block.Tip), block.RegistrationsLeft, block.Tip.Validators), block.NextNonces);
+        dropped.AddRange(core.DropUnpaid());
+        if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();
         followed.RemoveGone(core);
         CheckAgain();

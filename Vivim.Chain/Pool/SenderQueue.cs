@@ -158,7 +158,7 @@ internal sealed class SenderQueue
     private static RefusalReason? Blocks(WaitingTransaction waiting, PoolTip tip) => waiting.Transaction.Action switch
     {
         RegisterIdentity when tip.RegistrationsLeft == 0 => RefusalReason.RegistrationsExceeded,
-        AuthorityAction when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 => RefusalReason.NotAnAuthority,
+        not RegisterIdentity when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 => RefusalReason.NotAnAuthority,
         _ => null,
     };
 

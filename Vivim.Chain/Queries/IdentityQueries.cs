@@ -12,7 +12,8 @@ public sealed record FoundIdentity(Did? Did, IdentityRecord? Record);
 
 /// <summary>An account, and the actions that the next block would allow it.</summary>
 /// <param name="QuotaRenewsAt">The first height of the next quota window.</param>
-public sealed record FoundAccount(AccountRecord Record, uint QuotaLeft, ulong QuotaRenewsAt);
+/// <param name="InvitedBy">Of a did:key, in the latest state; null where nobody has invited it.</param>
+public sealed record FoundAccount(AccountRecord Record, uint QuotaLeft, ulong QuotaRenewsAt, Did? InvitedBy);
 
 /// <summary>Reads identities and accounts. With a proof, each query may be refused with NOT_YET_CERTIFIED.</summary>
 public sealed class IdentityQueries(StateReads reads)
@@ -41,6 +42,7 @@ public sealed class IdentityQueries(StateReads reads)
         var account = state.Get(StateKey.Account(did)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
         var (next, parameters) = (state.Tip.Height + 1, state.Tip.System.Parameters);
         var left = account.QuotaLeft(next, parameters.QuotaWindowHeights, parameters.QuotaActions);
-        return new FoundAccount(account, left, InclusionRules.NextWindow(next, parameters));
+        var inviter = did.Method == DidMethod.Key ? SenderState.InviterOf(state.Unproven, did.Key) : null;
+        return new FoundAccount(account, left, InclusionRules.NextWindow(next, parameters), inviter);
     }
 }

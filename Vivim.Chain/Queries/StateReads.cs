@@ -39,6 +39,9 @@ internal sealed class StateView(NodeLedger ledger, bool prove)
 
     public ChainTip Tip => ledger.Tip;
 
+    /// <summary>The latest state, for what an answer tells beside its proof.</summary>
+    public IStateReader Unproven => ledger.State;
+
     public byte[]? Get(byte[] key)
     {
         keys.Add(key);

@@ -11,7 +11,8 @@ namespace Vivim.Chain.Queries;
 
 /// <summary>What the ledger says of itself.</summary>
 /// <param name="CertifiedHeight">The height whose state can be proven; null before the first block, as its root is.</param>
-public sealed record LedgerStatus(ChainTip Tip, ulong? CertifiedHeight, Hash256? CertifiedRoot, long StateKeys);
+/// <param name="NextRulesHeight">Where the next rules-version begins; null where that is not decided.</param>
+public sealed record LedgerStatus(ChainTip Tip, ulong? CertifiedHeight, Hash256? CertifiedRoot, long StateKeys, ulong? NextRulesHeight);
 
 /// <summary>Where a node is.</summary>
 /// <param name="Ledger">The ledger's last answer; null where it has never answered.</param>
@@ -51,7 +52,8 @@ public sealed class StatusQuery
         return new ChainStatus(oldest, newest, own, await syncing, counts.Sum(count => count.Count), PoolPartitions.Count - counts.Count);
     }
 
-    private static LedgerStatus Describe(NodeLedger ledger) => new(ledger.Tip, ledger.CertifiedHeight, ledger.CertifiedRoot, ledger.KeyCount);
+    private static LedgerStatus Describe(NodeLedger ledger) =>
+        new(ledger.Tip, ledger.CertifiedHeight, ledger.CertifiedRoot, ledger.KeyCount, ExecutionRules.NextActivation(ledger.State));
 
     /// <summary>An actor's answer; null where there is none in time.</summary>
     private static async Task<T?> InTime<T>(Func<CancellationToken, Task<T>> ask)

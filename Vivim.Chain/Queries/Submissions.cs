@@ -10,21 +10,25 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Queries;
 
 /// <summary>Brings transactions to their pool partitions, and the outcomes back.</summary>
-public sealed class Submissions(GenesisFile genesis, PoolRoute pool, HeightSignal heights, KnownHeights known, AcceptedTransactions accepted)
+public sealed class Submissions(
+    string chainId, Func<ChainParameters> present, PoolRoute pool, HeightSignal heights, KnownHeights known, AcceptedTransactions accepted)
 {
     /// <summary>The most transactions of one call.</summary>
     public const int MaxBatch = SubmitTransactions.MaxTransactions;
 
     /// <summary>Refusals that the next block may take back: the sender may have it from another node already.</summary>
     private static readonly HashSet<RefusalReason> EarlyReasons =
-        [RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.ExpiryTooFar, RefusalReason.NonceTooFar];
+    [
+        RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.ExpiryTooFar, RefusalReason.NonceTooFar,
+        RefusalReason.RegistrationUnpaid,
+    ];
 
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>The time to the next window of quota and registrations, at the fastest pace of blocks.</summary>
     public TimeSpan UntilNextWindow()
     {
-        var parameters = genesis.Parameters;
+        var parameters = present();
         var next = heights.Current + 1;
         return TimeSpan.FromMilliseconds((InclusionRules.NextWindow(next, parameters) - next) * (double)parameters.BlockIntervalMs);
     }
@@ -41,7 +45,7 @@ public sealed class Submissions(GenesisFile genesis, PoolRoute pool, HeightSigna
         foreach (var (index, envelope) in envelopes.Index())
         {
             if (Transaction.TryDecode(envelope, out var transaction, out var refusal)) decoded.Add((index, transaction));
-            else outcomes[index] = new SubmitOutcome(envelope.IdOn(genesis.ChainId), null, refusal);
+            else outcomes[index] = new SubmitOutcome(envelope.IdOn(chainId), null, refusal);
         }
 
         await Task.WhenAll(decoded.GroupBy(item => PoolPartitions.Of(item.Transaction.Sender)).Select(async group =>

@@ -1,4 +1,5 @@
 using Vivim.Chain.Drops;
+using Vivim.Chain.Sync;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol.Peers;
 

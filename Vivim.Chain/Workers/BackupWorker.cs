@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Chain.Workers;
 

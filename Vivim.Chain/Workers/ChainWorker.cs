@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
-using Vivim.Chain.BlockMaking;
-using Vivim.Protocol.Consensus;
 
 namespace Vivim.Chain.Workers;
 

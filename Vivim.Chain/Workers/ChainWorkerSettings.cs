@@ -1,7 +1,5 @@
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
-using Vivim.Chain.BlockMaking;
-using Vivim.Protocol.Consensus;
 
 namespace Vivim.Chain.Workers;
 

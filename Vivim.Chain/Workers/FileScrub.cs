@@ -1,5 +1,4 @@
 using Vivim.Ledger.Storage;
-using Vivim.Protocol.Consensus;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Chain.Workers;

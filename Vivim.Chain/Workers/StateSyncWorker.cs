@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;

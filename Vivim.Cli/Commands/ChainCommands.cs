@@ -33,6 +33,8 @@ internal static class ChainCommands
             catchUpMs = status.CatchUpMs,
             timeAheadMs = status.TimeAheadMs,
             rulesVersion = status.RulesVersion,
+            nextRulesHeight = status.NextRulesHeight,
+            workBits = status.WorkBits,
             oldestHeight = status.OldestHeight,
             validators = status.Validators,
             stateKeys = status.StateKeys,
@@ -44,7 +46,8 @@ internal static class ChainCommands
             ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"), ("health", Health(status)), ("chain", status.ChainId), ("genesis", status.GenesisHash),
             ("height", $"{status.Height} ({Time(status.BlockTime)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
             ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"), ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
-            ("rules", $"version {status.RulesVersion}"), ("validators", status.Validators), ("state", $"{status.StateKeys} keys"), ("oldest height", status.OldestHeight));
+            ("rules", $"version {status.RulesVersion}{(status.NextRulesHeight > 0 ? $", the next from height {status.NextRulesHeight}" : "")}"),
+            ("validators", status.Validators), ("state", $"{status.StateKeys} keys"), ("oldest height", status.OldestHeight));
         return ExitCodes.Success;
     });
 

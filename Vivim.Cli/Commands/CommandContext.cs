@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
-using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;

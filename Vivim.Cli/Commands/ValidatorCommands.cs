@@ -1,12 +1,11 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
-using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim validators list|propose|approve</c>: who decides blocks, and how the authorities change that.</summary>
+/// <summary><c>vivim validators list|propose|approve|activate-rules</c>: who decides blocks, and how the authorities change that.</summary>
 internal static class ValidatorCommands
 {
     public static Command Build(CommandRunner vivim)
@@ -16,7 +15,7 @@ internal static class ValidatorCommands
             Show(context.Terminal, await context.Client.ListValidatorsAsync(cancellationToken));
             return ExitCodes.Success;
         });
-        return new Command("validators", "The validators and their authorities") { list, Propose(vivim), Approve(vivim) };
+        return new Command("validators", "The validators and their authorities") { list, Propose(vivim), Approve(vivim), ActivateRules(vivim) };
     }
 
     private static Command Propose(CommandRunner vivim)
@@ -54,6 +53,26 @@ internal static class ValidatorCommands
         });
     }
 
+    private static Command ActivateRules(CommandRunner vivim)
+    {
+        var version = new Argument<uint>("VERSION") { Description = "The next rules-version" };
+        var from = new Option<ulong>("--height") { Description = "The first height under these rules", HelpName = "N", Required = true };
+        var command = new Command("activate-rules", "Agree, with a validator's key, to new rules from a height on") { version, from };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            var (rulesVersion, fromHeight) = (context.Arguments.GetValue(version), context.Arguments.GetValue(from));
+            await context.Client.As(key).ActivateRulesAsync(rulesVersion, fromHeight, cancellationToken);
+            var status = await context.Client.GetStatusAsync(cancellationToken);
+            var isDecided = status.NextRulesHeight == fromHeight || status.RulesVersion == rulesVersion;
+            context.Terminal.Show(
+                new { rulesVersion, fromHeight, isDecided },
+                ("rules", $"version {rulesVersion} from height {fromHeight}"),
+                ("decided", isDecided ? "yes: a node without these rules ends there" : "not yet: more validators must give this command"));
+            return ExitCodes.Success;
+        });
+    }
+
     private static void Show(Terminal terminal, V1.ListValidatorsResponse answer)
     {
         var view = new
@@ -87,7 +106,8 @@ internal static class ValidatorCommands
         });
     }
 
-    private static Did ParseKey(string text, System.CommandLine.Parsing.ArgumentResult result)
+    /// <summary>Reads an argument that must be a did:key.</summary>
+    public static Did ParseKey(string text, System.CommandLine.Parsing.ArgumentResult result)
     {
         if (Did.TryParse(text, out var did) && did.Method == DidMethod.Key) return did;
         result.AddError($"'{text}' is not a did:key (Ed25519)");

@@ -67,6 +67,8 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
     private async Task<Registrations> RegisterAsync(GenesisFile genesis, LoadProgress report, CancellationToken cancellationToken)
     {
         var status = await client.GetStatusAsync(cancellationToken);
+        if (status.WorkBits > 0)
+            throw new CommandFailedException("REGISTRATION_UNPAID", "a load needs a chain whose genesis.registration-work-bits is 0");
         var everybody = Enumerable.Repeat(true, people.Count).ToArray();
         var identities = await QueryAsync("identities", everybody, async (p, ct) => await client.GetIdentityAsync(people.DidOf(p), ct), report, cancellationToken);
         var registered = identities.Select(i => i!.Found).ToArray();

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Vivim.Cli.Demo;
 
 namespace Vivim.Cli.Output;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Supervision;
-using Vivim.Gateway.Callers;
 
 namespace Vivim.Gateway.Clustering;
 

@@ -4,7 +4,6 @@ using Vivim.Actors.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
 

@@ -13,12 +13,13 @@ internal readonly record struct Frame(byte Type, byte Flags, int Stream, int Len
 }
 
 /// <summary>Finds the frames in one direction of an HTTP/2 connection, wherever its bytes are cut.</summary>
-/// <param name="bytesToSkip">What comes before the first frame.</param>
-internal sealed class FrameScanner(int bytesToSkip)
+/// <param name="prefaceBytes">What comes before the first frame.</param>
+internal sealed class FrameScanner(int prefaceBytes)
 {
     private const int HeaderBytes = 9, IncrementBytes = 4;
 
     private readonly byte[] head = new byte[HeaderBytes + IncrementBytes];
+    private int bytesToSkip = prefaceBytes;
     private int filled;
 
     private int Length => (int)(BinaryPrimitives.ReadUInt32BigEndian(head) >> 8);

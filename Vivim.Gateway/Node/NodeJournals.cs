@@ -3,7 +3,6 @@ using Akka.Persistence.Sql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
-using Vivim.Ledger.Storage;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;

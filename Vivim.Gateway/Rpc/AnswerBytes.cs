@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Vivim.Gateway.Limits;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Rpc;
 

@@ -4,9 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
-using Vivim.Gateway.Node;
 using Vivim.Protocol;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;

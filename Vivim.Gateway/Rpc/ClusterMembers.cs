@@ -1,5 +1,4 @@
 using Akka.Cluster;
-using Grpc.Core;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

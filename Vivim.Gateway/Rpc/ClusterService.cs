@@ -4,7 +4,6 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

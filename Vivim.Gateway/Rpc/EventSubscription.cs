@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
-using Grpc.Core;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;

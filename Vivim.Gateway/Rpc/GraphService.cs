@@ -2,7 +2,6 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

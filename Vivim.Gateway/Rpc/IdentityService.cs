@@ -2,8 +2,6 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
-using Vivim.Gateway.Node;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
@@ -37,6 +35,7 @@ internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Ident
             Nonce = account.Record.Nonce,
             QuotaLeft = account.QuotaLeft,
             QuotaRenewsAt = account.QuotaRenewsAt,
+            InvitedBy = account.InvitedBy?.ToString() ?? "",
             Followers = account.Record.Followers,
             Following = account.Record.Following,
             Height = height,

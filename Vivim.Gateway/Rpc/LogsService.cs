@@ -3,7 +3,6 @@ using Vivim.Actors.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Ledger.Storage;
-using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -28,6 +27,9 @@ internal static class Messages
         Actor = e.Actor.ToString(),
         Subject = e.Subject.ToString(),
         TransactionId = e.TransactionId.ToString(),
+        Target = e.Detail?.Target is { IsZero: false } target ? target.ToString() : "",
+        Amount = e.Detail?.Amount ?? 0,
+        Extra = e.Detail?.Extra ?? 0,
     };
 
     /// <summary>A block as it is stored: whoever asks decodes it, so that an answer costs the node its stored size.</summary>

@@ -4,7 +4,6 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;

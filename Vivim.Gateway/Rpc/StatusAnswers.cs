@@ -1,11 +1,8 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Vivim.Actors.Parts;
-using Vivim.Chain.Ledger;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Health;
-using Vivim.Gateway.Node;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
@@ -57,6 +54,9 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         CertifiedHeight = ledger.CertifiedHeight ?? 0,
         CertifiedStateRoot = ledger.CertifiedRoot?.ToString() ?? "",
         RulesVersion = ledger.Tip.System.RulesVersion,
+        NextRulesHeight = ledger.NextRulesHeight ?? 0,
+        WorkBits = ledger.Tip.System.Work.Bits(ledger.Tip.System.Parameters),
+        WorkAnchor = ledger.Tip.System.Work.Anchor is { IsZero: false } anchor ? anchor.ToString() : "",
         Validators = (uint)ledger.Tip.Validators.Count,
         StateKeys = (ulong)ledger.StateKeys,
         TimeAheadMs = (long)ledger.Tip.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalMilliseconds,

@@ -4,7 +4,6 @@ using Akka.Streams.Dsl;
 using Grpc.Core;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Gateway.Node;
 using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;

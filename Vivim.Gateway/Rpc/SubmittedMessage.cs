@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
-using Vivim.Ledger.Execution;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 

@@ -5,7 +5,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

@@ -6,7 +6,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Callers;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

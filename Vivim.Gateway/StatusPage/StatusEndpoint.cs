@@ -1,12 +1,9 @@
-using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
-using Vivim.Gateway.Node;
-using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.StatusPage;

@@ -8,7 +8,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Clustering;
-using Vivim.Gateway.Node;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 

@@ -6,7 +6,6 @@ using OpenTelemetry.Trace;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Telemetry;
 using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
 
 namespace Vivim.Gateway.Telemetry;
 

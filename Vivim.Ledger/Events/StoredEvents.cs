@@ -10,7 +10,7 @@ public static class StoredEvents
     /// <summary>As they are kept.</summary>
     public static byte[] Encode(IReadOnlyList<LedgerEvent> events)
     {
-        var writer = new CanonicalWriter(events.Count * LedgerEvent.Size);
+        var writer = new CanonicalWriter(events.Count * LedgerEvent.DetailedSize);
         foreach (var happened in events) happened.Encode(writer);
         return writer.ToArray();
     }
@@ -20,20 +20,20 @@ public static class StoredEvents
     public static IReadOnlyList<LedgerEvent> Decode(ReadOnlySpan<byte> stored)
     {
         var reader = new CanonicalReader(stored);
-        var events = new LedgerEvent[stored.Length / LedgerEvent.Size];
+        var events = new LedgerEvent[Count(stored)];
         for (var i = 0; i < events.Length; i++) events[i] = LedgerEvent.Decode(ref reader);
         reader.End();
         return events;
     }
 
     /// <summary>How many there are.</summary>
-    public static int Count(ReadOnlySpan<byte> stored) => stored.Length / LedgerEvent.Size;
+    public static int Count(ReadOnlySpan<byte> stored) => stored.Length / LedgerEvent.SizeAt(stored);
 
     /// <summary>The one at an index.</summary>
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
     public static LedgerEvent At(ReadOnlySpan<byte> stored, int index)
     {
-        var reader = new CanonicalReader(stored.Slice(index * LedgerEvent.Size, LedgerEvent.Size));
+        var reader = new CanonicalReader(stored[(index * LedgerEvent.SizeAt(stored))..]);
         return LedgerEvent.Decode(ref reader);
     }
 
@@ -41,7 +41,7 @@ public static class StoredEvents
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
     public static (LedgerEventType Type, Did Actor) KindAt(ReadOnlySpan<byte> stored, int index)
     {
-        var reader = new CanonicalReader(stored.Slice(index * LedgerEvent.Size, LedgerEvent.Size));
+        var reader = new CanonicalReader(stored[(index * LedgerEvent.SizeAt(stored))..]);
         return LedgerEvent.DecodeKind(ref reader);
     }
 }

@@ -1,5 +1,7 @@
+using Vivim.Ledger.Execution.Actions;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -12,17 +14,35 @@ namespace Vivim.Ledger.Execution;
 public sealed class BlockEffects
 {
     private readonly ChainTip tip;
+    private readonly Block block;
     private readonly List<LedgerEvent> events = [];
 
     /// <param name="parent">The state after the tip, on which the block stands.</param>
-    public BlockEffects(IStateReader parent, ChainTip tip)
+    public BlockEffects(IStateReader parent, ChainTip tip, Block block)
     {
         this.tip = tip;
+        this.block = block;
+        Rules = tip.Rules();
         State = new WriteSet(parent);
         Scheduled = tip.NextValidators;
     }
 
     public ulong Height => tip.Height + 1;
+
+    /// <summary>The rules of this height.</summary>
+    public ExecutionRules Rules { get; }
+
+    /// <summary>The block's time, in milliseconds since 1970 (UTC).</summary>
+    public long Time => block.Header.Time;
+
+    /// <summary>Who has signed the parent, by the certificate in this block. The certificates that nodes hold themselves differ.</summary>
+    public IEnumerable<Validator> ParentSigners =>
+        block.ParentCertificate?.Signatures.Select(signature => tip.LastValidators[signature.ValidatorIndex]) ?? [];
+
+    /// <summary>The sets of validators before this block's that evidence can still need.</summary>
+    public int NeededSets => tip.System.Schedule.CountSince(OldestEvidence);
+
+    private ulong OldestEvidence => Height - Math.Min(Height, Parameters.MaxEvidenceAge);
 
     public ChainParameters Parameters => tip.System.Parameters;
 
@@ -36,10 +56,29 @@ public sealed class BlockEffects
 
     public IReadOnlyList<LedgerEvent> Events => events;
 
-    /// <summary>Adds an event, numbered on.</summary>
-    public LedgerEvent Emit(LedgerEventType type, in Did actor, in Did subject, in Hash256 id)
+    /// <summary>Runs an action, or a part of one. Where it fails it leaves no trace in state, events or validators. Attempts nest.</summary>
+    public ReceiptCode Attempt(Func<ReceiptCode> act)
     {
-        var happened = new LedgerEvent(Height, (uint)events.Count, type, actor, subject, id);
+        var (writes, emitted, scheduled) = (State.Writes, events.Count, Scheduled);
+        var code = act();
+        if (code == ReceiptCode.Ok) return code;
+        State.UndoTo(writes);
+        events.RemoveRange(emitted, events.Count - emitted);
+        Scheduled = scheduled;
+        return code;
+    }
+
+    /// <summary>Changes an account, which is empty where there is none.</summary>
+    public void ChangeAccount(in Did did, Func<AccountRecord, AccountRecord> change)
+    {
+        var key = StateKey.Account(did);
+        State.Set(key, change(State.Get(key) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty).ToBytes());
+    }
+
+    /// <summary>Adds an event, numbered on. It has its detail where the rules have details.</summary>
+    public LedgerEvent Emit(LedgerEventType type, in Did actor, in Did subject, in Hash256 id, in EventDetail detail = default)
+    {
+        var happened = new LedgerEvent(Height, (uint)events.Count, type, actor, subject, id) { Detail = Rules.HasEventDetails ? detail : null };
         events.Add(happened);
         return happened;
     }
@@ -56,13 +95,15 @@ public sealed class BlockEffects
     /// <summary>Makes a set that <see cref="Change"/> has given the one of <see cref="Height"/> + 2.</summary>
     public void Schedule(ValidatorSet validators) => Scheduled = validators;
 
-    /// <summary>Writes the changed validators; to be called once, after everything else.</summary>
+    /// <summary>Does what is due at the end of the block; to be called once, after everything else.</summary>
     public void Finish()
     {
+        ActivateRulesRule.Finish(this);
+        WorkBook.Finish(this, tip.BlockId);
         if (Scheduled.Hash == tip.NextValidators.Hash) return;
         var schedule = tip.System.Schedule;
         var rotation = schedule.ProposersAfter(Height, tip.Proposers).Change(Scheduled);
-        var oldest = Height - Math.Min(Height, Parameters.MaxEvidenceAge);
-        foreach (var (key, value) in schedule.With(Height + 2, rotation, oldest).ChangesFrom(schedule)) State.Set(key, value);
+        var next = schedule.With(Height + 2, rotation, OldestEvidence, Rules.MaxValidatorSets);
+        foreach (var (key, value) in next.ChangesFrom(schedule)) State.Set(key, value);
     }
 }

@@ -13,7 +13,7 @@ public sealed record ExecutionResult(IReadOnlyDictionary<byte[], byte[]?> Change
     public Hash256 ReceiptRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Receipts, Receipt.Size, static (r, w) => r.Encode(w)));
 
     /// <summary>RFC 6962 root over the events' encodings.</summary>
-    public Hash256 EventRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Events, LedgerEvent.Size, static (e, w) => e.Encode(w)));
+    public Hash256 EventRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w)));
 }
 
 /// <summary>Executes a decided block: its evidence, then its transactions.</summary>
@@ -25,9 +25,9 @@ public static class BlockExecution
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules.</exception>
     public static ExecutionResult Execute(IStateReader parent, ChainTip tip, Block block, IReadOnlyList<Transaction> transactions)
     {
-        var rules = ExecutionRules.For(tip.System.RulesVersion, tip.Height + 1);
-        var effects = new BlockEffects(parent, tip);
-        foreach (var evidence in block.Evidence) rules.Punish(evidence, effects);
+        var rules = tip.Rules();
+        var effects = new BlockEffects(parent, tip, block);
+        foreach (var evidence in block.Evidence) Punishment.Apply(evidence, effects);
         var receipts = new Receipt[transactions.Count];
         for (var i = 0; i < receipts.Length; i++)
         {

@@ -23,7 +23,7 @@ public static class BlockValidity
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of the block's height, so it cannot tell.</exception>
     public static IReadOnlyList<Transaction> Check(Block block, ChainTip tip, IStateReader parent, ISignatureScheme scheme, Func<TransactionEnvelope, bool> isKnownValid)
     {
-        ExecutionRules.For(tip.System.RulesVersion, tip.Height + 1);
+        tip.Rules();
         CheckHeader(block, tip);
         CheckParentCertificate(block.ParentCertificate, tip, scheme);
         EvidenceRules.Check(block.Evidence, tip, parent, scheme);
@@ -57,7 +57,7 @@ public static class BlockValidity
 
     private static List<Transaction> CheckInclusion(Block block, ChainTip tip, IStateReader parent)
     {
-        var rules = new InclusionRules(parent, tip.ChainId, block.Header.Height, tip.System.Parameters, tip.Validators);
+        var rules = new InclusionRules(parent, tip);
         var transactions = new List<Transaction>(block.Transactions.Count);
         foreach (var envelope in block.Transactions)
         {

@@ -29,6 +29,10 @@ public sealed record ChainTip(
     /// <summary>The validators of <see cref="Height"/>, who have signed <see cref="Certificate"/>; those of the genesis before the first block.</summary>
     public ValidatorSet LastValidators => System.Schedule.At(Math.Max(1, Height))!;
 
+    /// <summary>The rules of the next height.</summary>
+    /// <exception cref="RulesVersionUnknownException">This program lacks them.</exception>
+    public ExecutionRules Rules() => ExecutionRules.For(System.RulesVersion, Height + 1);
+
     /// <summary>The tip of a chain without blocks.</summary>
     public static ChainTip Of(GenesisFile genesis, Hash256 stateRoot, IStateReader state)
     {

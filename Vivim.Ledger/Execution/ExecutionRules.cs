@@ -1,29 +1,94 @@
+using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.State;
+using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Execution;
 
 /// <summary>The chain asks for rules that this program does not have. Upgrade the program.</summary>
-public sealed class RulesVersionUnknownException(uint version, ulong height)
-    : Exception($"height {height} needs rules-version {version}, this program knows {ExecutionRules.Newest}: upgrade it")
+public sealed class RulesVersionUnknownException(uint version, ulong height, uint newest)
+    : Exception($"height {height} needs rules-version {version}, this program knows {newest}: upgrade it")
 {
     public uint Version { get; } = version;
 }
 
-/// <summary>The execution of transactions under one rules-version. Deterministic: integers only, no clock, no unordered iteration.</summary>
-public abstract class ExecutionRules
+/// <summary>One row of the table of rules (docs/spec/rules.md). Deterministic: integers only, no clock, no unordered iteration.</summary>
+public sealed record ExecutionRules
 {
-    /// <summary>The newest version this program knows.</summary>
-    public const uint Newest = 1;
+    /// <summary>The newest version that this program has. New chains start with it.</summary>
+    public const uint Newest = 2;
+
+    private static readonly ExecutionRules Version1 = new()
+    {
+        Version = 1,
+        Actions =
+        [
+            new FollowRule(), new UnfollowRule(), new RegisterIdentityRule(), new ProposeValidatorChangeRule(),
+            new ApproveValidatorChangeRule(), new ActivateRulesRule(),
+        ],
+        MaxValidatorSets = 64,
+        MaxSetsByAuthorities = int.MaxValue,
+    };
+
+    private static readonly ExecutionRules Version2 = Version1 with
+    {
+        Version = 2,
+        Actions = [.. Version1.Actions, new PaidRegistrationRule(), new InviteRule()],
+        HasEventDetails = true,
+        PursuesFormerValidators = true,
+        MaxValidatorSets = ValidatorSchedule.MaxEntries,
+        MaxSetsByAuthorities = ValidatorSchedule.MaxEntries - ValidatorSet.MaxValidators,
+    };
+
+    private static readonly ExecutionRules[] Table = [Version1, Version2];
+
+    private ExecutionRules()
+    {
+    }
+
+    /// <summary>As headers name it.</summary>
+    public uint Version { get; private init; }
+
+    /// <summary>Whether validators keep evidence against a validator that has left the set.</summary>
+    public bool PursuesFormerValidators { get; private init; }
+
+    internal bool HasEventDetails { get; private init; }
+
+    /// <summary>The sets of validators that the state keeps.</summary>
+    internal int MaxValidatorSets { get; private init; }
+
+    /// <summary>While evidence can need so many sets, the authorities make no other: they could push the sets of their offences out.</summary>
+    internal int MaxSetsByAuthorities { get; private init; }
+
+    private ActionRule[] Actions { get; init; } = [];
 
     /// <summary>The rules in force at a height.</summary>
+    /// <param name="newest">Lower than <see cref="Newest"/> to act as an older program.</param>
     /// <exception cref="RulesVersionUnknownException">This program does not have them.</exception>
-    public static ExecutionRules For(uint version, ulong height) => version == 1 ? new RulesV1() : throw new RulesVersionUnknownException(version, height);
+    public static ExecutionRules For(uint version, ulong height, uint newest = Newest) =>
+        version >= 1 && version <= newest ? Table[version - 1] : throw new RulesVersionUnknownException(version, height, newest);
+
+    /// <summary>The height from which the next version is in force; null where the authorities have decided on none.</summary>
+    public static ulong? NextActivation(IStateReader state) => state.Get(StateKey.Activation) is { } at ? new CanonicalReader(at).U64() : null;
 
     /// <summary>Executes one included transaction: charges nonce and quota, then acts or fails with a receipt code.</summary>
-    public abstract ReceiptCode Execute(Transaction transaction, BlockEffects block);
+    public ReceiptCode Execute(Transaction transaction, BlockEffects block)
+    {
+        var rule = Invariant.Present(RuleOf(transaction.Action), "a block includes only the actions of its rules");
+        var window = block.Height / block.Parameters.QuotaWindowHeights;
+        block.ChangeAccount(transaction.Sender, account => account with
+        {
+            Nonce = account.Nonce + 1,
+            QuotaWindow = window,
+            QuotaUsed = account.QuotaWindow == window ? account.QuotaUsed + 1 : 1,
+        });
+        rule.Charge(transaction, block);
+        return block.Attempt(() => rule.Execute(transaction, block));
+    }
 
-    /// <summary>Does to an equivocator what the rules say.</summary>
-    /// <param name="evidence">May be included in the block.</param>
-    public abstract void Punish(Evidence evidence, BlockEffects block);
+    /// <summary>Null for an action that these rules lack.</summary>
+    internal ActionRule? RuleOf(TransactionAction action) => Array.Find(Actions, rule => rule.Action == action.GetType());
 }

@@ -13,10 +13,12 @@ public static class GenesisState
     {
         var parameters = new CanonicalWriter();
         genesis.Parameters.Encode(parameters);
-        return new Dictionary<byte[], byte[]?>(ValidatorSchedule.Of(genesis.ValidatorSet).ChangesFrom(before: null), KeyComparer.Instance)
+        var state = new Dictionary<byte[], byte[]?>(ValidatorSchedule.Of(genesis.ValidatorSet).ChangesFrom(before: null), KeyComparer.Instance)
         {
             [StateKey.RulesVersion] = new CanonicalWriter().U32(genesis.RulesVersion).ToArray(),
             [StateKey.Parameters] = parameters.ToArray(),
         };
+        if (genesis.Parameters.RegistrationWorkBits > 0) state[StateKey.Work] = new WorkBook(genesis.Hash, genesis.Hash, 0).ToBytes();
+        return state;
     }
 }

@@ -1,5 +1,6 @@
 using Vivim.Ledger.State;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -10,13 +11,32 @@ namespace Vivim.Ledger.Execution;
 /// <summary>What the rules need to know of a sender: the account, the key that may sign, null when nobody is registered there, and whether it is an authority's.</summary>
 public readonly record struct SenderState(AccountRecord Account, PublicKey? SigningKey, bool IsAuthority)
 {
+    /// <summary>Who has invited this did:key; null where nobody has.</summary>
+    public Did? InvitedBy { get; init; }
+
     /// <param name="authorities">The validators of the height that is to include what is sent.</param>
     public static SenderState Read(IStateReader state, in Did sender, ValidatorSet authorities)
     {
         var account = state.Get(StateKey.Account(sender)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
-        if (sender.Method == DidMethod.Key) return new SenderState(account, sender.Key, authorities.IndexOf(sender.Key) >= 0);
+        if (sender.Method == DidMethod.Key)
+            return new SenderState(account, sender.Key, authorities.IndexOf(sender.Key) >= 0) { InvitedBy = InviterOf(state, sender.Key) };
         return new SenderState(account, state.Get(StateKey.Identity(sender)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null, IsAuthority: false);
     }
+
+    /// <summary>Who has invited a key; null where nobody has.</summary>
+    public static Did? InviterOf(IStateReader state, in PublicKey key)
+    {
+        var reader = new CanonicalReader(state.Get(StateKey.Invitation(key)));
+        return reader.Remaining == 0 ? null : Did.Decode(ref reader);
+    }
+}
+
+/// <summary>What a block at a height asks of each transaction.</summary>
+public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParameters Parameters, WorkBook Work)
+{
+    /// <summary>The terms of the block after a tip.</summary>
+    /// <exception cref="RulesVersionUnknownException">This program lacks its rules.</exception>
+    public static BlockTerms After(ChainTip tip) => new(tip.Height + 1, tip.Rules(), tip.System.Parameters, tip.System.Work);
 }
 
 /// <summary>
@@ -24,45 +44,30 @@ public readonly record struct SenderState(AccountRecord Account, PublicKey? Sign
 /// never by executing (DESIGN §5). The block maker selects with it and every validator checks with it, so they cannot differ.
 /// Signatures are not looked at here.
 /// </summary>
-public sealed class InclusionRules
+/// <param name="parent">The state after the tip.</param>
+public sealed class InclusionRules(IStateReader parent, ChainTip tip)
 {
     private readonly Dictionary<Did, Sender> senders = [];
-    private readonly IStateReader parent;
-    private readonly string chainId;
-    private readonly ulong height;
-    private readonly ChainParameters parameters;
-    private readonly ValidatorSet authorities;
-    private uint registrationsLeft;
-
-    /// <param name="parent">The state after the parent block.</param>
-    /// <param name="height">The height of the block to be.</param>
-    /// <param name="authorities">The validators of that height.</param>
-    public InclusionRules(IStateReader parent, string chainId, ulong height, ChainParameters parameters, ValidatorSet authorities)
-    {
-        this.authorities = authorities;
-        this.parent = parent;
-        this.chainId = chainId;
-        this.height = height;
-        this.parameters = parameters;
-        registrationsLeft = RegistrationCount.Read(parent).LeftAt(height, parameters);
-    }
+    private BlockTerms terms = BlockTerms.After(tip);
+    private uint registrationsLeft = RegistrationCount.Read(parent).LeftAt(tip.Height + 1, tip.System.Parameters);
 
     private sealed record Sender(SenderState State, ulong NextNonce, uint QuotaLeft);
 
     /// <summary>
     /// The checks that do not depend on other waiting transactions; the pool makes them too.
     /// </summary>
-    /// <param name="nextHeight">The lowest height that could include the transaction.</param>
-    public static Refusal? CheckAlone(Transaction transaction, SenderState sender, string chainId, ulong nextHeight, ChainParameters parameters)
+    /// <param name="terms">Of the lowest height that could include the transaction.</param>
+    public static Refusal? CheckAlone(Transaction transaction, SenderState sender, string chainId, BlockTerms terms)
     {
+        var (nextHeight, rules, parameters, _) = terms;
         if (transaction.ChainId != chainId) return new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'");
         if (transaction.Envelope.Body.Length > parameters.MaxTransactionBytes) return new Refusal(RefusalReason.TooLarge, $"the body has {transaction.Envelope.Body.Length} bytes, at most {parameters.MaxTransactionBytes} are allowed");
-        if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, "rules-version 1 takes no fee: set it to 0");
+        if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, $"rules-version {rules.Version} takes no fee: set it to 0");
         if (transaction.ExpiryHeight < nextHeight) return new Refusal(RefusalReason.Expired, $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
         if (transaction.ExpiryHeight - nextHeight > parameters.MaxExpiryAhead) return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {nextHeight + parameters.MaxExpiryAhead} is allowed");
-        if (transaction.Action is AuthorityAction && !sender.IsAuthority) return new Refusal(RefusalReason.NotAnAuthority, $"{transaction.Sender} is not the did:key of a current validator: only those change the validators");
-        if (transaction.Sender.Method == DidMethod.Key && transaction.Action is not (RegisterIdentity or AuthorityAction)) return new Refusal(RefusalReason.SenderUnknown, "a did:key may only register, or act as an authority: register, then send as the did:vivim");
-        if (transaction.Sender.Method == DidMethod.Vivim && transaction.Action is RegisterIdentity) return new Refusal(RefusalReason.Malformed, "a registration is sent by a did:key");
+        if (rules.RuleOf(transaction.Action) is not { } rule)
+            return new Refusal(RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
+        if (rule.Check(transaction, sender, terms) is { } refusal) return refusal;
         if (sender.SigningKey is not { } key) return new Refusal(RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
         if (transaction.Envelope.Signer != key) return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");
         return null;
@@ -71,13 +76,14 @@ public sealed class InclusionRules
     /// <summary>Takes the next transaction of the block, or says why it cannot be there; then nothing has changed.</summary>
     public Refusal? TryInclude(Transaction transaction)
     {
+        var (height, _, parameters, work) = terms;
         if (!senders.TryGetValue(transaction.Sender, out var sender))
         {
-            var state = SenderState.Read(parent, transaction.Sender, authorities);
+            var state = SenderState.Read(parent, transaction.Sender, tip.Validators);
             sender = new Sender(state, state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
         }
 
-        if (CheckAlone(transaction, sender.State, chainId, height, parameters) is { } refusal) return refusal;
+        if (CheckAlone(transaction, sender.State, tip.ChainId, terms) is { } refusal) return refusal;
         if (transaction.Nonce < sender.NextNonce) return new Refusal(RefusalReason.NonceStale, $"nonce {transaction.Nonce} is used, the next is {sender.NextNonce}");
         if (transaction.Nonce > sender.NextNonce) return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
         if (sender.QuotaLeft == 0) return QuotaExceeded(height, parameters);
@@ -85,6 +91,7 @@ public sealed class InclusionRules
         {
             if (registrationsLeft == 0) return RegistrationsExceeded(height, parameters);
             registrationsLeft--;
+            terms = terms with { Work = work.After(transaction) };
         }
 
         senders[transaction.Sender] = sender with { NextNonce = sender.NextNonce + 1, QuotaLeft = sender.QuotaLeft - 1 };

@@ -12,8 +12,8 @@ namespace Vivim.Ledger.Execution;
 /// </summary>
 public sealed class ValidatorSchedule
 {
-    /// <summary>No more sets are kept: older evidence finds no set to be judged by.</summary>
-    public const int MaxEntries = 64;
+    /// <summary>No rules keep more sets: 512 by the authorities, and one for each validator that may be jailed after them.</summary>
+    public const int MaxEntries = 512 + ValidatorSet.MaxValidators;
 
     private readonly Entry[] entries;
 
@@ -41,13 +41,17 @@ public sealed class ValidatorSchedule
     public ProposerRotation ProposersAfter(ulong height, ProposerRotation proposers) =>
         EntryAt(height + 1) is { } entry && entry.From == height + 1 ? entry.Rotation : proposers.Next();
 
+    /// <summary>How many sets are in force at a height or later.</summary>
+    public int CountSince(ulong height) => 1 + entries.Skip(1).Count(entry => entry.From > height);
+
     /// <summary>The schedule with another set from a height on, which is above all of its own.</summary>
     /// <param name="oldest">Sets that are in force below this height only are no longer needed.</param>
-    public ValidatorSchedule With(ulong from, ProposerRotation rotation, ulong oldest)
+    /// <param name="most">No more sets are kept: older evidence finds no set to be judged by.</param>
+    public ValidatorSchedule With(ulong from, ProposerRotation rotation, ulong oldest, int most)
     {
         if (from <= entries[^1].From) throw new InvalidOperationException($"a validator set is scheduled from height {entries[^1].From} on, another one cannot be from {from} on");
         Entry[] all = [.. entries, new Entry(from, rotation)];
-        var first = Math.Max(0, all.Length - MaxEntries);
+        var first = Math.Max(0, all.Length - most);
         while (first + 1 < all.Length && all[first + 1].From <= oldest) first++;
         return new ValidatorSchedule(all[first..]);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.State;
 
@@ -9,13 +10,33 @@ public sealed class WriteSet(IStateReader parent) : IStateReader
     private const int MaxValueSize = 1 << 16;
 
     private readonly Dictionary<byte[], byte[]?> changes = new(KeyComparer.Instance);
+    private readonly Stack<(byte[] Key, bool WasWritten, byte[]? Value)> undo = new();
 
     /// <summary>The keys written, some perhaps with the parent's value again.</summary>
     public IReadOnlyDictionary<byte[], byte[]?> Changes => changes;
 
     public byte[]? Get(byte[] key) => changes.TryGetValue(key, out var value) ? value : parent.Get(key);
 
-    public void Set(byte[] key, byte[]? value) => changes[key] = value;
+    public void Set(byte[] key, byte[]? value)
+    {
+        ref var slot = ref CollectionsMarshal.GetValueRefOrAddDefault(changes, key, out var wasWritten);
+        undo.Push((key, wasWritten, slot));
+        slot = value;
+    }
+
+    /// <summary>How many writes there have been: a point that <see cref="UndoTo"/> can go back to.</summary>
+    public int Writes => undo.Count;
+
+    /// <summary>Takes back the writes after so many.</summary>
+    public void UndoTo(int writes)
+    {
+        while (undo.Count > writes)
+        {
+            var (key, wasWritten, value) = undo.Pop();
+            if (wasWritten) changes[key] = value;
+            else changes.Remove(key);
+        }
+    }
 
     /// <summary>The change set as the store keeps it: sorted by key.</summary>
     public static byte[] Encode(IReadOnlyDictionary<byte[], byte[]?> changes)

@@ -1,5 +1,4 @@
 using Vivim.Ledger.Events;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Storage;

@@ -7,7 +7,7 @@ namespace Vivim.Ledger.Storage;
 
 /// <summary>A committed block as kept: canonical encodings.</summary>
 /// <param name="Receipts">One after another, each of <see cref="Protocol.Transactions.Receipt.Size"/> bytes.</param>
-/// <param name="Events">One after another, each of <see cref="Protocol.Transactions.LedgerEvent.Size"/> bytes.</param>
+/// <param name="Events">One after another, each of <see cref="Protocol.Transactions.LedgerEvent.SizeAt"/> bytes.</param>
 public sealed record BlockRecord(ulong Height, byte[] Block, byte[] Certificate, byte[] Receipts, byte[] Events)
 {
     /// <summary>The bytes of all parts.</summary>

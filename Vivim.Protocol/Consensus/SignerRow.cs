@@ -1,5 +1,4 @@
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Proofs.Ics23;
 
 namespace Vivim.Protocol.Consensus;
 

@@ -40,6 +40,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason RegistrationsLimited = Row(
         StatusCode.ResourceExhausted,
         "your network address has had its share of the window: wait until the height that the message names");
+    public static readonly ErrorReason RegistrationUnpaid =
+        Row(StatusCode.FailedPrecondition, "get an invitation, or do the work that GetStatus asks for now");
     public static readonly ErrorReason NonceGap = Row(
         StatusCode.FailedPrecondition,
         "an earlier nonce is missing, and only few transactions wait for one: send the missing nonce first, then the same bytes again");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Genesis;
@@ -38,6 +39,10 @@ public sealed record ChainParameters
     /// <summary>How many heights after a vote its validator can still be punished for it. Evidence expires by heights alone.</summary>
     public uint MaxEvidenceAge { get; init; } = 100_000;
 
+    /// <summary>From rules-version 2 on: the zero bits that the work of a window's first registrations needs. 0 makes registrations free.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public uint RegistrationWorkBits { get; init; }
+
     /// <summary>Null when every value is possible, else a sentence naming the one that is not.</summary>
     public string? Problem() =>
         BlockIntervalMs is < 250 or > 600_000 ? "blockIntervalMs must be 250 to 600000"
@@ -51,12 +56,18 @@ public sealed record ChainParameters
         : MaxNonceAhead == 0 ? "maxNonceAhead must be at least 1"
         : MaxExpiryAhead == 0 ? "maxExpiryAhead must be at least 1"
         : MaxEvidenceAge == 0 ? "maxEvidenceAge must be at least 1"
+        : RegistrationWorkBits > 32 ? "registrationWorkBits must be 0 to 32"
         : null;
 
-    public void Encode(CanonicalWriter writer) => writer
-        .U32(BlockIntervalMs).U32(EmptyBlockIntervalMs).U32(MaxBlockBytes).U32(MaxBlockTransactions).U32(MaxTransactionBytes)
-        .U32(QuotaActions).U32(QuotaWindowHeights).U32(MaxRegistrations).U32(MaxNonceAhead).U32(MaxExpiryAhead).U32(MaxEvidenceAge);
+    /// <summary>Without a price the form is that of rules-version 1, so an activation rewrites nothing.</summary>
+    public void Encode(CanonicalWriter writer)
+    {
+        writer.U32(BlockIntervalMs).U32(EmptyBlockIntervalMs).U32(MaxBlockBytes).U32(MaxBlockTransactions).U32(MaxTransactionBytes)
+            .U32(QuotaActions).U32(QuotaWindowHeights).U32(MaxRegistrations).U32(MaxNonceAhead).U32(MaxExpiryAhead).U32(MaxEvidenceAge);
+        if (RegistrationWorkBits > 0) writer.U32(RegistrationWorkBits);
+    }
 
+    /// <summary>Reads parameters that stand last in their bytes.</summary>
     /// <exception cref="MalformedException">Cut short.</exception>
     public static ChainParameters Decode(ref CanonicalReader reader) => new()
     {
@@ -71,5 +82,7 @@ public sealed record ChainParameters
         MaxNonceAhead = reader.U32(),
         MaxExpiryAhead = reader.U32(),
         MaxEvidenceAge = reader.U32(),
+        RegistrationWorkBits =
+            reader.Remaining == 0 ? 0 : reader.U32() is > 0 and var bits ? bits : throw new MalformedException("a price of 0 is left out"),
     };
 }

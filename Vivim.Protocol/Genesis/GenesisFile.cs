@@ -103,6 +103,7 @@ public sealed record GenesisFile
         if (!IsChainId(ChainId)) return $"chainId must have {ChainIdForm}";
         if (Engine != BftEngine) return $"engine must be '{BftEngine}'";
         if (VotingPower != ProofOfAuthority) return $"votingPower must be '{ProofOfAuthority}'";
+        if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
         if (Time is < 0 or > MaxTime) return $"time must be 0 to {MaxTime} milliseconds since 1970";
         foreach (GenesisValidator? validator in Validators)
         {

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using SimpleBase;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Proofs.Ics23;
 
 namespace Vivim.Protocol.Keys;
 

@@ -1,7 +1,6 @@
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Proofs.Ics23;
 
 namespace Vivim.Protocol.Peers;
 

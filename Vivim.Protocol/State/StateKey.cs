@@ -18,6 +18,10 @@ public static class StateKey
     private const byte ProposalTag = (byte)'g';
     private const byte EvidenceTag = (byte)'e';
     private const byte JailTag = (byte)'j';
+    private const byte ActivationTag = (byte)'u';
+    private const byte WorkTag = (byte)'o';
+    private const byte InvitationTag = (byte)'n';
+    private const byte SpentTag = (byte)'s';
 
     /// <summary>No key is longer, in bytes.</summary>
     public const int MaxSize = 256;
@@ -39,6 +43,21 @@ public static class StateKey
 
     /// <summary>Registrations of the running window: u64 window, u32 count.</summary>
     public static readonly byte[] Registrations = [RegistrationsTag];
+
+    /// <summary>The height from which the next rules-version is in force: u64. Absent unless the authorities have decided on one.</summary>
+    public static readonly byte[] Activation = [ActivationTag];
+
+    /// <summary>What the work of registrations is judged by; absent where they are free.</summary>
+    public static readonly byte[] Work = [WorkTag];
+
+    /// <summary>The activation that an authority has last agreed to: u32 version, u64 height.</summary>
+    public static byte[] ActivationBy(in PublicKey authority) => [ActivationTag, .. authority.Bytes];
+
+    /// <summary>Who has invited a key: a DID.</summary>
+    public static byte[] Invitation(in PublicKey invited) => [InvitationTag, .. invited.Bytes];
+
+    /// <summary>How many of a sender's invitations are spent or have lapsed: u64.</summary>
+    public static byte[] SpentInvitations(in Did did) => [SpentTag, (byte)did.Method, .. did.Identifier.Bytes];
 
     /// <summary>The validator set in force from a height on, and the proposers' priorities at that height.</summary>
     public static byte[] ValidatorsFrom(ulong height) => [ValidatorsTag, .. new CanonicalWriter(8).U64(height).Written];

@@ -33,6 +33,15 @@ public enum ReceiptCode : ushort
 
     /// <summary>The sender has approved the proposal before.</summary>
     AlreadyApproved = 9,
+
+    /// <summary>The version is not the next one, or the height is less than two ahead.</summary>
+    ActivationImpossible = 10,
+
+    /// <summary>The sender has no invitation to spend.</summary>
+    NoInvitationLeft = 11,
+
+    /// <summary>The key is invited already, or has sent a transaction.</summary>
+    KeyNotNew = 12,
 }
 
 /// <summary>The outcome of the transaction at <paramref name="Index"/> in the block at <paramref name="Height"/>; a leaf of the receipt root.</summary>

@@ -45,7 +45,7 @@ public enum RefusalReason
     /// <summary>The expiry height is further ahead than the chain allows.</summary>
     ExpiryTooFar,
 
-    /// <summary>Rules-version 1 takes no fee.</summary>
+    /// <summary>The rules take no fee.</summary>
     FeeNotZero,
 
     /// <summary>The sender has used up its actions of this window. Wait for the next window.</summary>
@@ -62,6 +62,9 @@ public enum RefusalReason
 
     /// <summary>An operator of the node has dropped what the sender had in its pool.</summary>
     DroppedByOperator,
+
+    /// <summary>The chain asks an invitation or work for a registration, and this one has neither, or too little work.</summary>
+    RegistrationUnpaid,
 }
 
 /// <summary>A refusal with a sentence for the person who sent the transaction.</summary>

@@ -4,32 +4,7 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>What a transaction asks for.</summary>
-public abstract record TransactionAction;
-
-/// <summary>Creates <paramref name="Identity"/>, which <paramref name="SigningKey"/> signs for.</summary>
-public sealed record RegisterIdentity(Did Identity, PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys) : TransactionAction
-{
-    /// <summary>An identity has at least one and at most this many rotation keys.</summary>
-    public const int MaxRotationKeys = 5;
-}
-
-/// <summary>The sender follows <paramref name="Followee"/> from now on.</summary>
-public sealed record Follow(Did Followee) : TransactionAction;
-
-/// <summary>The sender no longer follows <paramref name="Followee"/>.</summary>
-public sealed record Unfollow(Did Followee) : TransactionAction;
-
-/// <summary>An action of an authority: sent by the did:key of a current validator.</summary>
-public abstract record AuthorityAction : TransactionAction;
-
-/// <summary>The sender asks the authorities to give <paramref name="Validator"/> this voting power; 0 removes it. Replaces the sender's open proposal.</summary>
-public sealed record ProposeValidatorChange(PublicKey Validator, ulong Power) : AuthorityAction;
-
-/// <summary>The sender agrees to the open proposal of <paramref name="Proposer"/>, the id of its transaction being <paramref name="ProposalId"/>.</summary>
-public sealed record ApproveValidatorChange(PublicKey Proposer, Hash256 ProposalId) : AuthorityAction;
-
-/// <summary>A decoded transaction. Decoding checks form only: neither the signature nor any state.</summary>
+/// <summary>A decoded transaction. Decoding checks form only: not the signature, the state, or whether the rules have the action.</summary>
 public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, string ChainId, Did Sender, ulong Nonce, ulong ExpiryHeight, ulong Fee, TransactionAction Action)
 {
     /// <summary>Chain ids have at most this many characters.</summary>
@@ -95,6 +70,9 @@ public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, strin
             V1.TransactionBody.ActionOneofCase.Unfollow => CheckFollowee(body.Unfollow.Followee, static d => new Unfollow(d), out action),
             V1.TransactionBody.ActionOneofCase.ProposeValidatorChange => CheckChange(body.ProposeValidatorChange, out action),
             V1.TransactionBody.ActionOneofCase.ApproveValidatorChange => CheckApproval(body.ApproveValidatorChange, out action),
+            V1.TransactionBody.ActionOneofCase.ActivateRules => CheckActivation(body.ActivateRules, out action),
+            V1.TransactionBody.ActionOneofCase.PaidRegistration => CheckPayment(body.PaidRegistration, sender, out action),
+            V1.TransactionBody.ActionOneofCase.Invite => CheckInvitation(body.Invite, out action),
             _ => new Refusal(RefusalReason.UnknownAction, "the body names no action"),
         };
     }
@@ -141,6 +119,29 @@ public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, strin
 
         action = new RegisterIdentity(Did.OfRegistration(message.ToByteArray()), signing.Key, rotation);
         return null;
+    }
+
+    private static Refusal? CheckActivation(V1.ActivateRules message, out TransactionAction? action)
+    {
+        action = new ActivateRules(message.Version, message.Height);
+        return message.Version == 0 ? Malformed("rules-versions begin at 1") : null;
+    }
+
+    private static Refusal? CheckPayment(V1.PaidRegistration message, Did sender, out TransactionAction? action)
+    {
+        var refusal = CheckRegistration(message.Registration ?? new(), sender, out action);
+        if (action is not RegisterIdentity registration) return refusal;
+        if (message is not ({ Anchor.Length: Hash256.Size } or { Anchor.Length: 0, Counter: 0 }))
+            return Malformed($"work has an anchor of {Hash256.Size} bytes; an invited key sends neither anchor nor counter");
+        var work = message.Anchor.IsEmpty ? null : new RegistrationWork(new Hash256(message.Anchor.Span), message.Counter);
+        action = new PaidRegistration(registration.Identity, registration.SigningKey, registration.RotationKeys, work);
+        return null;
+    }
+
+    private static Refusal? CheckInvitation(V1.Invite message, out TransactionAction? action)
+    {
+        action = Did.TryParse(message.Key, out var invited) && invited.Method == DidMethod.Key ? new Invite(invited.Key) : null;
+        return action is null ? Malformed("the invited key is not a did:key") : null;
     }
 
     private static Refusal Malformed(string message) => new(RefusalReason.Malformed, message);

@@ -1,5 +1,4 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Peers;
 using Vivim.Simulator.Faults;

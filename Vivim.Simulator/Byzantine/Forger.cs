@@ -1,7 +1,6 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Simulator.Nodes;
 using Vivim.Simulator.Time;

@@ -30,7 +30,7 @@ internal sealed class PoolShell
     {
         this.world = world;
         this.node = node;
-        core = new PoolCore(world.Genesis.ChainId, world.Genesis.Parameters, new PoolLimits(1_000, 1 << 20), node.Ledger.PoolTip);
+        core = new PoolCore(world.Genesis.ChainId, new PoolLimits(1_000, 1 << 20), node.Ledger.PoolTip);
         foreach (var (sequenceNr, transaction) in node.PoolFile.Entries)
         {
             // A backup brings back a chain that lacks what the journal no longer holds; what it holds was acknowledged.

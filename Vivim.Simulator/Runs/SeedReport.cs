@@ -1,6 +1,3 @@
-using Vivim.Simulator.Nodes;
-using Vivim.Simulator.Oracle;
-
 namespace Vivim.Simulator.Runs;
 
 /// <summary>The first seed that broke a promise, shrunk.</summary>

@@ -1,10 +1,8 @@
 using Google.Protobuf;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Simulator.Keys;
-using Vivim.Simulator.Oracle;
 using ApproveValidatorChange = Vivim.Protocol.V1.ApproveValidatorChange;
 using ProposeValidatorChange = Vivim.Protocol.V1.ProposeValidatorChange;
 

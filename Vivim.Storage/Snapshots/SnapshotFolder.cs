@@ -1,6 +1,5 @@
 using System.Globalization;
 using Vivim.Ledger.Snapshots;
-using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;

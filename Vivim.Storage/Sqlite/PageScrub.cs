@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using Vivim.Ledger.Storage;
 
 namespace Vivim.Storage.Sqlite;
 

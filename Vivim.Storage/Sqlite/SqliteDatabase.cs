@@ -1,5 +1,5 @@
 using Microsoft.Data.Sqlite;
-using Vivim.Protocol.Transactions;
+using Vivim.Ledger.Storage;
 
 namespace Vivim.Storage.Sqlite;
 

@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
-using Vivim.Protocol.Consensus;
 
 namespace Vivim.Storage.Sqlite;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
-using Vivim.Protocol.Consensus;
 
 namespace Vivim.Storage.Sqlite;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 
 namespace Vivim.Storage.Sqlite;

@@ -8,7 +8,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
-using Vivim.Simulator.Keys;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Actors;

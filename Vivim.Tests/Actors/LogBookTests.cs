@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Vivim.Actors.Logging;
-using Vivim.Actors.Supervision;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Actors;

@@ -1,7 +1,4 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Vivim.Actors.Supervision;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Actors;
 

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
-using Vivim.Faults.Table;
 
 namespace Vivim.Tests.Architecture;
 

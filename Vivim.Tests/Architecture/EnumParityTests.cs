@@ -1,5 +1,4 @@
 using Vivim.Actors.Messaging;
-using Vivim.Tests.Actors;
 
 namespace Vivim.Tests.Architecture;
 

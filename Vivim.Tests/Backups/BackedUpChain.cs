@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Vivim.Ledger;
 using Vivim.Ledger.State;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;

@@ -2,7 +2,6 @@ using System.Collections;
 using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Configuration;
 using Vivim.Actors;
 using Vivim.Actors.Logging;
 using Vivim.Actors.Messaging;
@@ -22,7 +21,6 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Actors;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Chain;
 

@@ -5,6 +5,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain;
 
@@ -21,9 +22,10 @@ internal sealed class FloodedPool
     private readonly Dictionary<Did, AccountRecord> accounts = [];
     private long sequenceNr;
 
-    public PoolCore Core { get; } = new(ChainId, Parameters, Limits, TipAt(0));
+    public PoolCore Core { get; } = new(ChainId, Limits, TipAt(0));
 
-    public static PoolTip TipAt(ulong height, uint registrationsLeft = 10_000) => new(height, registrationsLeft, TestValidator.SetOf(1));
+    public static PoolTip TipAt(ulong height, uint registrationsLeft = 10_000) =>
+        new(TestChain.TermsAt(height + 1, Parameters), registrationsLeft, TestValidator.SetOf(1));
 
     public static Did PersonOf(int number) => new(DidMethod.Vivim, Hash256.Of(BitConverter.GetBytes(number)));
 

@@ -1,7 +1,6 @@
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Sync;
 using Vivim.Ledger;
-using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;

@@ -4,9 +4,9 @@ using FsCheck.Xunit;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain;
 
@@ -81,7 +81,7 @@ public sealed class PoolCoreTests
     [Fact]
     public void A_restart_drops_nothing_whose_place_nobody_needs()
     {
-        var core = new PoolCore(PoolModel.ChainId, new ChainParameters(), new PoolLimits(200, 200 * 1_024), new PoolTip(0, 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(PoolModel.ChainId, new PoolLimits(200, 200 * 1_024), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         // More than a sender's gaps allow, and more than may be parked, as it comes about when a first nonce expires.
         for (var nonce = 1ul; nonce <= 150; nonce++) core.Recover(PoolModel.TransactionOf(0, nonce, 10, 0), AccountRecord.Empty, (long)nonce);
         Assert.Empty(core.EndRecovery());
@@ -98,7 +98,7 @@ public sealed class PoolCoreTests
     [Fact]
     public void The_journal_keeps_that_a_transaction_was_dropped_until_it_says_that_it_waits_again()
     {
-        var core = new PoolCore(PoolModel.ChainId, new ChainParameters(), PoolModel.Limits, new PoolTip(0, 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(PoolModel.ChainId, PoolModel.Limits, new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         var transaction = PoolModel.TransactionOf(0, 0, 10, 0);
         core.RecoverDropped([new DroppedTransaction(transaction.Id, 10, RefusalReason.PoolFull)], 5);
         core.SkipTo(7);
@@ -114,7 +114,7 @@ public sealed class PoolCoreTests
     [Fact]
     public void What_is_remembered_as_dropped_takes_one_place_and_is_written_again_oldest_first()
     {
-        var core = new PoolCore(PoolModel.ChainId, new ChainParameters(), PoolModel.Limits, new PoolTip(0, 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(PoolModel.ChainId, PoolModel.Limits, new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         List<DroppedTransaction> all = [.. Enumerable.Range(0, 10_000).Select(i => new DroppedTransaction(Hash256.Of(BitConverter.GetBytes(i)), 10, RefusalReason.PoolFull))];
         core.RecoverDropped(all, 1);
         // Half of them stand in a second entry: nothing is forgotten for that.
@@ -129,7 +129,7 @@ public sealed class PoolCoreTests
     [Fact]
     public void Senders_take_turns_in_a_block_and_its_limits_hold()
     {
-        var core = new PoolCore(PoolModel.ChainId, new ChainParameters(), new PoolLimits(1_000, 1 << 20), new PoolTip(0, 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(PoolModel.ChainId, new PoolLimits(1_000, 1 << 20), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         foreach (var sender in new[] { 0, 1 })
         {
             for (var nonce = 0ul; nonce < 40; nonce++) core.Admit(PoolModel.TransactionOf(sender, nonce, 10, 0), new SenderState(AccountRecord.Empty, TestValidator.Key(sender), IsAuthority: false));

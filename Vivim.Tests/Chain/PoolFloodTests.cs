@@ -200,7 +200,7 @@ public sealed class PoolFloodTests
         var sequenceNr = 0;
         var traffic = new RandomTraffic(seed);
         var chain = RandomTraffic.NewChain();
-        var pool = new PoolCore(TestChain.ChainId, chain.Genesis.Parameters, FloodedPool.Limits, PoolTip.Of(chain.Ledger));
+        var pool = new PoolCore(TestChain.ChainId, FloodedPool.Limits, PoolTip.Of(chain.Ledger));
         for (var i = 0; i < 24; i++)
         {
             foreach (var envelope in traffic.Next(chain.NextHeight))

@@ -5,6 +5,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain;
 
@@ -41,7 +42,7 @@ internal sealed class PoolModel
     public PoolModel()
     {
         heard = Tip();
-        core = new PoolCore(ChainId, Parameters, Limits, heard);
+        core = new PoolCore(ChainId, Limits, heard);
         naive = new NaivePool(heard, []);
     }
 
@@ -178,7 +179,7 @@ internal sealed class PoolModel
         unheard.Clear();
         heard = Tip();
         naive = new NaivePool(heard, journal.SelectMany(w => w.Admitted.Select(t => (w.SequenceNr, (object)t)).Concat(w.Dropped.Select(d => (w.SequenceNr, (object)d)))), AccountOf);
-        core = new PoolCore(ChainId, Parameters, Limits, heard);
+        core = new PoolCore(ChainId, Limits, heard);
         foreach (var write in trimmedJournal)
         {
             foreach (var transaction in write.Admitted) core.Recover(transaction, AccountOf(transaction.Sender), write.SequenceNr);
@@ -245,7 +246,8 @@ internal sealed class PoolModel
 
     private AccountRecord AccountOf(Did sender) => accounts[NumberOf(sender)];
 
-    private PoolTip Tip() => new(height, registrations.LeftAt(height + 1, Parameters), TestValidator.SetOf(1));
+    private PoolTip Tip() =>
+        new(TestChain.TermsAt(height + 1, Parameters), registrations.LeftAt(height + 1, Parameters), TestValidator.SetOf(1));
 
     private void Store(Write write)
     {

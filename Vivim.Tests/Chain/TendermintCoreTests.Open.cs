@@ -1,5 +1,4 @@
 using Vivim.Chain.Consensus;
-using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 
 namespace Vivim.Tests.Chain;

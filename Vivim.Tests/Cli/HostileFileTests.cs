@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;

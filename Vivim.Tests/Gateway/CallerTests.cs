@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Cli.Demo;
 using Vivim.Client;
 using Vivim.Gateway;
 using Vivim.Gateway.Callers;

@@ -1,5 +1,4 @@
 using Vivim.Chain.Ledger;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;

@@ -1,5 +1,4 @@
 using Vivim.Actors.Settings;
-using Vivim.Cli.Demo;
 using Vivim.Faults.Postgres;
 using Vivim.Gateway.Init;
 using Vivim.Protocol;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Grpc.Core;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;

@@ -1,4 +1,3 @@
-using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
@@ -56,6 +55,28 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         await nodes[3].Reaches(ahead);
         await Committed(nodes, people);
         await AssertOneChain(nodes);
+    }
+
+    [Fact]
+    public async Task A_later_action_stops_nobody_and_at_its_activation_three_go_on_and_an_older_program_ends_by_name()
+    {
+        await nodes[3].Stop();
+        await nodes[3].Start(("testing.missing-rules-versions", "1"));
+        var authorities = Enumerable.Range(0, 3).Select(i => new Person($"operator {i}")).ToList();
+        var invitation = authorities[0].Invite(authorities[0].KeyDid, new Person("newcomer"), nonce: 1);
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes[0].Submit(invitation));
+        Assert.EndsWith("rules-version 1, which lacks this action", refused.Message, StringComparison.Ordinal);
+
+        var from = (await nodes[0].Tip()).Height + 8;
+        await Task.WhenAll(nodes.SelectMany(_ => authorities, (node, authority) => node.Submit(authority.Activate(2, from))));
+        for (var height = 1UL; height <= from; height++) await nodes[0].Reaches(height);
+        await nodes[0].Submit(invitation);
+        await Task.WhenAll(nodes[..3].Select(node => node.Commits(invitation)));
+
+        await Eventually.Async(() => Task.FromResult(nodes[3].Fault is not null));
+        Assert.Equal($"height {from} needs rules-version 2, this program knows 1: upgrade it", nodes[3].Fault);
+        Assert.InRange(network.LastHeightOf(keys[3].PublicKey), 1UL, from - 1);
+        await AssertOneChain(nodes[..3]);
     }
 
     [Fact]

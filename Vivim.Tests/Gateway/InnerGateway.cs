@@ -4,12 +4,10 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Vivim.Actors.Parts;
-using Vivim.Cli.Demo;
 using Vivim.Gateway;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
-using Vivim.Simulator.Nodes;
 
 namespace Vivim.Tests.Gateway;
 

@@ -1,10 +1,6 @@
-using Akka.Actor;
-using Akka.Cluster.Sharding;
-using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;

@@ -2,9 +2,8 @@ using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
-using Vivim.Cli.Demo;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Gateway;
@@ -44,6 +43,12 @@ internal sealed class PeerNetwork(int seed)
     public IReadOnlyList<string> Contradictions()
     {
         lock (gate) return [.. votes.GroupBy(vote => (vote.Validator, vote.Height, vote.Round, vote.Type)).Where(said => said.Count() > 1).Select(said => $"{said.Key}")];
+    }
+
+    /// <summary>The last height in which a validator has voted.</summary>
+    public ulong LastHeightOf(PublicKey validator)
+    {
+        lock (gate) return votes.Where(vote => vote.Validator == validator).Max(vote => vote.Height);
     }
 
     public void Cut(int from, int to)

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Data.Sqlite;
 using Vivim.Gateway.Errors;
-using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
@@ -28,6 +27,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["SENDER_UNKNOWN"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
         ["SIGNER_NOT_AUTHORIZED"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
         ["DROPPED_BY_OPERATOR"] = "PoolOperatorTests",
+        ["REGISTRATION_UNPAID"] = nameof(PricedChainTests),
         ["NOT_A_PERSON"] = "CallerTests",
         ["RATE_LIMITED"] = "CallerTests",
         ["NOT_AN_AUTHORITY"] = "EndToEndTests",

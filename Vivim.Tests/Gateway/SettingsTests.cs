@@ -55,6 +55,8 @@ public sealed class SettingsTests : IDisposable
         ["genesis.empty-block-interval"] = "40s",
         ["genesis.quota-actions"] = "7",
         ["genesis.max-registrations"] = "8",
+        ["genesis.registration-work-bits"] = "8",
+        ["testing.missing-rules-versions"] = "1",
         ["names"] = "node.example",
         ["network"] = "elsewhere",
         ["cluster.name"] = "node1",

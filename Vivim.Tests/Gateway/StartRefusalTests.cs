@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Keys;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Gateway;

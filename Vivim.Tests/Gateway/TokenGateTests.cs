@@ -1,5 +1,4 @@
 using System.Net;
-using Google.Rpc;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;

@@ -195,10 +195,10 @@ public sealed class BlockValidityTests
     [Fact]
     public void Rules_this_program_lacks_are_named_before_anything_is_judged()
     {
-        var refused = Assert.Throws<RulesVersionUnknownException>(() => new TestChain(rulesVersion: 2));
-        Assert.Equal((2U, "height 1 needs rules-version 2, this program knows 1: upgrade it"), (refused.Version, refused.Message));
+        var refused = Assert.Throws<RulesVersionUnknownException>(() => new TestChain(rulesVersion: 3));
+        Assert.Equal((3U, "height 1 needs rules-version 3, this program knows 2: upgrade it"), (refused.Version, refused.Message));
 
-        var verifier = new ChainVerifier(TestChain.GenesisWith(new(), rulesVersion: 2));
+        var verifier = new ChainVerifier(TestChain.GenesisWith(new(), rulesVersion: 3));
         var block = new TestChain().Make(Examples.Follow with { Body = new byte[5] });
         Assert.Throws<RulesVersionUnknownException>(() => verifier.Add(block, TestChain.Certify(block)));
         Assert.Throws<RulesVersionUnknownException>(() => ExecutionRules.For(0, 1));

@@ -1,4 +1,3 @@
-using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;

@@ -77,7 +77,7 @@ public sealed class InclusionRulesTests
         Assert.InRange(envelope.Body.Length, 400, 512);
         Assert.Null(Rules(chain).TryInclude(TestChain.Decode(envelope)));
         var tight = new ChainParameters { MaxTransactionBytes = (uint)envelope.Body.Length - 1 };
-        Assert.Equal(RefusalReason.TooLarge, InclusionRules.CheckAlone(TestChain.Decode(envelope), new SenderState(AccountRecord.Empty, Alice.Key.PublicKey, IsAuthority: false), TestChain.ChainId, 1, tight)?.Reason);
+        Assert.Equal(RefusalReason.TooLarge, InclusionRules.CheckAlone(TestChain.Decode(envelope), new SenderState(AccountRecord.Empty, Alice.Key.PublicKey, IsAuthority: false), TestChain.ChainId, TestChain.TermsAt(1, tight))?.Reason);
     }
 
     [Fact]
@@ -147,5 +147,5 @@ public sealed class InclusionRulesTests
         return [.. Enumerable.Range(from, wanted).Select(nonce => Alice.Follow(Alice.Did, (ulong)nonce, expiry: 150)).TakeWhile(envelope => rules.TryInclude(TestChain.Decode(envelope)) is null)];
     }
 
-    private static InclusionRules Rules(TestChain chain) => new(chain.Ledger.State, TestChain.ChainId, chain.NextHeight, chain.Genesis.Parameters, chain.Ledger.Tip.Validators);
+    private static InclusionRules Rules(TestChain chain) => new(chain.Ledger.State, chain.Ledger.Tip);
 }

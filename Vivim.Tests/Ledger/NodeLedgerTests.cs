@@ -7,10 +7,8 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
-using Vivim.Protocol.Transactions;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;

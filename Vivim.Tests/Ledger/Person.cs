@@ -63,5 +63,24 @@ internal sealed class Person
         return TransactionEnvelope.Sign(body, Key);
     }
 
+    public TransactionEnvelope Activate(uint version, ulong height, ulong nonce = 0) =>
+        Sign(new() { ActivateRules = new() { Version = version, Height = height } }, KeyDid, nonce, expiry: 1_000);
+
+    /// <param name="sender">Its did:key as a validator, else its did:vivim.</param>
+    public TransactionEnvelope Invite(Did sender, Person invited, ulong nonce) =>
+        Sign(new() { Invite = new() { Key = invited.KeyDid.ToString() } }, sender, nonce, expiry: 1_000);
+
+    /// <param name="work">Null for a key that claims an invitation.</param>
+    public TransactionEnvelope Pay(RegistrationWork? work, ulong nonce = 0)
+    {
+        var body = new TransactionBody { PaidRegistration = new() { Registration = RegistrationWith(RotationKeyOf(0)) } };
+        if (work is not null) (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(work.Anchor.Bytes), work.Counter);
+        return Sign(body, KeyDid, nonce, expiry: 1_000);
+    }
+
+    /// <summary>Work for its first transaction that is worth exactly so many bits.</summary>
+    public RegistrationWork Work(Hash256 anchor, int bits) =>
+        Enumerable.Range(0, int.MaxValue).Select(i => new RegistrationWork(anchor, (ulong)i)).First(work => work.Bits(Did, 0) == bits);
+
     public V1Register RegistrationWith(Did rotationKey) => new() { SigningKey = KeyDid.ToString(), RotationKeys = { rotationKey.ToString() } };
 }

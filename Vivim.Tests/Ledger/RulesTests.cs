@@ -1,7 +1,6 @@
 using FsCheck.Xunit;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -58,7 +57,7 @@ public sealed class RulesTests
             for (var i = 0; i < 12; i++)
             {
                 var candidates = traffic.Next(chain.NextHeight).ConvertAll(TestChain.Decode);
-                var rules = new InclusionRules(chain.Ledger.State, TestChain.ChainId, chain.NextHeight, chain.Genesis.Parameters, chain.Ledger.Tip.Validators);
+                var rules = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip);
                 reasons.UnionWith(candidates.Select(rules.TryInclude).OfType<Refusal>().Select(refusal => refusal.Reason));
                 var block = chain.Assemble(candidates.Select(t => t.Envelope));
                 traffic.Included(block.Transactions.Select(TestChain.Decode));
@@ -84,7 +83,7 @@ public sealed class RulesTests
         {
             var block = chain.Assemble(traffic.Next(chain.NextHeight));
             traffic.Included(block.Transactions.Select(TestChain.Decode));
-            var effects = new BlockEffects(chain.Ledger.State, chain.Ledger.Tip);
+            var effects = new BlockEffects(chain.Ledger.State, chain.Ledger.Tip, block);
             foreach (var transaction in block.Transactions.Select(TestChain.Decode))
             {
                 var (events, scheduled) = (effects.Events.Count, effects.Scheduled);

@@ -42,6 +42,9 @@ internal sealed class TestChain
     /// <summary>As in the encodings that are written down: new networks' defaults may change, these bytes may not.</summary>
     public static readonly ChainParameters Parameters = new() { MaxBlockBytes = 8 << 20 };
 
+    public static BlockTerms TermsAt(ulong height, ChainParameters parameters) =>
+        new(height, ExecutionRules.For(ExecutionRules.Newest, height), parameters, default);
+
     public static GenesisFile GenesisWith(ChainParameters parameters, uint rulesVersion = 1) => new()
     {
         ChainId = ChainId,

@@ -62,7 +62,7 @@ public sealed class ValidatorChangeTests
         Assert.Equal([Impossible, Impossible, Impossible, Ok, Impossible, Impossible, Ok, Impossible, Ok, Ok], codes);
         chain.Commit();
         Assert.Equal([V[3].Key.PublicKey], Keys(chain.Ledger.Tip.Validators));
-        Assert.Equal(RefusalReason.NotAnAuthority, new InclusionRules(chain.Ledger.State, TestChain.ChainId, chain.NextHeight, chain.Genesis.Parameters, chain.Ledger.Tip.Validators)
+        Assert.Equal(RefusalReason.NotAnAuthority, new InclusionRules(chain.Ledger.State, chain.Ledger.Tip)
             .TryInclude(TestChain.Decode(Propose(4, 1)))?.Reason);
     }
 

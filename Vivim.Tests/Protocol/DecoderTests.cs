@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using FsCheck.Xunit;
 using Vivim.Ledger.Events;
-using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Tests.Ledger;
 

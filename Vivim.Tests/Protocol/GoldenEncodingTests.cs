@@ -1,4 +1,3 @@
-using System.Text;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol;

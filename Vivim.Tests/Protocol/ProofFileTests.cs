@@ -1,8 +1,6 @@
 using FsCheck.Xunit;
-using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
-using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;

@@ -1,7 +1,6 @@
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Gateway;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Turns;

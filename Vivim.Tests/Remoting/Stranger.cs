@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Remote;
 
 namespace Vivim.Tests.Remoting;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 
 namespace Vivim.Tests.SamplePart;

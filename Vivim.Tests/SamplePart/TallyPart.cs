@@ -7,8 +7,6 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Cli.Demo;
-using Vivim.Protocol.Consensus;
 
 namespace Vivim.Tests.SamplePart;
 

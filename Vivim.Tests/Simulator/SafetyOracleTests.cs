@@ -2,7 +2,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Keys;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Akka.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;

@@ -1,12 +1,9 @@
 using System.Runtime.Serialization;
-using Akka.Actor;
-using Akka.Configuration;
 using FsCheck;
 using FsCheck.Xunit;
 using Google.Protobuf;
 using Vivim.Actors.Messaging;
 using Vivim.Tests.Actors;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Workers;
 

@@ -1,10 +1,8 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Tests.Actors;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Workers;
 

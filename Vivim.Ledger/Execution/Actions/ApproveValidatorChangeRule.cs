@@ -1,0 +1,25 @@
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>An authority approves another one's proposal.</summary>
+internal sealed class ApproveValidatorChangeRule : ActionRule<ApproveValidatorChange>
+{
+    protected override ReceiptCode Execute(ApproveValidatorChange action, Transaction transaction, BlockEffects block)
+    {
+        var authority = transaction.Sender.Key;
+        if (block.State.Get(StateKey.Proposal(action.Proposer)) is not { } bytes) return ReceiptCode.ProposalUnknown;
+        var proposal = ValidatorProposal.FromBytes(bytes);
+        if (proposal.Id != action.ProposalId || proposal.IsExpired(block.Height)) return ReceiptCode.ProposalUnknown;
+        if (proposal.Approvals.Contains(authority)) return ReceiptCode.AlreadyApproved;
+        if (block.Change(proposal.Validator, proposal.Power) is not { } changed) return ReceiptCode.ChangeImpossible;
+        var detail = new EventDetail(proposal.Id, proposal.Power, 0);
+        block.Emit(LedgerEventType.ValidatorChangeApproved, transaction.Sender, Did.OfKey(proposal.Validator), transaction.Id, detail);
+
+        // Those who are no authorities any more do not count, and need no place.
+        PublicKey[] approvals = [.. proposal.Approvals.Where(key => block.Authorities.IndexOf(key) >= 0).Append(authority).Order()];
+        return ProposeValidatorChangeRule.Settle(proposal with { Approvals = approvals }, action.Proposer, changed, transaction, block);
+    }
+}

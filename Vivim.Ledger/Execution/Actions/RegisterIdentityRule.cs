@@ -1,0 +1,37 @@
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A key makes an identity, on a chain that asks no price for it.</summary>
+internal class RegisterIdentityRule : ActionRule<RegisterIdentity>
+{
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) => transaction switch
+    {
+        { Sender.Method: DidMethod.Vivim } => new(RefusalReason.Malformed, "a registration is sent by a did:key"),
+        _ when terms.Parameters.RegistrationWorkBits > 0 =>
+            new(RefusalReason.RegistrationUnpaid, "this chain asks for an invitation or work: send a paid_registration"),
+        _ => null,
+    };
+
+    public override void Charge(Transaction transaction, BlockEffects block)
+    {
+        var window = block.Height / block.Parameters.QuotaWindowHeights;
+        var before = RegistrationCount.Read(block.State);
+        block.State.Set(StateKey.Registrations, new RegistrationCount(window, before.Window == window ? before.Count + 1 : 1).ToBytes());
+    }
+
+    protected override ReceiptCode Execute(RegisterIdentity action, Transaction transaction, BlockEffects block)
+    {
+        var state = block.State;
+        var identityKey = StateKey.Identity(action.Identity);
+        var signingKeyKey = StateKey.SigningKey(action.SigningKey);
+        if (state.Get(identityKey) is not null) return ReceiptCode.IdentityExists;
+        if (state.Get(signingKeyKey) is not null) return ReceiptCode.KeyInUse;
+        state.Set(identityKey, new IdentityRecord(action.SigningKey, action.RotationKeys, block.Height).ToBytes());
+        state.Set(signingKeyKey, action.Identity.Identifier.ToArray());
+        block.Emit(LedgerEventType.IdentityRegistered, action.Identity, transaction.Sender, transaction.Id);
+        return ReceiptCode.Ok;
+    }
+}

@@ -1,0 +1,20 @@
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A person ends a follow.</summary>
+internal sealed class UnfollowRule : ActionRule<Unfollow>
+{
+    protected override ReceiptCode Execute(Unfollow action, Transaction transaction, BlockEffects block)
+    {
+        var state = block.State;
+        var edge = StateKey.Edge(transaction.Sender, action.Followee);
+        if (state.Get(edge) is null) return ReceiptCode.NotFollowing;
+        state.Set(edge, null);
+        block.ChangeAccount(transaction.Sender, static account => account with { Following = checked(account.Following - 1) });
+        block.ChangeAccount(action.Followee, static account => account with { Followers = checked(account.Followers - 1) });
+        block.Emit(LedgerEventType.Unfollowed, transaction.Sender, action.Followee, transaction.Id);
+        return ReceiptCode.Ok;
+    }
+}

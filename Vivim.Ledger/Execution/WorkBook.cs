@@ -1,0 +1,65 @@
+using Vivim.Ledger.State;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Ledger.Execution;
+
+/// <summary>The price of a registration by work (docs/decisions/0016). It doubles with each sixteenth of the window's open half.</summary>
+/// <param name="Anchor">The block id that dates new work.</param>
+/// <param name="FormerAnchor">The anchor before it, which still counts.</param>
+/// <param name="Count">Registrations by work in the window of the next block.</param>
+public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uint Count)
+{
+    /// <summary>Heights from one anchor to the next. An anchor in every block would change the state, and keep an idle chain busy.</summary>
+    public const ulong AnchorHeights = 50;
+
+    private const ulong Steps = 16;
+
+    /// <summary>All zeros where registrations are free.</summary>
+    public static WorkBook Read(IStateReader state)
+    {
+        if (state.Get(StateKey.Work) is not { } bytes) return default;
+        var reader = new CanonicalReader(bytes);
+        return new WorkBook(reader.Hash(), reader.Hash(), reader.U32());
+    }
+
+    /// <summary>As the state keeps it.</summary>
+    public byte[] ToBytes() => new CanonicalWriter(68).Hash(Anchor).Hash(FormerAnchor).U32(Count).ToArray();
+
+    /// <summary>The zero bits that the next work needs; 0 where registrations are free.</summary>
+    public uint Bits(ChainParameters parameters) =>
+        parameters.RegistrationWorkBits == 0 ? 0 : parameters.RegistrationWorkBits + (uint)(Count * Steps / OpenHalf(parameters));
+
+    /// <summary>Why a transaction's work does not pay now; null where it does, and where the transaction has no work.</summary>
+    public Refusal? Check(Transaction transaction, ulong height, ChainParameters parameters)
+    {
+        if (transaction.Action is not PaidRegistration { Work: { } work } paid) return null;
+        if (Count >= OpenHalf(parameters))
+        {
+            var next = InclusionRules.NextWindow(height, parameters);
+            return new(RefusalReason.RegistrationsExceeded, $"the rest of this window is for invited keys: send again from height {next}");
+        }
+
+        var pays = (work.Anchor == Anchor || work.Anchor == FormerAnchor) && work.Bits(paid.Identity, transaction.Nonce) >= Bits(parameters);
+        return pays ? null : new(RefusalReason.RegistrationUnpaid, $"the chain asks for work of {Bits(parameters)} bits on the anchor {Anchor}");
+    }
+
+    /// <summary>The book after an included transaction, also one that fails.</summary>
+    public WorkBook After(Transaction transaction) =>
+        transaction.Action is PaidRegistration { Work: not null } ? this with { Count = Count + 1 } : this;
+
+    /// <summary>Renews anchor and price for the next block, where that is due.</summary>
+    internal static void Finish(BlockEffects block, in Hash256 parentId)
+    {
+        if (block.Parameters.RegistrationWorkBits == 0) return;
+        var (before, next) = (Read(block.State), block.Height + 1);
+        var book = next % AnchorHeights == 0 ? before with { Anchor = parentId, FormerAnchor = before.Anchor } : before;
+        if (next % block.Parameters.QuotaWindowHeights == 0) book = book with { Count = 0 };
+        if (book != before) block.State.Set(StateKey.Work, book.ToBytes());
+    }
+
+    private static uint OpenHalf(ChainParameters parameters) => Math.Max(1, parameters.MaxRegistrations / 2);
+}

@@ -1,0 +1,34 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Transactions;
+
+/// <summary>A proof of work for one registration (docs/spec/rules.md). The transaction's nonce is a part of it, so it pays once.</summary>
+/// <param name="Anchor">The id of a recent block, so that nobody works ahead.</param>
+public sealed record RegistrationWork(Hash256 Anchor, ulong Counter)
+{
+    /// <summary>What the work is worth: the leading zero bits of its hash, up to 64.</summary>
+    public int Bits(in Did identity, ulong nonce) => Bits(Puzzle(Anchor, identity, nonce), Counter);
+
+    /// <summary>Counts until the work is worth so many bits. That takes 2^bits hashes on average.</summary>
+    public static RegistrationWork Find(in Hash256 anchor, in Did identity, ulong nonce, uint bits, CancellationToken cancellation)
+    {
+        var puzzle = Puzzle(anchor, identity, nonce);
+        var counter = 0UL;
+        for (; Bits(puzzle, counter) < bits; counter++) cancellation.ThrowIfCancellationRequested();
+        return new RegistrationWork(anchor, counter);
+    }
+
+    private static Hash256 Puzzle(in Hash256 anchor, in Did identity, ulong nonce) =>
+        Hash256.Of(new CanonicalWriter(128).Text("vivim/registration-work/v1").Hash(anchor).Hash(identity.Identifier).U64(nonce).Written);
+
+    private static int Bits(in Hash256 puzzle, ulong counter)
+    {
+        Span<byte> attempt = stackalloc byte[Hash256.Size + sizeof(ulong)];
+        puzzle.Bytes.CopyTo(attempt);
+        BinaryPrimitives.WriteUInt64BigEndian(attempt[Hash256.Size..], counter);
+        return BitOperations.LeadingZeroCount(BinaryPrimitives.ReadUInt64BigEndian(Hash256.Of(attempt).Bytes));
+    }
+}

@@ -188,8 +188,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     {
         var none = Alice.Following(Alice.Did, Free);
         none.ClearAction();
-        // Field 15 of the oneof to come, with an empty message.
-        var unknown = none.ToByteArray().Concat("\x7a\0"u8.ToArray()).ToArray();
+        // Field 2047 of the oneof to come, with an empty message.
+        byte[] unknown = [.. none.ToByteArray(), 0xfa, 0x7f, 0];
 
         await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", none);
         await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", new V1.SignedTransaction { Body = ByteString.CopyFrom(unknown), Signer = ByteString.CopyFrom(Alice.Key.PublicKey.Bytes), Signature = ByteString.CopyFrom(Alice.Key.Sign(SigningDomain.Transaction.Frame(nodes.FastChain, unknown)).Bytes) });

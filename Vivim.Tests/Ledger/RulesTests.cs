@@ -65,7 +65,8 @@ public sealed class RulesTests
             }
         }
 
-        Assert.Equal(Enum.GetValues<ReceiptCode>(), codes.Order());
+        // The naive ledger knows neither activations nor invitations.
+        Assert.Equal(Enum.GetValues<ReceiptCode>().Where(code => code < ReceiptCode.ActivationImpossible), codes.Order());
         RefusalReason[] ofInclusion =
         [
             RefusalReason.WrongChain, RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.NotAnAuthority, RefusalReason.NonceStale, RefusalReason.NonceGap,

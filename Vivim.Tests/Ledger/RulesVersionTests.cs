@@ -41,7 +41,7 @@ public sealed class RulesVersionTests
         Assert.Equal([3UL], results.SelectMany(result => result.Events).Where(e => e.Type == LedgerEventType.RulesScheduled).Select(e => e.Height));
         Assert.Equal((112, 2 * 160), (chain.Chain.ReadEvents(5)!.Length, chain.Chain.ReadEvents(6)!.Length));
         Assert.Equal(results[5].Events, StoredEvents.Decode(chain.Chain.ReadEvents(6)));
-        Assert.Equal("GOLDEN", verifier.BlockId.ToString());
+        Assert.Equal("d412d383854bb0ef13f01cad544236fb26ec580d1b73114c16361fb7c9645657", verifier.BlockId.ToString());
     }
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class GenesisFileTests
                 return Examples.Genesis with { Parameters = parameters };
             }),
         ];
-        Assert.Equal(17, others.Select(g => g.Hash).Append(Examples.Genesis.Hash).Distinct().Count() - 1);
+        Assert.Equal(18, others.Select(g => g.Hash).Append(Examples.Genesis.Hash).Distinct().Count() - 1);
     }
 
     [Fact]

@@ -138,12 +138,13 @@ internal sealed class ConnectionLimiter(
 
     private void End(ConnectionPlace place, string reason)
     {
-        tally.Connection(reason);
-        Leave(place);
+        // Two threads can pick one connection.
+        if (Leave(place)) tally.Connection(reason);
         place.Close();
     }
 
-    private void Leave(ConnectionPlace place)
+    /// <returns>False where the connection has left before.</returns>
+    private bool Leave(ConnectionPlace place)
     {
         CountedMemory? memory;
         lock (gate)
@@ -153,6 +154,7 @@ internal sealed class ConnectionLimiter(
         }
 
         memory?.Close();
+        return memory is not null;
     }
 
     /// <summary>Of the connections of an address, that which the node keeps the most memory for.</summary>

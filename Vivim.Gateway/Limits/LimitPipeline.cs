@@ -1,6 +1,9 @@
+using System.Net;
+using System.Net.Sockets;
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Vivim.Gateway.Configuration;
 
 namespace Vivim.Gateway.Limits;
@@ -32,6 +35,9 @@ internal static class LimitPipeline
     /// </summary>
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(30);
 
+    /// <summary>The kernel ends a stalled connection so much later than the node, which counts what it ends.</summary>
+    private static readonly TimeSpan KernelMargin = TimeSpan.FromSeconds(10);
+
     /// <summary>Makes the limits.</summary>
     public static void AddLimits(this WebApplicationBuilder builder, LimitSettings settings)
     {
@@ -39,6 +45,7 @@ internal static class LimitPipeline
         {
             sockets.MaxReadBufferSize = SocketBufferBytes;
             sockets.MaxWriteBufferSize = SocketBufferBytes;
+            sockets.CreateBoundListenSocket = endPoint => Listener(endPoint, settings.StalledAfter + KernelMargin);
         });
         builder.Services.AddSingleton(settings);
         builder.Services.AddSingleton<LimitTally>();
@@ -87,5 +94,18 @@ internal static class LimitPipeline
         app.Use(app.Services.GetRequiredService<InputLimiter>().Serve);
         var limiter = app.Services.GetRequiredService<CallLimiter>();
         app.Use((http, next) => limiter.Serve(http, next, refusal => refuse(http, refusal), () => isOperators(http)));
+    }
+
+    /// <summary>
+    /// A socket whose connections keep unsent bytes for a bounded time (tcp(7), TCP_USER_TIMEOUT).
+    /// The kernel would keep them for minutes after the node has closed the connection.
+    /// </summary>
+    private static Socket Listener(EndPoint endPoint, TimeSpan patience)
+    {
+        const int UserTimeout = 18;
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
+        if (OperatingSystem.IsLinux())
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, UserTimeout, BitConverter.GetBytes((int)patience.TotalMilliseconds));
+        return socket;
     }
 }

@@ -56,6 +56,7 @@ internal sealed class StreamBook
         while (output.Next(ref bytes) is { } frame)
         {
             if (frame.Type == Frame.Data) windowBytes -= frame.Length;
+            if (frame.EndsStream && streams.TryGetValue(frame.Stream, out var open)) Note(frame.Stream, open with { IsAnswered = true });
         }
     }
 
@@ -70,7 +71,7 @@ internal sealed class StreamBook
     {
         if (!CanWrite) return;
         unwritten = 0;
-        var dropped = streams.Where(stream => now - stream.Value.UnusedSince >= Linger).ToList();
+        var dropped = streams.Where(stream => !stream.Value.WaitsForWindow && now - stream.Value.UnusedSince >= Linger).ToList();
         foreach (var (id, _) in dropped) streams.Remove(id);
         if (now - peakSince >= Linger) (formerPeak, peak, peakSince) = (peak, streams.Count, now);
     }
@@ -87,10 +88,11 @@ internal sealed class StreamBook
         if (frame.Type == Frame.Headers && frame.Stream > lastId)
         {
             lastId = frame.Stream;
-            Note(lastId, new OpenStream(now, IsServed: false, HasEnded: false));
+            Note(lastId, new OpenStream(now, IsServed: false, HasEnded: false, IsAnswered: false));
         }
 
-        if (frame.EndsStream && streams.TryGetValue(frame.Stream, out var stream)) Note(frame.Stream, stream with { HasEnded = true });
+        if (frame.EndsStream && streams.TryGetValue(frame.Stream, out var stream))
+            Note(frame.Stream, stream with { HasEnded = true, IsAnswered = stream.IsAnswered || frame.Type == Frame.Reset });
     }
 
     private void Note(int id, OpenStream stream)
@@ -102,8 +104,11 @@ internal sealed class StreamBook
 
     /// <param name="UnusedSince">Null during its call.</param>
     /// <param name="HasEnded">The caller has ended its request, or reset the stream.</param>
-    private readonly record struct OpenStream(TimeSpan? UnusedSince, bool IsServed, bool HasEnded)
+    /// <param name="IsAnswered">The server has written the stream's end, or the caller has reset the stream.</param>
+    private readonly record struct OpenStream(TimeSpan? UnusedSince, bool IsServed, bool HasEnded, bool IsAnswered)
     {
-        public bool IsOver => IsServed && HasEnded;
+        public bool IsOver => IsServed && HasEnded && IsAnswered;
+
+        public bool WaitsForWindow => IsServed && !IsAnswered;
     }
 }

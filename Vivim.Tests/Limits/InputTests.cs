@@ -42,7 +42,7 @@ public sealed class InputTests
             byte[] request = [.. RawCaller.Frame(Headers, 0, id, []), .. RawCaller.Frame(type, flags, id, [])];
             book.Read(new ReadOnlySequence<byte>(request), TimeSpan.Zero);
             book.BeginCall(id);
-            if (id < 199) book.EndCall(id, TimeSpan.Zero);
+            if (id < 199) Answer(book, id);
         }
 
         book.Sweep(StreamBook.Linger);
@@ -60,7 +60,7 @@ public sealed class InputTests
         for (var id = 1; id < 200; id += 2)
         {
             book.Read(new ReadOnlySequence<byte>(RawCaller.Frame(Headers, EndStream, id, [])), TimeSpan.Zero);
-            book.EndCall(id, TimeSpan.Zero);
+            Answer(book, id);
             book.Sweep(id * StreamBook.Linger);
         }
 
@@ -86,7 +86,25 @@ public sealed class InputTests
         {
             book.Sweep(id * StreamBook.Linger);
             book.Read(new ReadOnlySequence<byte>(RawCaller.Frame(Headers, EndStream, id, [])), TimeSpan.Zero);
+            Answer(book, id);
+        }
+
+        Assert.Equal(kept, book.Kept);
+    }
+
+    [Theory]
+    [InlineData(0, 100)]
+    [InlineData(EndStream, 1)]
+    public void A_stream_counts_until_the_end_of_its_answer_is_written(byte flags, int kept)
+    {
+        var book = new StreamBook();
+        book.Read(new ReadOnlySequence<byte>(Preface), TimeSpan.Zero);
+        for (var id = 1; id < 200; id += 2)
+        {
+            book.Sweep(id * StreamBook.Linger);
+            book.Read(new ReadOnlySequence<byte>(RawCaller.Frame(Headers, EndStream, id, [])), TimeSpan.Zero);
             book.EndCall(id, TimeSpan.Zero);
+            book.Write(RawCaller.Frame(Headers, flags, id, []));
         }
 
         Assert.Equal(kept, book.Kept);
@@ -150,6 +168,12 @@ public sealed class InputTests
         Assert.False(stays.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(1));
         await stays.WaitAsync(TimeSpan.FromSeconds(30));
+    }
+
+    private static void Answer(StreamBook book, int id)
+    {
+        book.EndCall(id, TimeSpan.Zero);
+        book.Write(RawCaller.Frame(Headers, EndStream, id, []));
     }
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe, IMemoryPoolFeature

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -34,7 +35,7 @@ public sealed class LimitSweepTests
     }
 
     /// <summary>A connection that has no calls, and may fail where it is to be ended.</summary>
-    private sealed class Stubborn : DefaultConnectionContext, IMemoryPoolFeature
+    private sealed class Stubborn : DefaultConnectionContext, IMemoryPoolFeature, IDuplexPipe
     {
         private readonly TaskCompletionSource ended = new();
         private readonly bool isStubborn;
@@ -44,7 +45,12 @@ public sealed class LimitSweepTests
             this.isStubborn = isStubborn;
             RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 1);
             Features.Set<IMemoryPoolFeature>(this);
+            Transport = this;
         }
+
+        public PipeReader Input { get; } = new Pipe().Reader;
+
+        public PipeWriter Output { get; } = new Pipe().Writer;
 
         public Task Ended => ended.Task;
 
@@ -53,6 +59,7 @@ public sealed class LimitSweepTests
         public override void Abort(ConnectionAbortedException abortReason)
         {
             if (isStubborn) throw new InvalidOperationException("the connection cannot be ended");
+            base.Abort(abortReason);
             ended.TrySetResult();
         }
     }

@@ -19,10 +19,13 @@ public sealed class Person
     /// <summary>The code of a receipt whose action was carried out.</summary>
     public const string Succeeded = "OK";
 
-    /// <summary>About ten minutes of one processor. A node may ask for anything.</summary>
-    private const uint MaxWorkBits = 30;
+    /// <summary>About an hour of one processor. A node may ask for anything.</summary>
+    private const uint MaxWorkBits = 32;
 
     private const int MaxPayments = 3;
+
+    /// <summary>An anchor lasts 50 blocks at least. A search has no memory, so to begin anew loses nothing.</summary>
+    private static readonly TimeSpan WorkSlice = TimeSpan.FromSeconds(10);
 
     private readonly VivimClient client;
     private readonly SigningKey key;
@@ -60,7 +63,8 @@ public sealed class Person
     {
         for (var attempt = 1; ; attempt++)
         {
-            var body = await PayAsync(cancellationToken);
+            V1.TransactionBody? body = null;
+            while (body is null) body = await PayAsync(cancellationToken);
             try
             {
                 return await ExecuteAsync(body, cancellationToken);
@@ -111,7 +115,8 @@ public sealed class Person
     /// <summary>Signs a body as it is. Chain id, sender, nonce and expiry are the caller's.</summary>
     public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
 
-    private async Task<V1.TransactionBody> PayAsync(CancellationToken cancellationToken)
+    /// <returns>Null where a slice of work has found nothing.</returns>
+    private async Task<V1.TransactionBody?> PayAsync(CancellationToken cancellationToken)
     {
         var account = await client.GetAccountAsync(KeyDid, cancellationToken);
         var status = await client.GetStatusAsync(cancellationToken);
@@ -126,7 +131,10 @@ public sealed class Person
         }
 
         var anchor = Hash256.FromHex(status.WorkAnchor);
-        var work = await Task.Run(() => RegistrationWork.Find(anchor, Did, body.Nonce, status.WorkBits, cancellationToken), cancellationToken);
+        using var slice = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        slice.CancelAfter(WorkSlice);
+        var first = new RegistrationWork(anchor, (ulong)Random.Shared.NextInt64());
+        if (await Task.Run(() => first.CountOn(Did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work) return null;
         (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
         return body;
     }

@@ -5,6 +5,7 @@ using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
+using Vivim.Protocol;
 
 namespace Vivim.Actors.Parts;
 
@@ -41,13 +42,13 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
     public NodeMeter Meter { get; } = new();
 
     /// <summary>Reaches other nodes.</summary>
-    public PeerRouter Peers { get; } = new();
+    public PeerRouter Peers { get; } = new(loggers.CreateLogger<PeerRouter>());
 
     /// <summary>The data folder, from <see cref="NodeStage.Stores"/> on.</summary>
-    public NodeFolder Folder => Offers.Require<NodeFolder>();
+    public NodeFolder Folder { get => Invariant.Present(field, "the folder is used from the stage Stores on"); set; }
 
     /// <summary>The actor system, from <see cref="NodeStage.Cluster"/> on.</summary>
-    public ActorSystem System => Offers.Require<ActorSystem>();
+    public ActorSystem System { get => Invariant.Present(field, "actors are used from the stage Cluster on"); set; }
 
     /// <summary>Paths of the SQLite files that the node watches and scrubs. A part adds its own in <see cref="NodeStage.Stores"/>.</summary>
     public List<string> Databases { get; } = [];

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 
@@ -10,7 +11,8 @@ namespace Vivim.Actors.Peers;
 /// The one way between this node and all others: the members of its cluster, and the nodes of other operators. It knows channels of bytes,
 /// and no protocol. It forwards nothing, so each member needs its own link to outsiders. Thread-safe.
 /// </summary>
-public sealed class PeerRouter
+/// <param name="log">Gets a line at the level DEBUG for each envelope that is dropped.</param>
+public sealed class PeerRouter(ILogger? log = null)
 {
     private static readonly Counter<long> Dropped = new Meter("Vivim.Peers").CreateCounter<long>(
         "vivim.envelopes.dropped", description: "Envelopes from or to other nodes that this node could not pass on, by reason");
@@ -45,13 +47,13 @@ public sealed class PeerRouter
             outsiders?.Send(envelope);
         }
         else if ((envelope.Peer.IsMember ? members : outsiders) is { } link) link.Send(envelope);
-        else Drop("no-link");
+        else Drop(envelope, "no-link");
     }
 
     /// <summary>Takes an outsider's envelope. An outsider can speak neither as a member nor as a group.</summary>
     public void Receive(PeerEnvelope envelope)
     {
-        if (envelope.Peer.IsMember || envelope.Peer.IsGroup) Drop("false-name");
+        if (envelope.Peer.IsMember || envelope.Peer.IsGroup) Drop(envelope, "false-name");
         else Deliver(envelope);
     }
 
@@ -62,13 +64,17 @@ public sealed class PeerRouter
         try
         {
             if (listeners.TryGetValue(envelope.Channel, out var listener)) listener(envelope);
-            else Drop("no-listener");
+            else Drop(envelope, "no-listener");
         }
         catch (MalformedException)
         {
-            Drop("malformed");
+            Drop(envelope, "malformed");
         }
     }
 
-    private static void Drop(string reason) => Dropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
+    private void Drop(PeerEnvelope envelope, string reason)
+    {
+        Dropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
+        log?.LogDebug("dropped an envelope of the channel {Channel} and the peer {Peer}: {Reason}", envelope.Channel, envelope.Peer, reason);
+    }
 }

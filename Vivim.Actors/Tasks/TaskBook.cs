@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>A worker's tasks and schedules as its journal has them: the sum of its events, in which only the transitions of the protocol exist.</summary>
@@ -92,7 +94,7 @@ public sealed class TaskBook
     {
         var before = Find(task.Id);
         if (!Transitions.Contains((before?.Phase, task.Phase))) throw new InvalidOperationException($"task {task.Id} cannot become {task.Phase} when it is {before?.Phase.ToString() ?? "new"}");
-        if (open.Remove(task.Id)) OpenBytes -= before!.Size;
+        if (open.Remove(task.Id)) OpenBytes -= Invariant.Present(before, "an open task is in the book").Size;
         else if (before is not null) over.Remove(before);
         if (task.Schedule.Length > 0 && schedules.TryGetValue(task.Schedule, out var schedule) && task.Occurrence > schedule.Last) schedules[task.Schedule] = schedule with { Last = task.Occurrence };
         if (!task.IsOver)

@@ -1,3 +1,5 @@
+using Vivim.Protocol;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>What bounds a worker's tasks.</summary>
@@ -180,7 +182,7 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         var tasks = Book.Open.Where(task => !IsUnderWay(task)).Select(task => task.Phase switch
         {
             TaskPhase.Intended => task.DueAt,
-            TaskPhase.Started => ReadyAt(task.Lease!),
+            TaskPhase.Started => ReadyAt(LeaseOf(task)),
             _ => (long?)null,
         });
         return schedules.Concat(tasks).Min();
@@ -198,12 +200,12 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     private bool HasOpenRun(Schedule schedule) => Book.Open.Any(task => task.Schedule == schedule.Name);
 
-    private bool IsUnderWay(WorkerTask task) => task.Phase == TaskPhase.Started && task.Lease!.Epoch == Book.Epoch;
+    private bool IsUnderWay(WorkerTask task) => task.Phase == TaskPhase.Started && LeaseOf(task).Epoch == Book.Epoch;
 
     private bool IsReady(WorkerTask task, long now) => task.Phase switch
     {
         TaskPhase.Intended => task.DueAt <= now || (task.Attempts == 0 ? task.DueAt <= task.IntendedAt : task.DueAt - now > limits.Retry.Longest.TotalMilliseconds),
-        TaskPhase.Started => !IsUnderWay(task) && (ReadyAt(task.Lease!) <= now || task.Lease!.Until - now > limits.Timeout.TotalMilliseconds),
+        TaskPhase.Started => !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).Until - now > limits.Timeout.TotalMilliseconds),
         _ => false,
     };
 
@@ -214,4 +216,6 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     private string KnownJobs() =>
         jobs.Count == 0 ? "it has none" : $"it has: {string.Join(", ", jobs.Select(job => job.Kind).Order(StringComparer.Ordinal))}";
+
+    private static TaskLease LeaseOf(WorkerTask task) => Invariant.Present(task.Lease, "a started task has a lease");
 }

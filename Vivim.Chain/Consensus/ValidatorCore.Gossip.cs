@@ -54,7 +54,7 @@ public sealed partial class ValidatorCore
     {
         if (Check(vote, before.Validators, before.Votes) is { } reason) return reason;
         if (before.Votes.Add(vote, before.Round) is { } found) Accuse(found);
-        return null;
+        return before.Votes.Has(vote) ? null : DropReason.NoRoom;
     }
 
     private DropReason? Check(Vote vote, ValidatorSet validators, VoteKeeper votes) =>

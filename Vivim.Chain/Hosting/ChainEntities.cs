@@ -110,7 +110,11 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             new ShardPerEntity(message => (message as IValidatorMessage)?.Validator.ToString()),
             new ObservedAllocation(ValidatorDelivery.Region, homes, system),
             new LeaveNode());
-        peers.Listen((_, message) => ValidatorDelivery.Deliver(message, own, validators));
+        peers.Listen((_, message) =>
+        {
+            // A status has no signature, and no outsider speaks for a validator of this cluster.
+            if (!own.Contains(message.From)) ValidatorDelivery.Deliver(message, own, validators);
+        });
         Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
         // A node without validators commits what others decide; it is not its fault when they do not.
         if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit)), "stall-watch");

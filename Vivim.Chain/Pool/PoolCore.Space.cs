@@ -85,8 +85,13 @@ public sealed partial class PoolCore
     public IReadOnlyList<DroppedTransaction> DropUnpaid()
     {
         if (Parameters.RegistrationWorkBits == 0) return [];
-        var unpaid = byId.Values.Where(waiting => tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is not null).ToList();
-        return unpaid.ConvertAll(waiting => Drop(waiting, RefusalReason.RegistrationUnpaid));
+        var gone = new List<DroppedTransaction>();
+        foreach (var waiting in byId.Values.Where(waiting => waiting.IsRegistration).ToList())
+        {
+            if (tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is { } refusal) gone.Add(Drop(waiting, refusal.Reason));
+        }
+
+        return gone;
     }
 
     /// <summary>Transactions of a sender that are dropped, and the journal does not say so yet.</summary>

@@ -217,6 +217,8 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         var quota = account.QuotaLeft(tip.NextHeight, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
         if (quota <= (uint)(queue?.Count ?? 0)) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
         var behind = queue?.RegistrationsBehind(nonce) ?? [];
+        // Waiting work may be outbid yet, and must not keep an invited key out. Invitations are scarce by themselves.
+        if (transaction.Action is PaidRegistration { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
         return transaction.Action is RegisterIdentity || behind.Count > 0 ? CheckShare(origin, behind) : null;
     }
 

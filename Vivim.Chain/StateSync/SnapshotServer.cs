@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Peers;
+using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Storage;
@@ -130,7 +131,12 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         }
 
         var already = served.GetValueOrDefault(request.From);
-        if (reads >= MaxReads || already >= MaxServed || (already == 0 && served.Count >= MaxPeers)) return;
+        if (reads >= MaxReads || already >= MaxServed || (already == 0 && served.Count >= MaxPeers))
+        {
+            log.LogDrop(request.From, request.Message, DropReason.NoRoom);
+            return;
+        }
+
         served[request.From] = already + 1;
         reads++;
         Task.Run(() => ReadFor(request)).PipeTo(Self, failure: _ => new Read(request.From, null, 0));

@@ -331,7 +331,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     private Peer? PeerOf(PeerId id)
     {
         if (peers.TryGetValue(id.Value, out var peer)) return peer;
-        if (peers.Count >= MaxPeers) return null;
+        if (peers.Count >= MaxPeers && !id.IsMember) return null;
         return peers[id.Value] = new Peer();
     }
 }

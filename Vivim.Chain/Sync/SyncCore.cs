@@ -230,7 +230,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private Peer? PeerOf(PeerId id)
     {
         if (peers.TryGetValue(id.Value, out var peer)) return peer;
-        if (peers.Count >= MaxPeers) return null;
+        if (peers.Count >= MaxPeers && !id.IsMember) return null;
         return peers[id.Value] = new Peer();
     }
 }

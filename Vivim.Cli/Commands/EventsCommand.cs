@@ -55,6 +55,16 @@ internal static class EventsCommand
     }
 
     private static void Show(Terminal terminal, Event item) => terminal.Show(
-        new { cursor = item.Cursor, type = item.Type, actor = item.Actor, subject = item.Subject, transactionId = item.TransactionId },
+        new
+        {
+            cursor = item.Cursor,
+            type = item.Type,
+            actor = item.Actor,
+            subject = item.Subject,
+            transactionId = item.TransactionId,
+            target = item.Target,
+            amount = item.Amount,
+            extra = item.Extra,
+        },
         text => text.Line($"{item.Cursor,-10} {item.Type,-19} {item.Actor} {item.Subject}"));
 }

@@ -11,6 +11,8 @@ namespace Vivim.Gateway.Callers;
 /// <summary>Stands before every endpoint, of gRPC and of HTTP: finds out who calls, and lets in only who may.</summary>
 internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rates, LimitTally tally, ILogger<CallerGate> log)
 {
+    private static readonly TimeSpan GreetLimit = TimeSpan.FromSeconds(2);
+
     /// <summary>Whether a call carries an operator's valid token, for the places that the limits keep for operators.</summary>
     public bool IsOperators(HttpContext http) =>
         offers.Find<NetworkIdentity>() is { } network
@@ -25,33 +27,46 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         else await next(http);
     }
 
+    /// <summary>A call that is refused for its token counts against its address.</summary>
     private async ValueTask<CallRefusedException?> Admit(HttpContext http, string method)
     {
+        var caller = new Caller(CallerKind.Anonymous, CallerAddress.Of(http.Connection.RemoteIpAddress), null);
+        CallRefusedException? refusal = null;
         try
         {
-            var caller = await Identify(http, method);
+            caller = await (PublicMethods.All.Contains(method) ? Greet(http, caller) : Require(http, method, caller));
             http.Features.Set(caller);
-            if (rates.TryCharge(caller, http.Response)) return null;
-            tally.Call(LimitRefusal.Rate.Reason.Name);
-            return LimitRefusal.Rate.ToException();
         }
         catch (Exception e)
         {
-            return CallFailure.Explain(e, method, log, http.RequestAborted);
+            refusal = CallFailure.Explain(e, method, log, http.RequestAborted);
+        }
+
+        if (rates.TryCharge(caller, http.Response)) return refusal;
+        tally.Call(LimitRefusal.Rate.Reason.Name);
+        return LimitRefusal.Rate.ToException();
+    }
+
+    /// <summary>The caller of a public method. Such a method answers without the ledger, so a person stays anonymous where that is slow.</summary>
+    private async ValueTask<Caller> Greet(HttpContext http, Caller anonymous)
+    {
+        if (offers.Find<NetworkIdentity>() is not { } network) return anonymous;
+        if (tokens.HolderOf(http.Request.Headers.Authorization, network) is not { } holder) return anonymous;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        limit.CancelAfter(GreetLimit);
+        try
+        {
+            return await Recognize(anonymous, holder, network, limit.Token).WaitAsync(limit.Token);
+        }
+        catch (Exception e) when (e is OperationCanceledException or CallRefusedException)
+        {
+            return anonymous;
         }
     }
 
-    private async ValueTask<Caller> Identify(HttpContext http, string method)
+    private async ValueTask<Caller> Require(HttpContext http, string method, Caller anonymous)
     {
         var call = new TokenCall(http.Request.Headers.Authorization, http.Connection.RemoteIpAddress ?? IPAddress.None, method);
-        var anonymous = new Caller(CallerKind.Anonymous, CallerAddress.Of(call.Remote), null);
-        if (PublicMethods.All.Contains(method))
-        {
-            return offers.Find<NetworkIdentity>() is { } known && tokens.HolderOf(call.Authorization, known) is { } holder
-                ? await Recognize(anonymous, holder, known, http.RequestAborted)
-                : anonymous;
-        }
-
         var network = offers.Require<NetworkIdentity>();
         if (http.GetEndpoint()?.Metadata.GetMetadata<ForPersonsAttribute>() is null)
             return anonymous with { Kind = CallerKind.Operator, Did = tokens.RequireOperator(call, network) };
@@ -60,7 +75,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     }
 
     /// <summary>Keys cost nothing, so the holder of a key that signs for nobody stays anonymous.</summary>
-    private async ValueTask<Caller> Recognize(Caller anonymous, Did key, NetworkIdentity network, CancellationToken cancellation)
+    private async Task<Caller> Recognize(Caller anonymous, Did key, NetworkIdentity network, CancellationToken cancellation)
     {
         if (tokens.IsOperator(key, network)) return anonymous with { Kind = CallerKind.Operator, Did = key };
         var found = await offers.Require<IChain>().Identities.Find(anonymous.Origin, key, prove: false, cancellation);

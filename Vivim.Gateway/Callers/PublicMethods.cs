@@ -38,7 +38,9 @@ internal static class PublicMethods
     /// <summary>An endpoint as the list spells it; null for the framework's answer to a method that does not exist.</summary>
     public static string? NameOf(Endpoint? endpoint)
     {
-        if (endpoint is not RouteEndpoint { RoutePattern: var route } || route.GetParameter("unimplementedMethod") is not null) return null;
+        if (endpoint is null or { DisplayName: "405 HTTP Method Not Supported" }) return null;
+        if (endpoint is not RouteEndpoint { RoutePattern: var route }) return $"{endpoint}";
+        if (route.RawText?.EndsWith("/{unimplementedMethod:grpcunimplemented}", StringComparison.Ordinal) == true) return null;
         if (endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } grpc) return grpc.Method.FullName;
         return $"{string.Join(',', endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["ANY"])} {route.RawText}";
     }

@@ -34,6 +34,7 @@ internal sealed class RunningNode(
 
     // Null for a node on its own.
     private NodeRegistry? registry;
+    private ActorSystem? system;
     private bool isDisposed;
 
     public Offers Offers => node.Offers;
@@ -76,18 +77,17 @@ internal sealed class RunningNode(
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref isDisposed, true)) return;
-        var system = Offers.Find<ActorSystem>();
+        using var resources = node;
+        await using var name = registry;
         Offers.Withdraw();
         await Health.DisposeAsync();
         if (system is not null) await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        if (registry is not null) await registry.DisposeAsync();
-        node.Dispose();
     }
 
     private void OpenFolder()
     {
         ClusterMembership.RequireWhole(settings.Cluster);
-        Offers.Add(node.Own(NodeFolder.Open(settings.Data)));
+        node.Folder = node.Own(NodeFolder.Open(settings.Data));
         node.Own(new DamageWatch(settings.Data, loggers.CreateLogger<DamageWatch>(), end));
     }
 
@@ -103,7 +103,7 @@ internal sealed class RunningNode(
         var journals = node.Own(NodeJournals.Open(settings.Database, node.Folder));
         var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        var system = Offers.Add(ActorSystem.Create("vivim", settings.Cluster.Tls is { } tls ? setup.And(RemotingTls.Of(tls, clock)) : setup));
+        node.System = system = ActorSystem.Create("vivim", settings.Cluster.Tls is { } tls ? setup.And(RemotingTls.Of(tls, clock)) : setup);
 
         var (name, tally) = (settings.Cluster.NodeName, new SupervisionTally());
         system.StartSupervision(new SupervisionLog(settings.KeepSupervision), tally, name, clock);
@@ -120,7 +120,7 @@ internal sealed class RunningNode(
     private async Task Join(CancellationToken cancellation)
     {
         await ClusterMembership.Join(node.System, settings.Cluster, registry, cancellation);
-        _ = EndWith(node.System);
+        _ = EndWithActors();
         Offers.Add(new ClusterNodes(node.System, settings.Cluster, registry));
         Offers.Add<IMaterializer>(node.System.Materializer());
         Offers.Add(node.Meter);
@@ -136,11 +136,11 @@ internal sealed class RunningNode(
     }
 
     /// <summary>The actor system ends by itself where the node was asked to leave its cluster, or the cluster goes on without it.</summary>
-    private async Task EndWith(ActorSystem system)
+    private async Task EndWithActors()
     {
-        await system.WhenTerminated;
+        await node.System.WhenTerminated;
         if (Volatile.Read(ref isDisposed)) return;
-        var hasLeft = CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterLeavingReason;
+        var hasLeft = CoordinatedShutdown.Get(node.System).ShutdownReason is CoordinatedShutdown.ClusterLeavingReason;
         end(hasLeft ? null : "the cluster goes on without this node, which was cut off or downed: start it again to join");
     }
 

@@ -24,10 +24,10 @@ public sealed record ChainTip(
     public ValidatorSet Validators => Proposers.Validators;
 
     /// <summary>The validators of the height after the next.</summary>
-    public ValidatorSet NextValidators => System.Schedule.At(Height + 2)!;
+    public ValidatorSet NextValidators => ValidatorsAt(Height + 2);
 
     /// <summary>The validators of <see cref="Height"/>, who have signed <see cref="Certificate"/>; those of the genesis before the first block.</summary>
-    public ValidatorSet LastValidators => System.Schedule.At(Math.Max(1, Height))!;
+    public ValidatorSet LastValidators => ValidatorsAt(Math.Max(1, Height));
 
     /// <summary>The rules of the next height.</summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks them.</exception>
@@ -82,4 +82,7 @@ public sealed record ChainTip(
 
     private static ChainTip With(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, SystemState system, ProposerRotation proposers) =>
         new(block.Header.ChainId, block.Header.Height, block.Id, block.Header.Time, certificate, stateRoot, result.ReceiptRoot, result.EventRoot, system, proposers);
+
+    private ValidatorSet ValidatorsAt(ulong height) =>
+        Invariant.Present(System.Schedule.At(height), "the schedule has the validators from the tip on");
 }

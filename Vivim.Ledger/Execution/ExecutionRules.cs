@@ -52,7 +52,7 @@ public sealed record ExecutionRules
     /// <summary>As headers name it.</summary>
     public uint Version { get; private init; }
 
-    /// <summary>Whether validators keep evidence against a validator that has left the set.</summary>
+    /// <summary>Whether validators keep evidence against a validator that has left the set, and whether it jails that one.</summary>
     public bool PursuesFormerValidators { get; private init; }
 
     internal bool HasEventDetails { get; private init; }

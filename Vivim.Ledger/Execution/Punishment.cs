@@ -18,9 +18,12 @@ internal static class Punishment
         var offender = Did.OfKey(key);
         block.State.Set(StateKey.Evidence(evidence.First), HeightOf(block));
         block.Emit(LedgerEventType.EquivocationProven, offender, offender, evidence.Id);
-        if (block.Scheduled.Count <= MinActive || block.Change(key, 0) is not { } remaining) return;
+        var remaining = block.Scheduled.Count > MinActive ? block.Change(key, 0) : null;
+        var hasLeft = block.Scheduled.IndexOf(key) < 0 && block.State.Get(StateKey.Jail(key)) is null;
+        if (remaining is null && !(hasLeft && block.Rules.PursuesFormerValidators)) return;
         block.State.Set(StateKey.Jail(key), HeightOf(block));
         block.Emit(LedgerEventType.ValidatorJailed, offender, offender, evidence.Id);
+        if (remaining is null) return;
         block.Schedule(remaining);
         block.Emit(LedgerEventType.ValidatorSetChanged, offender, offender, evidence.Id, new EventDetail(evidence.Id, 0, block.Height + 2));
     }

@@ -10,7 +10,7 @@ public readonly record struct PeerId(string Value)
     public static readonly PeerId Outsiders = new("*outsiders");
 
     /// <summary>Whether this names a node of the own cluster.</summary>
-    public bool IsMember => Value.StartsWith("akka", StringComparison.Ordinal);
+    public bool IsMember => Value.StartsWith("akka.tcp://", StringComparison.Ordinal);
 
     /// <summary>Whether this names many nodes.</summary>
     public bool IsGroup => this == Everybody || this == Outsiders;

@@ -18,10 +18,10 @@ public static class StateKey
     private const byte ProposalTag = (byte)'g';
     private const byte EvidenceTag = (byte)'e';
     private const byte JailTag = (byte)'j';
-    private const byte ActivationTag = (byte)'u';
+    private const byte ActivationTag = (byte)'R';
     private const byte WorkTag = (byte)'o';
-    private const byte InvitationTag = (byte)'n';
-    private const byte SpentTag = (byte)'s';
+    private const byte InvitationTag = (byte)'I';
+    private const byte SpentTag = (byte)'N';
 
     /// <summary>No key is longer, in bytes.</summary>
     public const int MaxSize = 256;

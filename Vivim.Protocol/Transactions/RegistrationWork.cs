@@ -12,13 +12,17 @@ public sealed record RegistrationWork(Hash256 Anchor, ulong Counter)
     /// <summary>What the work is worth: the leading zero bits of its hash, up to 64.</summary>
     public int Bits(in Did identity, ulong nonce) => Bits(Puzzle(Anchor, identity, nonce), Counter);
 
-    /// <summary>Counts until the work is worth so many bits. That takes 2^bits hashes on average.</summary>
-    public static RegistrationWork Find(in Hash256 anchor, in Did identity, ulong nonce, uint bits, CancellationToken cancellation)
+    /// <summary>Counts on until the work is worth so many bits. That takes 2^bits hashes on average.</summary>
+    /// <returns>Null where it is told to stop before.</returns>
+    public RegistrationWork? CountOn(in Did identity, ulong nonce, uint bits, CancellationToken stop)
     {
-        var puzzle = Puzzle(anchor, identity, nonce);
-        var counter = 0UL;
-        for (; Bits(puzzle, counter) < bits; counter++) cancellation.ThrowIfCancellationRequested();
-        return new RegistrationWork(anchor, counter);
+        var puzzle = Puzzle(Anchor, identity, nonce);
+        for (var counter = Counter; !stop.IsCancellationRequested; counter++)
+        {
+            if (Bits(puzzle, counter) >= bits) return this with { Counter = counter };
+        }
+
+        return null;
     }
 
     private static Hash256 Puzzle(in Hash256 anchor, in Did identity, ulong nonce) =>

@@ -90,9 +90,9 @@ public sealed class ArchitectureTests
         var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole).ToList();
         Assert.Empty(((string[])["ValidatorCore", "SyncCore", "EvidencePool", "FrameScanner"]).Except(cores.Select(type => type.Name)));
 
-        string[] forbidden =
-            [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net.Dns", "System.Net.Http", "System.Net.Sockets.Socket", "Microsoft"];
-        var uses = cores.SelectMany(t => UsesOf(t, forbidden)).ToList();
+        string[] forbidden = [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net", "Microsoft"];
+        string[] addresses = ["System.Net.IPAddress", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"];
+        var uses = cores.SelectMany(t => UsesOf(t, forbidden).Except(UsesOf(t, addresses))).ToList();
         Assert.True(uses.Count == 0, string.Join('\n', uses));
 
         static bool IsCore(TypeDefinition type) => type.Name.EndsWith("Core", StringComparison.Ordinal)
@@ -102,7 +102,8 @@ public sealed class ArchitectureTests
     [Fact]
     public void No_service_sees_the_ledger_or_the_host_and_each_reaches_the_chain_by_its_queries()
     {
-        var faces = Types("Vivim.Gateway").Where(t => t.Namespace.Split('.') is [_, _, "Rpc" or "StatusPage" or "Callers"]).ToList();
+        var faces = Written("Vivim.Gateway").Values
+            .Where(t => t.Namespace.Split('.') is [_, _, not ("Node" or "Init" or "Clustering" or "Health" or "Metrics" or "Errors"), ..]).ToList();
         Assert.Contains(faces, t => t.Name == "ChainService");
         string[] insides = ["Vivim.Ledger.NodeLedger", "Vivim.Ledger.Storage.IChainReader", "Vivim.Storage", "Vivim.Gateway.Node"];
         Assert.Empty(faces.SelectMany(t => UsesOf(t, insides)));
@@ -110,7 +111,8 @@ public sealed class ArchitectureTests
         var chain = Written("Vivim.Chain");
         Assert.DoesNotContain(faces.SelectMany(t => Used(t, chain)), t => t.Namespace != "Vivim.Chain.Queries" && !IsValue(t));
 
-        static bool IsValue(TypeDefinition type) => type.IsEnum || type.Methods.Any(method => method.Name == "PrintMembers");
+        static bool IsValue(TypeDefinition type) =>
+            type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());
     }
 
     [Fact]

@@ -28,6 +28,7 @@ public sealed class HostileNodeTests : IDisposable
     private static readonly Dictionary<string, string[]> Arguments = new()
     {
         ["id register"] = [],
+        ["id invite"] = [Examples.Bob.KeyDid.ToString()],
         ["id show"] = [Examples.Bob.Did.ToString()],
         ["follow"] = [Examples.Bob.Did.ToString()],
         ["unfollow"] = [Examples.Bob.Did.ToString()],
@@ -41,6 +42,7 @@ public sealed class HostileNodeTests : IDisposable
         ["validators list"] = [],
         ["validators propose"] = ["--validator", Examples.Bob.KeyDid.ToString(), "--power", "1"],
         ["validators approve"] = [Examples.Bob.KeyDid.ToString(), Id],
+        ["validators activate-rules"] = ["2", "--height", "100"],
         ["cluster show"] = [],
         ["cluster status"] = [],
         ["cluster leader"] = [],

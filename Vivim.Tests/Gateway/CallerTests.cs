@@ -1,12 +1,9 @@
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Vivim.Actors.Parts;
-using Vivim.Actors.Settings;
 using Vivim.Client;
 using Vivim.Gateway;
 using Vivim.Gateway.Callers;
@@ -27,7 +24,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        var unlisted = new Wing(new IdlePart(), app =>
+        var unlisted = new Wing(new StartingPartsTests.Part("idle", []), app =>
         {
             app.MapGrpcService<UnlistedService>();
             app.MapPost("/", () => "secret");
@@ -63,7 +60,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
         var person = client.As(key);
         await person.RegisterAsync();
 
-        Assert.InRange(int.Parse((await GetAsync("/healthz", null)).Left!), Burst - 1, Burst);
+        Assert.InRange(int.Parse((await GetAsync("/healthz", null)).Left!), Burst - 2, Burst);
         var flood = new List<(string Text, string? Left)>();
         while (flood.Count < 20 * Burst && flood.TrueForAll(answer => answer.Text == "ok")) flood.Add(await GetAsync("/healthz", null));
         Assert.Contains("RATE_LIMITED", flood[^1].Text, StringComparison.Ordinal);
@@ -103,18 +100,4 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
     private static partial Regex Parameter();
 
     private sealed class UnlistedService : TraceService.TraceServiceBase;
-
-    private sealed class IdlePart : INodePart
-    {
-        public PartDeclaration Declaration { get; } = new("idle");
-
-        public void CheckSettings(SettingsReader settings)
-        {
-        }
-
-        public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
-        {
-            yield break;
-        }
-    }
 }

@@ -67,7 +67,9 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes[0].Submit(invitation));
         Assert.EndsWith("rules-version 1, which lacks this action", refused.Message, StringComparison.Ordinal);
 
-        var from = (await nodes[0].Tip()).Height + 8;
+        var before = (await nodes[0].Tip()).Height;
+        await Eventually.Async(() => Task.FromResult(network.LastHeightOf(keys[3].PublicKey) > before));
+        var from = (await nodes[0].Tip()).Height + 10;
         await Task.WhenAll(nodes.SelectMany(_ => authorities, (node, authority) => node.Submit(authority.Activate(2, from))));
         for (var height = 1UL; height <= from; height++) await nodes[0].Reaches(height);
         await nodes[0].Submit(invitation);

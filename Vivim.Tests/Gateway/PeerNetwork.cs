@@ -48,7 +48,7 @@ internal sealed class PeerNetwork(int seed)
     /// <summary>The last height in which a validator has voted.</summary>
     public ulong LastHeightOf(PublicKey validator)
     {
-        lock (gate) return votes.Where(vote => vote.Validator == validator).Max(vote => vote.Height);
+        lock (gate) return votes.Where(vote => vote.Validator == validator).Select(vote => vote.Height).DefaultIfEmpty().Max();
     }
 
     public void Cut(int from, int to)

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway;
 public sealed class PricedChainTests
 {
     [Fact]
-    public async Task People_register_by_work_also_when_outbid_and_an_invited_one_without()
+    public async Task People_register_by_work_at_a_rising_price_and_an_invited_one_without()
     {
         using var folder = new TemporaryFolder();
         (string, string)[] priced = [("genesis.registration-work-bits", "4"), ("genesis.max-registrations", "64"), ("genesis.block-interval", "250ms")];

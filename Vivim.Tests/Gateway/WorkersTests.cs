@@ -199,7 +199,14 @@ public sealed class WorkersTests : IDisposable
         return worker.GetProperty("answered").GetBoolean() ? worker.GetProperty("metrics").GetProperty("done").GetInt64() : 0;
     }
 
-    private async Task<string[]> ChangesAsync(NodeProcess node) => [.. (await JsonAsync(node, "show", Gc)).GetProperty("changes").EnumerateArray().Select(change => Text(change, "to"))];
+    /// <returns>Nothing while the worker is away, which it may be during its restart.</returns>
+    private async Task<string[]> ChangesAsync(NodeProcess node)
+    {
+        var (exitCode, output, error) = await CommandAsync(node, "show", Gc, "--json");
+        if (error.Contains("WORKER_AWAY", StringComparison.Ordinal)) return [];
+        Assert.True(exitCode == ExitCodes.Success, error);
+        return [.. JsonDocument.Parse(output).RootElement.GetProperty("changes").EnumerateArray().Select(change => Text(change, "to"))];
+    }
 
     private async Task<JsonElement> JsonAsync(NodeProcess node, params string[] command) => JsonDocument.Parse(await RunAsync(node, [.. command, "--json"])).RootElement;
 

@@ -93,6 +93,23 @@ public sealed class RegistrationPriceTests
         Admission Admit(TransactionEnvelope envelope) => pool.Admit(TestChain.Decode(envelope), new(AccountRecord.Empty, envelope.Signer, true));
     }
 
+    [Fact]
+    public void Work_that_waits_keeps_no_invited_key_out_of_the_pool()
+    {
+        chain.Commit(Invite(100, 0));
+        var pool = new PoolCore(TestChain.ChainId, new PoolLimits(100, 1 << 20), PoolTip.Of(chain.Ledger));
+        var sent = People[..5].Select(person => person.Pay(person.Work(Anchor, 1))).Append(People[100].Pay(null)).Select(TestChain.Decode);
+
+        var admitted = sent.Select(one => pool.Admit(one, SenderState.Read(chain.Ledger.State, one.Sender, chain.Ledger.Tip.Validators)).Admit);
+
+        Assert.Equal([true, true, true, true, false, true], admitted.ToList());
+    }
+
+    /// <summary>The counter was found with Python's hashlib, from docs/spec/rules.md.</summary>
+    [Fact]
+    public void Work_is_hashed_as_the_specification_says() =>
+        Assert.Equal(42126UL, new RegistrationWork(Hash256.Of("a"u8), 0).CountOn(new(DidMethod.Vivim, Hash256.Of("b"u8)), 7, 14, default)?.Counter);
+
     private static TransactionEnvelope Invite(int person, ulong nonce) => Validator.Invite(Validator.KeyDid, People[person], nonce);
 
     private RefusalReason? Refusal(TransactionEnvelope envelope) =>

@@ -41,7 +41,7 @@ public sealed class RulesVersionTests
         Assert.Equal([3UL], results.SelectMany(result => result.Events).Where(e => e.Type == LedgerEventType.RulesScheduled).Select(e => e.Height));
         Assert.Equal((112, 2 * 160), (chain.Chain.ReadEvents(5)!.Length, chain.Chain.ReadEvents(6)!.Length));
         Assert.Equal(results[5].Events, StoredEvents.Decode(chain.Chain.ReadEvents(6)));
-        Assert.Equal("d412d383854bb0ef13f01cad544236fb26ec580d1b73114c16361fb7c9645657", verifier.BlockId.ToString());
+        Assert.Equal("7e58002806c26e0dc4ede04de9dde1ef7f4e4f4323ca540ec93c170845311883", verifier.BlockId.ToString());
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class RulesVersionTests
         Assert.Equal((4, 1), (chain.Ledger.Tip.NextValidators.Count, pool.Count));
 
         var block = chain.Assemble([], pool.All);
-        Assert.Equal(LedgerEventType.EquivocationProven, chain.Commit(block).Events[0].Type);
+        Assert.Equal([LedgerEventType.EquivocationProven, LedgerEventType.ValidatorJailed], chain.Commit(block).Events.Select(e => e.Type));
         pool.OnTip(chain.Ledger.Tip, block.Evidence);
         Assert.False(pool.Pursues(leaver.Key.PublicKey, chain.Ledger.Tip));
     }

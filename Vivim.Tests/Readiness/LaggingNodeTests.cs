@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
@@ -67,6 +68,6 @@ public sealed class LaggingNodeTests : IAsyncLifetime
 
         Assert.False(starting.IsCompleted, $"it serves, or has failed: {starting.Exception}");
         Assert.Equal(0UL, (await nodes[3].Tip()).Height);
-        Assert.Throws<Grpc.Core.RpcException>(() => nodes[3].Node.Offers.Require<NodeWorkers>());
+        Assert.Throws<CallRefusedException>(() => nodes[3].Node.Offers.Require<NodeWorkers>());
     }
 }

@@ -168,8 +168,8 @@ public sealed class ChainWorkerTests : ActorTests
             Cluster = settings.Cluster,
             Database = settings.Database,
             Stopping = CancellationToken.None,
+            System = Sys,
         };
-        node.Offers.Add(Sys);
         var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         return new(node, ChainSettings.From(settings.Reader), new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known));

@@ -1,4 +1,5 @@
 using Vivim.Chain.Consensus;
+using Vivim.Ledger.Execution;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -36,7 +37,7 @@ internal sealed class World
         {
             ChainId = Traffic.ChainId,
             Time = GenesisTime,
-            RulesVersion = 1,
+            RulesVersion = ExecutionRules.Newest,
             Validators = [.. powers.Select((power, i) => new GenesisValidator(Did.OfKey(Keys[i].PublicKey).ToString(), power))],
             Parameters = new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 1_500 },
         };

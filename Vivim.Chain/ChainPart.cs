@@ -10,7 +10,9 @@ using Vivim.Chain.Workers;
 
 namespace Vivim.Chain;
 
-/// <summary>The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>.</summary>
+/// <summary>
+/// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>.
+/// </summary>
 public sealed class ChainPart : INodePart
 {
     /// <inheritdoc/>

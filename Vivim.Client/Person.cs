@@ -55,7 +55,8 @@ public sealed class Person
     public static Did DidOf(PublicKey key) => Did.OfRegistration(Registration(key).ToByteArray());
 
     /// <summary>
-    /// Registers <see cref="Did"/> and waits for the receipt. Where the chain asks a price, it pays by the key's invitation or else by work.
+    /// Registers <see cref="Did"/> and waits for the receipt.
+    /// Where the chain asks a price, it pays by the key's invitation or else by work.
     /// It works again where the price has risen meanwhile.
     /// </summary>
     /// <exception cref="VivimException">Refused, or failed with e.g. IDENTITY_EXISTS.</exception>
@@ -134,7 +135,8 @@ public sealed class Person
         using var slice = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         slice.CancelAfter(WorkSlice);
         var first = new RegistrationWork(anchor, (ulong)Random.Shared.NextInt64());
-        if (await Task.Run(() => first.CountOn(Did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work) return null;
+        if (await Task.Run(() => first.CountOn(Did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work)
+            return null;
         (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
         return body;
     }
@@ -168,7 +170,7 @@ public sealed class Person
         "CHANGE_IMPOSSIBLE" => "the validators cannot be changed so: it is so already, nobody would be left, or there would be too many or too much power",
         "PROPOSAL_UNKNOWN" => "that authority has no such open proposal; see: vivim validators list",
         "ALREADY_APPROVED" => "you have approved this proposal already; there is nothing left to do",
-        "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at a height that is still ahead; see: vivim status",
+        "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at least 2 heights after this vote; see: vivim status",
         "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 heights, a validator 100 in each window",
         "KEY_NOT_NEW" => "that key is invited already, or has been used; it needs no invitation",
         _ => $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",

@@ -152,7 +152,8 @@ internal static class GatewayHost
         var addresses = app.Urls.ToList();
         if (settings.Logging.Json)
         {
-            app.Logger.LogInformation("the node of the chain {ChainId} is ready: HTTP {Http} gRPC {Grpc}", genesis.ChainId, addresses[0], addresses[1]);
+            app.Logger.LogInformation(
+                "the node of the chain {ChainId} is ready: HTTP {Http} gRPC {Grpc}", genesis.ChainId, addresses[0], addresses[1]);
             return;
         }
 

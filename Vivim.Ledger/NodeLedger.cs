@@ -104,7 +104,9 @@ public sealed class NodeLedger
     public bool FlushIsDue => state.Unflushed > FlushThreshold;
 
     /// <summary>The tip, for those who are to work on the next block.</summary>
-    /// <exception cref="RulesVersionUnknownException">This program lacks that block's rules: it must not assemble, judge or sign it.</exception>
+    /// <exception cref="RulesVersionUnknownException">
+    /// This program lacks that block's rules: it must not assemble, judge or sign it.
+    /// </exception>
     public ChainTip RequireRules()
     {
         ExecutionRules.For(Tip.System.RulesVersion, Tip.Height + 1, newestRules);

@@ -10,7 +10,8 @@ public static class EntityProbe
     /// <summary>Those entities of a region answer that this node hosts; each has a shard of its own.</summary>
     /// <param name="region">The type of the shard region.</param>
     /// <param name="kind">What people call an entity.</param>
-    public static Probe For(ActorSystem system, string region, string kind) => new(region, $"a {kind} here does not answer", async cancellation =>
+    public static Probe For(ActorSystem system, string region, string kind) =>
+        new(region, $"a {kind} here does not answer", async cancellation =>
     {
         var entities = ClusterSharding.Get(system).ShardRegion(region);
         var hosted = await entities.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, cancellation);

@@ -47,7 +47,9 @@ public sealed class NodeFolder : IDisposable
     /// <summary>The journal file of one group of persistent actors.</summary>
     public string JournalDatabase(string group) => Path.Combine(path, $"journal-{group}.db");
 
-    /// <summary>Sees that journals of a node that has made blocks are still there: a new journal would look as if nothing had waited in it.</summary>
+    /// <summary>
+    /// Sees that journals of a node that has made blocks are still there: a new journal would look as if nothing had waited in it.
+    /// </summary>
     /// <exception cref="StartException">A journal is missing.</exception>
     public void RequireJournals(IEnumerable<string> groups)
     {

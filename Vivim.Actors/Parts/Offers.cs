@@ -3,7 +3,10 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>What the host and the parts offer to others, by type. The ports are open before a node has started, so callers can be early. Thread-safe.</summary>
+/// <summary>
+/// What the host and the parts offer to others, by type. The ports are open before a node has started, so callers can be early.
+/// Thread-safe.
+/// </summary>
 public sealed class Offers
 {
     private readonly ConcurrentDictionary<Type, object> offered = new();

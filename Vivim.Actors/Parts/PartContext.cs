@@ -50,13 +50,17 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
     /// <summary>The actor system, from <see cref="NodeStage.Cluster"/> on.</summary>
     public ActorSystem System { get => Invariant.Present(field, "actors are used from the stage Cluster on"); set; }
 
-    /// <summary>Paths of the SQLite files that the node watches and scrubs. A part adds its own in <see cref="NodeStage.Stores"/>.</summary>
+    /// <summary>
+    /// Paths of the SQLite files that the node watches and scrubs. A part adds its own in <see cref="NodeStage.Stores"/>.
+    /// </summary>
     public List<string> Databases { get; } = [];
 
     /// <summary>A part adds its own types in <see cref="NodeStage.Workers"/>.</summary>
     public List<WorkerType> WorkerTypes { get; } = [];
 
-    /// <summary>Keeps a resource until the node's actors have ended, also after a start that failed. The last one is disposed first.</summary>
+    /// <summary>
+    /// Keeps a resource until the node's actors have ended, also after a start that failed. The last one is disposed first.
+    /// </summary>
     public T Own<T>(T resource)
         where T : IDisposable
     {

@@ -9,7 +9,9 @@ public sealed record PartDeclaration(string Name)
     /// <summary>HOCON with a section <c>vivim</c>: the part's settings and their defaults. Null where hocon/vivim.conf has them.</summary>
     public string? Defaults { get; init; }
 
-    /// <summary>The part's <see cref="ManifestSerializer"/> and its forms; null where no message leaves a node or enters a journal.</summary>
+    /// <summary>
+    /// The part's <see cref="ManifestSerializer"/> and its forms; null where no message leaves a node or enters a journal.
+    /// </summary>
     public (Type Type, IReadOnlyList<MessageForm> Forms)? Serializer { get; init; }
 
     /// <summary>The groups of persistent actors that get a journal each: a file, or tables that `init` makes.</summary>

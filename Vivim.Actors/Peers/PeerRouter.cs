@@ -75,6 +75,7 @@ public sealed class PeerRouter(ILogger? log = null)
     private void Drop(PeerEnvelope envelope, string reason)
     {
         Dropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
-        log?.LogDebug("dropped an envelope of the channel {Channel} and the peer {Peer}: {Reason}", envelope.Channel, envelope.Peer, reason);
+        log?.LogDebug(
+            "dropped an envelope of the channel {Channel} and the peer {Peer}: {Reason}", envelope.Channel, envelope.Peer, reason);
     }
 }

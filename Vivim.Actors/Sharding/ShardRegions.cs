@@ -12,7 +12,8 @@ public static class ShardRegions
         ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node).WithSupervisorStrategy(new ObservedStrategy());
 
     /// <summary>
-    /// A shard region, for as long as the node does not stop. What is sent while shards are handed over waits in the region for a place that is given
+    /// A shard region, for as long as the node does not stop.
+    /// What is sent while shards are handed over waits in the region for a place that is given
     /// to no shard any more, and holds up the stop until the phase of shards is over.
     /// </summary>
     public static IActorRef WhileRunning(ActorSystem system, string name) =>

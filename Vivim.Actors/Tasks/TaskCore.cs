@@ -205,7 +205,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     private bool IsReady(WorkerTask task, long now) => task.Phase switch
     {
         TaskPhase.Intended => task.DueAt <= now || (task.Attempts == 0 ? task.DueAt <= task.IntendedAt : task.DueAt - now > limits.Retry.Longest.TotalMilliseconds),
-        TaskPhase.Started => !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).Until - now > limits.Timeout.TotalMilliseconds),
+        TaskPhase.Started =>
+            !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).Until - now > limits.Timeout.TotalMilliseconds),
         _ => false,
     };
 

@@ -59,7 +59,8 @@ public sealed class NodeWorkers
     {
         var turns = system.ActorOf(Props.Create(() => new WorkerTurns(Math.Max(1, Environment.ProcessorCount - 1))), "worker-turns");
         var bus = new WorkerBus(system, clock);
-        var settings = new WorkerSettings(registry, turns, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
+        var settings =
+            new WorkerSettings(registry, turns, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
         var region = await ClusterSharding.Get(system).StartAsync(
             RegionName,
             id => PropsOf(id, settings),
@@ -75,7 +76,9 @@ public sealed class NodeWorkers
         return new NodeWorkers(system, registry, bus, region);
     }
 
-    /// <summary>Ends when every worker has answered, or soon: the first wake messages of a node that stops at once have found their places then.</summary>
+    /// <summary>
+    /// Ends when every worker has answered, or soon: the first wake messages of a node that stops at once have found their places then.
+    /// </summary>
     private static async Task<Done> Placed(IActorRef region, IReadOnlyList<string> ids)
     {
         await Task.WhenAll(ids.Select(async id =>
@@ -101,5 +104,6 @@ public sealed class NodeWorkers
 
     /// <summary>The nodes that are there.</summary>
     private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(member => member.Roles)
-        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..]).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..])
+        .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

@@ -27,5 +27,6 @@ public sealed record SetScale(string Worker, int Count, string By) : IWorkerMess
 public sealed record ScaleReport(ScaleRecorded State, int Least, int Most, double Load, string Refusal) : IWorkerForm
 {
     /// <summary>The workers that are there: those that accept tasks, then those that drain.</summary>
-    public IEnumerable<string> Workers(string type) => Enumerable.Range(0, State.Count).Concat(State.Draining).Select(partition => new WorkerId(type, partition).ToString());
+    public IEnumerable<string> Workers(string type) =>
+        Enumerable.Range(0, State.Count).Concat(State.Draining).Select(partition => new WorkerId(type, partition).ToString());
 }

@@ -171,7 +171,8 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
 
     private void OnRetired(WorkerRetired retired)
     {
-        if (WorkerId.Parse(retired.Worker).Number is { } partition && core.Retire(partition, Now) is { } changed) Record(changed, () => { });
+        if (WorkerId.Parse(retired.Worker).Number is { } partition && core.Retire(partition, Now) is { } changed)
+            Record(changed, () => { });
     }
 
     private void Record(ScaleRecorded changed, Action then)

@@ -129,7 +129,8 @@ public sealed partial class ValidatorCore
     }
 
     private ConsensusMessage.Status StatusNow() => Engine.HasStarted
-        ? new(Height, Round, (byte)Step, Engine.ProposalOf(Round)?.BlockId, Engine.Votes.Bits(VoteType.Prevote, Round), Engine.Votes.Bits(VoteType.Precommit, Round), hasWork)
+        ? new(Height, Round, (byte)Step, Engine.ProposalOf(Round)?.BlockId, Engine.Votes.Bits(VoteType.Prevote, Round),
+            Engine.Votes.Bits(VoteType.Precommit, Round), hasWork)
         : new(Height, 0, 0, null, default, default, hasWork);
 
     /// <summary>Sends a validator what it lacks to come as far as this one, once a tick.</summary>
@@ -166,7 +167,8 @@ public sealed partial class ValidatorCore
         if ((settled ?? Engine.ProposalOf(round)?.BlockId) is not { } blockId || !judgedProposals.TryGetValue((round, blockId), out var proposal)) return;
         if (status.Proposal != blockId && (status.Proposal is null || settled is not null) && BlockOf(blockId) is { } block && SendsBlocksTo(to, proposal))
             outputs.Add(new ValidatorOutput.Send(to, new ConsensusMessage.Proposed(proposal, block)));
-        if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0) SendVotes(to, Engine.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));
+        if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0)
+            SendVotes(to, Engine.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));
     }
 
     /// <summary>A block is large, so the proposer and a few others send it, others at every tick.</summary>

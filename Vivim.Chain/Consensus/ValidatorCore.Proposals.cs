@@ -70,7 +70,8 @@ public sealed partial class ValidatorCore
 
     /// <summary>One proposal of a round waits, and others only when the votes have settled on them; see <see cref="TendermintCore.Wants"/>.</summary>
     private bool MayWait(Proposal proposal) =>
-        Engine.Wants(proposal) && (Engine.HasQuorum(proposal.Round, proposal.BlockId) || !waiting.Keys.Any(key => key.Round == proposal.Round));
+        Engine.Wants(proposal)
+            && (Engine.HasQuorum(proposal.Round, proposal.BlockId) || !waiting.Keys.Any(key => key.Round == proposal.Round));
 
     private void Await(Proposal proposal)
     {
@@ -128,7 +129,8 @@ public sealed partial class ValidatorCore
         if (blocks.Count < MaxBlocks) return;
         foreach (var blockId in blocks.Keys)
         {
-            var needed = blockId == Engine.Locked.Value || blockId == Engine.Valid.Value || blockId == Engine.ProposalOf(Engine.Round)?.BlockId || waiting.Keys.Any(key => key.BlockId == blockId);
+            var needed = blockId == Engine.Locked.Value || blockId == Engine.Valid.Value
+                || blockId == Engine.ProposalOf(Engine.Round)?.BlockId || waiting.Keys.Any(key => key.BlockId == blockId);
             if (needed) continue;
             blocks.Remove(blockId);
             foreach (var key in judgedProposals.Keys.Where(key => key.BlockId == blockId).ToList()) judgedProposals.Remove(key);

@@ -56,7 +56,8 @@ public sealed partial class ValidatorCore
     public SignerRow Row => signer.Row;
 
     /// <summary>Votes, proposals, blocks and evidence in memory.</summary>
-    public int HeldItems => (engine?.HeldItems ?? 0) + (past?.Votes.Count ?? 0) + blocks.Count + waiting.Count + early.Count + evidence.Count;
+    public int HeldItems =>
+        (engine?.HeldItems ?? 0) + (past?.Votes.Count ?? 0) + blocks.Count + waiting.Count + early.Count + evidence.Count;
 
     /// <summary>Takes one input.</summary>
     /// <param name="clock">This node's clock, in milliseconds since 1970 (UTC).</param>
@@ -124,7 +125,9 @@ public sealed partial class ValidatorCore
     {
         if (tip is not null && reached.Tip.Height <= Tip.Height) return;
         AccuseByCertificate(reached.Tip);
-        past = engine is not null && Engine.Height == reached.Tip.Height ? new PastVotes(Engine.Height, Engine.Round, Tip.Validators, Engine.Votes) : null;
+        past = engine is not null && Engine.Height == reached.Tip.Height
+            ? new PastVotes(Engine.Height, Engine.Round, Tip.Validators, Engine.Votes)
+            : null;
         tip = reached.Tip;
         evidence.OnTip(tip, reached.Evidence);
         BeginHeight(reached.HasUncertifiedState);

@@ -9,7 +9,8 @@ namespace Vivim.Chain.Hosting;
 
 /// <summary>Asks whether the node's chain is as long as the others', and whether it grows.</summary>
 /// <param name="parameters">The chain's present ones.</param>
-internal sealed class ChainProbe(IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<ChainParameters> parameters, TimeProvider clock)
+internal sealed class ChainProbe(
+    IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<ChainParameters> parameters, TimeProvider clock)
 {
     /// <summary>Heights by which a node may be behind that executes blocks as they come.</summary>
     private const ulong Lag = 10;

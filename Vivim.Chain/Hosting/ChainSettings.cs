@@ -78,7 +78,8 @@ internal sealed record ChainSettings
     private static GenesisSettings ReadGenesis(SettingsReader reader)
     {
         var chainId = reader.Text("genesis.chain-id");
-        if (chainId.Length > 0 && !GenesisFile.IsChainId(chainId)) throw reader.Wrong("genesis.chain-id", chainId, $"{GenesisFile.ChainIdForm}, or nothing");
+        if (chainId.Length > 0 && !GenesisFile.IsChainId(chainId))
+            throw reader.Wrong("genesis.chain-id", chainId, $"{GenesisFile.ChainIdForm}, or nothing");
         var shortest = TimeSpan.FromMilliseconds(250);
         return new GenesisSettings(chainId, (int)reader.Number("genesis.validators", 1, 100), new ChainParameters
         {

@@ -12,7 +12,9 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Chain.Hosting;
 
 /// <summary>The chain's files and signer rows, opened.</summary>
-/// <param name="Scanned">The same blocks as <paramref name="Reader"/>, by another connection: a scan keeps nobody else from reading.</param>
+/// <param name="Scanned">
+/// The same blocks as <paramref name="Reader"/>, by another connection: a scan keeps nobody else from reading.
+/// </param>
 internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLedger Ledger, IChainReader Reader, IChainReader Scanned)
 {
     /// <summary>The chain's groups of persistent actors.</summary>
@@ -56,7 +58,8 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
             var restored = files.Read(settings.Genesis, isRestored: true).OnlyWithRows(signers, out var silent);
             var log = node.Loggers.CreateLogger<ChainStores>();
             foreach (var key in silent) log.LogWarning("the validator {Validator} has no signer row in {Place} and does not sign: what it signed after the backup nobody knows; replace its key", key, signerPlace);
-            if (restored.Validators.Count == 0) log.LogWarning("this node was restored and signs nothing: it serves the chain and follows others");
+            if (restored.Validators.Count == 0)
+                log.LogWarning("this node was restored and signs nothing: it serves the chain and follows others");
             return restored;
         }
 

@@ -119,7 +119,9 @@ public sealed class LedgerActor : ReceiveActor
         Sender.Tell(new SnapshotInstalled(null));
     }
 
-    /// <summary>Ends the node where it lacks the rules of the next height. No validator hears of that height, so none signs in it.</summary>
+    /// <summary>
+    /// Ends the node where it lacks the rules of the next height. No validator hears of that height, so none signs in it.
+    /// </summary>
     private bool HasNextRules()
     {
         try

@@ -88,7 +88,8 @@ public sealed partial class PoolCore
         var gone = new List<DroppedTransaction>();
         foreach (var waiting in byId.Values.Where(waiting => waiting.IsRegistration).ToList())
         {
-            if (tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is { } refusal) gone.Add(Drop(waiting, refusal.Reason));
+            if (tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is { } refusal)
+                gone.Add(Drop(waiting, refusal.Reason));
         }
 
         return gone;

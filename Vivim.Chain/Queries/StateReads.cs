@@ -23,7 +23,8 @@ public sealed class StateReads(IActorRef ledger, CallerTurns turns)
         try
         {
             // A caller who leaves keeps its turn until the ledger has answered, so that no reads pile up before the ledger.
-            return await turns.Run(caller, () => ledger.Read(at => new StateView(at, prove).Answer(read), CancellationToken.None), cancellation);
+            return await turns.Run(
+                caller, () => ledger.Read(at => new StateView(at, prove).Answer(read), CancellationToken.None), cancellation);
         }
         catch (ProofPrunedException)
         {
@@ -32,7 +33,9 @@ public sealed class StateReads(IActorRef ledger, CallerTurns turns)
     }
 }
 
-/// <summary>The state for one query. It remembers the keys that the query reads, so a proof covers exactly what the answer rests on.</summary>
+/// <summary>
+/// The state for one query. It remembers the keys that the query reads, so a proof covers exactly what the answer rests on.
+/// </summary>
 internal sealed class StateView(NodeLedger ledger, bool prove)
 {
     private readonly List<byte[]> keys = [];

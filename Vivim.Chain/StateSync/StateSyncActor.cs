@@ -45,7 +45,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private int reused;
     private long bytes;
 
-    public StateSyncActor(StateSyncSettings settings, IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, TimeProvider clock)
+    public StateSyncActor(
+        StateSyncSettings settings, IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, TimeProvider clock)
     {
         this.settings = settings;
         this.ledger = ledger;

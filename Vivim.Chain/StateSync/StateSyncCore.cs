@@ -142,7 +142,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             case SyncMessage.Manifest answer when Phase == StateSyncPhase.Choosing && chosen is { } choice && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
                 OnManifest(from, peer, answer.Bytes.Span);
                 break;
-            case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == Chosen.Offer.Id && open.TryGetValue((int)chunk.Index, out var request) && request.Peer == from.Value:
+            case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == Chosen.Offer.Id
+                && open.TryGetValue((int)chunk.Index, out var request) && request.Peer == from.Value:
                 OnChunk(from, peer, (int)chunk.Index, chunk.Body);
                 break;
             default:

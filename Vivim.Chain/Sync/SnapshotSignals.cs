@@ -2,11 +2,14 @@ using Akka.Actor;
 
 namespace Vivim.Chain.Sync;
 
-/// <summary>Published on the node's event stream when blocks may be asked for: a snapshot is installed, or none is needed or to be had.</summary>
+/// <summary>
+/// Published on the node's event stream when blocks may be asked for: a snapshot is installed, or none is needed or to be had.
+/// </summary>
 public sealed record StateSyncEnded(string Why) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// No other node keeps the next block: get a snapshot, however near it is, and ask until there is one. Ignored while one is being got, and where the
+/// No other node keeps the next block: get a snapshot, however near it is, and ask until there is one.
+/// Ignored while one is being got, and where the
 /// node takes none.
 /// </summary>
 public sealed record NeedSnapshot : INoSerializationVerificationNeeded;

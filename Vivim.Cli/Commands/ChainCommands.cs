@@ -14,7 +14,8 @@ internal static class ChainCommands
     /// <summary>Milliseconds.</summary>
     private const long MostClocksDiffer = 2_000;
 
-    public static Command Status(CommandRunner vivim) => vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
+    public static Command Status(CommandRunner vivim) =>
+        vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
     {
         var status = await context.Client.GetStatusAsync(cancellationToken);
         var view = new
@@ -46,7 +47,8 @@ internal static class ChainCommands
             ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"), ("health", Health(status)), ("chain", status.ChainId), ("genesis", status.GenesisHash),
             ("height", $"{status.Height} ({Time(status.BlockTime)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
             ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"), ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
-            ("rules", $"version {status.RulesVersion}{(status.NextRulesHeight > 0 ? $", the next from height {status.NextRulesHeight}" : "")}"),
+            ("rules",
+                $"version {status.RulesVersion}{(status.NextRulesHeight > 0 ? $", the next from height {status.NextRulesHeight}" : "")}"),
             ("validators", status.Validators), ("state", $"{status.StateKeys} keys"), ("oldest height", status.OldestHeight));
         return ExitCodes.Success;
     });

@@ -26,7 +26,8 @@ internal static class ClusterCommands
     };
 
     /// <summary>A command that is done with an operator's key.</summary>
-    internal static Command Operate(CommandRunner vivim, string name, string description, Func<ClusterOperator, CommandContext, CancellationToken, Task> body) =>
+    internal static Command Operate(
+        CommandRunner vivim, string name, string description, Func<ClusterOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(new Command(name, description), (client, key) => client.Operate(key), body);
 
     /// <summary>A member as JSON.</summary>

@@ -15,7 +15,8 @@ internal delegate Task<int> CommandBody(CommandContext context, CancellationToke
 internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> terminalOf, CancellationToken readerGone)
 {
     /// <summary>Gives a command a body that calls the node with an operator's key.</summary>
-    public Command Operate<T>(Command command, Func<VivimClient, SigningKey, T> open, Func<T, CommandContext, CancellationToken, Task> body) =>
+    public Command Operate<T>(
+        Command command, Func<VivimClient, SigningKey, T> open, Func<T, CommandContext, CancellationToken, Task> body) =>
         Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();

@@ -28,7 +28,8 @@ internal static class IdentityCommands
             Description = "The newcomer's did:key",
             CustomParser = static result => ValidatorCommands.ParseKey(result.Tokens[0].Value, result),
         };
-        var asValidator = new Option<bool>("--as-validator") { Description = "--key names a validator's key: spend one of its invitations" };
+        var asValidator =
+            new Option<bool>("--as-validator") { Description = "--key names a validator's key: spend one of its invitations" };
         var command = new Command("invite", "Let a new key register without work") { invited, asValidator };
         return vivim.Run(command, async (context, cancellationToken) =>
         {

@@ -57,7 +57,8 @@ internal static class PoolCommands
         });
     }
 
-    private static Command Operate(CommandRunner vivim, Command command, Func<PoolOperator, CommandContext, CancellationToken, Task> body) =>
+    private static Command Operate(
+        CommandRunner vivim, Command command, Func<PoolOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(command, (client, key) => client.OperatePool(key), body);
 
     private static void Show(Terminal terminal, List<V1.PoolSender> senders, uint silent)

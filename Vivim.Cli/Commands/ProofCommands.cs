@@ -11,7 +11,8 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim proof follow|verify</c>: fetch a proof of the graph, and check one without any node.</summary>
 internal static class ProofCommands
 {
-    public static Command Build(CommandRunner vivim) => new("proof", "Proofs that need no trust in a node") { Follow(vivim), Verify(vivim) };
+    public static Command Build(CommandRunner vivim) =>
+        new("proof", "Proofs that need no trust in a node") { Follow(vivim), Verify(vivim) };
 
     private static Command Follow(CommandRunner vivim)
     {

@@ -16,7 +16,8 @@ internal static class SupervisionCommands
     /// <summary>Events from before that an operator sees who names no number.</summary>
     private const uint DefaultLast = 10;
 
-    public static Command Build(CommandRunner vivim) => new("supervision", "What happens to the actors of a cluster, for its operators") { Watch(vivim) };
+    public static Command Build(CommandRunner vivim) =>
+        new("supervision", "What happens to the actors of a cluster, for its operators") { Watch(vivim) };
 
     private static Command Watch(CommandRunner vivim)
     {

@@ -65,7 +65,8 @@ internal static class ValidatorCommands
             var (rulesVersion, fromHeight) = (context.Arguments.GetValue(version), context.Arguments.GetValue(from));
             // A chain would end for good at rules that no program has.
             if (rulesVersion > ExecutionRules.Newest)
-                throw new CommandFailedException("RULES_UNKNOWN", $"this program has rules up to version {ExecutionRules.Newest}: upgrade first");
+                throw new CommandFailedException(
+                    "RULES_UNKNOWN", $"this program has rules up to version {ExecutionRules.Newest}: upgrade first");
             await context.Client.As(key).ActivateRulesAsync(rulesVersion, fromHeight, cancellationToken);
             var status = await context.Client.GetStatusAsync(cancellationToken);
             var isDecided = status.NextRulesHeight == fromHeight || status.RulesVersion == rulesVersion;

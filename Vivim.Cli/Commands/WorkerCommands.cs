@@ -108,7 +108,8 @@ internal static class WorkerCommands
         });
     }
 
-    private static Command Operate(CommandRunner vivim, Command command, Func<WorkerOperator, CommandContext, CancellationToken, Task> body) =>
+    private static Command Operate(
+        CommandRunner vivim, Command command, Func<WorkerOperator, CommandContext, CancellationToken, Task> body) =>
         vivim.Operate(command, (client, key) => client.OperateWorkers(key), body);
 
     private static void List(Terminal terminal, V1.ListWorkersResponse answer) => terminal.Show(

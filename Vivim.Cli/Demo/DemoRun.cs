@@ -187,7 +187,9 @@ internal sealed class DemoRun : IDisposable
     }
 
     private static Outcome Succeeded(Outcome outcome) =>
-        outcome.ExitCode == ExitCodes.Success ? outcome : throw new CommandFailedException("COMMAND_FAILED", $"exit code {outcome.ExitCode}: {outcome.Message}");
+        outcome.ExitCode == ExitCodes.Success
+            ? outcome
+            : throw new CommandFailedException("COMMAND_FAILED", $"exit code {outcome.ExitCode}: {outcome.Message}");
 
     /// <summary>Runs a command line of this program against the node, as a shell would.</summary>
     private async Task<Outcome> CommandAsync(string[] command, CancellationToken cancellationToken)

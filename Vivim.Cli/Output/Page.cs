@@ -44,7 +44,7 @@ public sealed class Page
     public void Fields(IEnumerable<(string Name, object? Value)> fields)
     {
         var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadRight(3)).AddColumn();
-        foreach (var (name, value) in fields) grid.AddRow(TextOf(name, Faint), TextOf(value));
+        foreach (var (name, value) in fields.Where(field => field.Value is not null)) grid.AddRow(TextOf(name, Faint), TextOf(value));
         console.Write(grid);
     }
 

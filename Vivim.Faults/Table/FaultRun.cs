@@ -223,7 +223,8 @@ internal sealed class FaultRun : IAsyncDisposable
         foreach (var node in Cluster.Nodes)
         {
             if (node.Restarts > 0) notes.Add($"{node.Name} started again {node.Restarts} times");
-            if (node.Logs.SelectMany(File.ReadLines).Any(TellsOfDoubleSigning)) failures.Add($"{node.Name} has seen a validator sign twice");
+            if (node.Logs.SelectMany(File.ReadLines).Any(TellsOfDoubleSigning))
+                failures.Add($"{node.Name} has seen a validator sign twice");
         }
 
         if (Traffic.Refusals.Count > 0) notes.Add("refused: " + string.Join(", ", Traffic.Refusals.OrderBy(r => r.Key, StringComparer.Ordinal).Select(r => $"{r.Key} {r.Value}")));

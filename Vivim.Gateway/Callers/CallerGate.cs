@@ -47,7 +47,9 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         return LimitRefusal.Rate.ToException();
     }
 
-    /// <summary>The caller of a public method. Such a method answers without the ledger, so a person stays anonymous where that is slow.</summary>
+    /// <summary>
+    /// The caller of a public method. Such a method answers without the ledger, so a person stays anonymous where that is slow.
+    /// </summary>
     private async ValueTask<Caller> Greet(HttpContext http, Caller anonymous)
     {
         if (offers.Find<NetworkIdentity>() is not { } network) return anonymous;

@@ -15,10 +15,14 @@ internal sealed record TokenCall(string? Authorization, IPAddress Remote, string
 
 /// <summary>
 /// Checks tokens. Operators are those of the settings, and the holder of the node's own operator key. Every call's token is
-/// checked, also from an address that was refused a thousand times: nobody can shut an operator out by being refused at the same address. A refusal is
+/// checked, also from an address that was refused a thousand times: nobody can shut an operator out by being refused at the same address.
+/// A refusal is
 /// logged, with who, whence, what and why, as far as <see cref="RefusalLogBudget"/> has a line for it.
 /// </summary>
-/// <remarks>What a refusal costs: the token's form, chain and time are checked first, then its signature, in about 60 µs, less than the call itself takes.</remarks>
+/// <remarks>
+/// What a refusal costs:
+/// the token's form, chain and time are checked first, then its signature, in about 60 µs, less than the call itself takes.
+/// </remarks>
 internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogger<TokenGate> log)
 {
     private const string Scheme = "Bearer ";
@@ -78,7 +82,8 @@ internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogg
     {
         if (budget.TryTake(call.Remote, Now, out var unlogged))
         {
-            log.LogWarning("{Who} at {Remote} may not call {Method}: {Reason}, {Message}", who, call.Remote, call.Method, reason.Name, message);
+            log.LogWarning(
+                "{Who} at {Remote} may not call {Method}: {Reason}, {Message}", who, call.Remote, call.Method, reason.Name, message);
             if (unlogged > 0) log.LogWarning("{Unlogged} refusals before that one are not in the log", unlogged);
         }
 

@@ -166,7 +166,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", other);
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         var nodes = new List<(string, HostPort)>();
-        while (await reader.ReadAsync(cancellation)) nodes.Add((reader.GetString(0), new HostPort(reader.GetString(1), reader.GetInt32(2))));
+        while (await reader.ReadAsync(cancellation))
+            nodes.Add((reader.GetString(0), new HostPort(reader.GetString(1), reader.GetInt32(2))));
         return nodes;
     }
 

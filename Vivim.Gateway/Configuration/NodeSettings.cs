@@ -80,7 +80,8 @@ internal sealed record NodeSettings
     {
         var host = reader.Text($"{section}.host");
         if (!IPAddress.TryParse(host, out var address)) throw reader.Wrong($"{section}.host", host, "an IP address, e.g. 127.0.0.1");
-        if (!IPAddress.IsLoopback(address) && !insecureBind) throw reader.Wrong($"{section}.host", host, "a loopback address; set vivim.insecure-bind = true to serve plain text beyond it");
+        if (!IPAddress.IsLoopback(address) && !insecureBind)
+            throw reader.Wrong($"{section}.host", host, "a loopback address; set vivim.insecure-bind = true to serve plain text beyond it");
         return new HostPort(host, (int)reader.Number($"{section}.port", 0, 65_535));
     }
 

@@ -64,7 +64,8 @@ internal static class NetworkInit
         return await command.ExecuteScalarAsync(cancellation) is "on";
     }
 
-    private static async Task<string> WithDatabase(NodeSettings settings, Func<DatabaseSettings.PostgreSql, SharedNetwork, Task<string>> run)
+    private static async Task<string> WithDatabase(
+        NodeSettings settings, Func<DatabaseSettings.PostgreSql, SharedNetwork, Task<string>> run)
     {
         if (settings.Database is not DatabaseSettings.PostgreSql database) throw new StartException("init prepares a cluster, which shares a database: set vivim.database.provider = postgresql; a node on its own prepares itself");
         try

@@ -36,13 +36,15 @@ internal static class AkkaConfiguration
     }
 
     private static Config WithJournals(Config first, Config own, NodeJournals journals, IReadOnlyList<INodePart> parts) =>
-        NodeJournals.GroupsOf(parts).Aggregate(first, (config, group) => config.WithFallback(journals.Journal(group, own))).WithFallback(own);
+        NodeJournals.GroupsOf(parts).Aggregate(first, (config, group) => config.WithFallback(journals.Journal(group, own)))
+            .WithFallback(own);
 
     private static Config Declared(PartDeclaration part, Config before)
     {
         const string trusted = "akka.remote.trusted-selection-paths";
         string[] actors = ["", "Coordinator", "Coordinator/singleton/coordinator"];
-        var paths = before.GetStringList(trusted).Concat(part.Regions.SelectMany(_ => actors, (region, end) => $"/system/sharding/{region}{end}"));
+        var paths = before.GetStringList(trusted)
+            .Concat(part.Regions.SelectMany(_ => actors, (region, end) => $"/system/sharding/{region}{end}"));
         List<string> lines = [part.ActorSettings, $"{trusted} = [{string.Join(", ", paths.Select(path => $"\"{path}\""))}]"];
         if (part.Serializer is var (serializer, forms))
         {

@@ -23,10 +23,12 @@ internal static class StartFailure
     public static StartException? Explain(Exception failure, NodeSettings settings) => (DataDamage.Of(failure) ?? failure) switch
     {
         DataDamagedException damage => new StartException(DamageWatch.Describe(damage)),
-        LedgerMismatchException or InvalidDataException or RulesVersionUnknownException or UnauthorizedAccessException => new StartException(failure.Message),
+        LedgerMismatchException or InvalidDataException or RulesVersionUnknownException or UnauthorizedAccessException =>
+            new StartException(failure.Message),
         SqliteException { SqliteErrorCode: SqliteReadOnly or SqliteInputOutput or SqliteFull or SqliteCannotOpen } => new StartException(
             $"a database in {Path.GetFullPath(settings.Data)} cannot be used: {failure.Message.TrimEnd('.')}: see that the disk has room and that the node may write there"),
-        SqliteException or MalformedException => new StartException($"a database in {Path.GetFullPath(settings.Data)} is damaged: {failure.Message.TrimEnd('.')}: put the folder back from a copy"),
+        SqliteException or MalformedException => new StartException(
+            $"a database in {Path.GetFullPath(settings.Data)} is damaged: {failure.Message.TrimEnd('.')}: put the folder back from a copy"),
         NpgsqlException e => DatabaseRefusal.Of(settings.Database, e),
         IOException => new StartException(failure.Message),
         _ => null,

@@ -13,7 +13,8 @@ internal static class ClusterMembers
     {
         var members = cluster.State.Members;
         return members.FirstOrDefault(member => member.Address.ToString() == address)
-            ?? throw ErrorReason.MemberUnknown.Because($"there is no such member; there are: {string.Join(", ", members.Select(member => member.Address))}");
+            ?? throw ErrorReason.MemberUnknown.Because(
+                $"there is no such member; there are: {string.Join(", ", members.Select(member => member.Address))}");
     }
 
     public static V1.Member Describe(this Cluster cluster, Member member)

@@ -67,7 +67,8 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
         var member = cluster.Find(request.Address);
         var isAlive = member.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !cluster.State.Unreachable.Contains(member);
         if (isAlive && !request.Force)
-            throw ErrorReason.MemberIsUp.Because($"{member.Address} is up and can be reached, so that it would lose what it is doing: let it leave, or set force (--force)");
+            throw ErrorReason.MemberIsUp.Because(
+                $"{member.Address} is up and can be reached, so that it would lose what it is doing: let it leave, or set force (--force)");
         return Task.FromResult(new V1.ClusterDownResponse { Member = Down(cluster, member, context) });
     }
 

@@ -23,8 +23,10 @@ internal sealed class EventSubscription
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT: a filter or the cursor is not possible.</exception>
     public EventSubscription(SubscribeEventsRequest request)
     {
-        if (request.Authors.Count > EventFilter.MaxAuthors) throw ErrorReason.InvalidArgument.Because($"{request.Authors.Count} authors, at most {EventFilter.MaxAuthors} are allowed");
-        if (request.Types_.Count > Types.Count) throw ErrorReason.InvalidArgument.Because($"{request.Types_.Count} event types, and there are {Types.Count}");
+        if (request.Authors.Count > EventFilter.MaxAuthors)
+            throw ErrorReason.InvalidArgument.Because($"{request.Authors.Count} authors, at most {EventFilter.MaxAuthors} are allowed");
+        if (request.Types_.Count > Types.Count)
+            throw ErrorReason.InvalidArgument.Because($"{request.Types_.Count} event types, and there are {Types.Count}");
         filter = new EventFilter(request.Authors.Select(RequestValues.Did), request.Types_.Select(ParseType));
         from = RequestValues.Cursor(request.From);
         follow = request.Follow;

@@ -47,7 +47,8 @@ internal static class Messages
     /// <summary>The proof file's bytes; empty for no proof.</summary>
     public static ByteString ToMessage(this ProofFile? proof) => UnsafeByteOperations.UnsafeWrap(proof?.ToBytes());
 
-    public static Protocol.V1.Refused ToMessage(this Refusal refusal, string id) => ErrorReason.All[refusal.Code].ToMessage(id, refusal.Message);
+    public static Protocol.V1.Refused ToMessage(this Refusal refusal, string id) =>
+        ErrorReason.All[refusal.Code].ToMessage(id, refusal.Message);
 
     public static Protocol.V1.Refused ToMessage(this ErrorReason reason, string id, string message) =>
         new() { TransactionId = id, Code = (int)reason.Code, Reason = reason.Name, Message = message };

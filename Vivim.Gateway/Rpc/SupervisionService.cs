@@ -23,7 +23,8 @@ internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorSt
         V1.WatchSupervisionRequest request, IServerStreamWriter<V1.WatchSupervisionResponse> responseStream, ServerCallContext context)
     {
         if (request.Last > ReadSupervisionTail.MaxCount)
-            throw ErrorReason.InvalidArgument.Because($"{request.Last} events from before, at most {ReadSupervisionTail.MaxCount} are allowed");
+            throw ErrorReason.InvalidArgument.Because(
+                $"{request.Last} events from before, at most {ReadSupervisionTail.MaxCount} are allowed");
         var filter = new SupervisionFilter([.. request.Kinds.Distinct().Select(KindOf)], request.PathPrefix) { SkipsRoutine = request.SkipRoutine };
         var feed = nodes.Value.Supervision;
         using var place = streams.Open(context.Caller().Name);

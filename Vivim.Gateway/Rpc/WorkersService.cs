@@ -76,13 +76,17 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         if (registry.ScaleOf(request.Type) is null)
             throw ErrorReason.WorkersNotScalable.Because($"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
         if (request.Count > ScaleLimits.MaxWorkers) throw ErrorReason.InvalidArgument.Because($"count is at most {ScaleLimits.MaxWorkers}");
-        var report = await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, context.Caller().Name), context.CancellationToken);
-        return report.Refusal.Length == 0 ? WorkerMessageForms.Of(request.Type, report) : throw ErrorReason.InvalidArgument.Because(report.Refusal);
+        var report =
+            await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, context.Caller().Name), context.CancellationToken);
+        return report.Refusal.Length == 0
+            ? WorkerMessageForms.Of(request.Type, report)
+            : throw ErrorReason.InvalidArgument.Because(report.Refusal);
     }
 
     public override async Task<V1.ListTasksResponse> ListTasks(V1.ListTasksRequest request, ServerCallContext context)
     {
-        if (request.PageSize > Vivim.Actors.Workers.ListTasks.MaxLimit) throw ErrorReason.InvalidArgument.Because($"page_size is at most {Vivim.Actors.Workers.ListTasks.MaxLimit}");
+        if (request.PageSize > Vivim.Actors.Workers.ListTasks.MaxLimit)
+            throw ErrorReason.InvalidArgument.Because($"page_size is at most {Vivim.Actors.Workers.ListTasks.MaxLimit}");
         if (!Enum.IsDefined(request.Phase)) throw ErrorReason.InvalidArgument.Because("phase is not known");
         var phase = request.Phase == V1.TaskPhase.Unspecified ? (TaskPhase?)null : (TaskPhase)request.Phase;
         var size = request.PageSize == 0 ? DefaultPage : (int)request.PageSize;
@@ -109,7 +113,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
 
     public override async Task<V1.ResolveTaskResponse> ResolveTask(V1.ResolveTaskRequest request, ServerCallContext context)
     {
-        if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again)) throw ErrorReason.InvalidArgument.Because("decision is DONE or AGAIN");
+        if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again))
+            throw ErrorReason.InvalidArgument.Because("decision is DONE or AGAIN");
         var by = context.Caller().Name;
         var answer = await Ask<TaskAnswer>(new ResolveTask(request.Worker, request.Task, (TaskDecision)request.Decision, by), context.CancellationToken);
         return answer.Refusal switch
@@ -158,6 +163,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     private async Task RequireKnown(string worker, CancellationToken cancellation)
     {
         var ids = await workers.Value.Ids(cancellation);
-        if (!ids.Contains(worker, StringComparer.Ordinal)) throw ErrorReason.WorkerUnknown.Because($"there is no worker {worker}; there are: {string.Join(", ", ids)}");
+        if (!ids.Contains(worker, StringComparer.Ordinal))
+            throw ErrorReason.WorkerUnknown.Because($"there is no worker {worker}; there are: {string.Join(", ", ids)}");
     }
 }

@@ -24,7 +24,8 @@ internal static class Traces
         var ratio = new TraceIdRatioBasedSampler(telemetry.Ratio);
         Sdk.SetDefaultTextMapPropagator(new TraceContextPropagator());
         services.AddOpenTelemetry().WithTracing(traces => traces
-            .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService(Service, serviceVersion: ProgramVersion.Full, serviceInstanceId: settings.Cluster.NodeName))
+            .SetResourceBuilder(ResourceBuilder.CreateEmpty()
+            .AddService(Service, serviceVersion: ProgramVersion.Full, serviceInstanceId: settings.Cluster.NodeName))
             .SetSampler(new ParentBasedSampler(ratio, remoteParentSampled: ratio, remoteParentNotSampled: ratio))
             .AddAspNetCoreInstrumentation(server => server.Filter = static context => IsCall(context.Request.Path))
             .AddSource(TransactionTrace.SourceName)

@@ -56,7 +56,9 @@ public sealed class BlockEffects
 
     public IReadOnlyList<LedgerEvent> Events => events;
 
-    /// <summary>Runs an action, or a part of one. Where it fails it leaves no trace in state, events or validators. Attempts nest.</summary>
+    /// <summary>
+    /// Runs an action, or a part of one. Where it fails it leaves no trace in state, events or validators. Attempts nest.
+    /// </summary>
     public ReceiptCode Attempt(Func<ReceiptCode> act)
     {
         var (writes, emitted, scheduled) = (State.Writes, events.Count, Scheduled);
@@ -78,7 +80,8 @@ public sealed class BlockEffects
     /// <summary>Adds an event, numbered on. It has its detail where the rules have details.</summary>
     public LedgerEvent Emit(LedgerEventType type, in Did actor, in Did subject, in Hash256 id, in EventDetail detail = default)
     {
-        var happened = new LedgerEvent(Height, (uint)events.Count, type, actor, subject, id) { Detail = Rules.HasEventDetails ? detail : null };
+        var happened =
+            new LedgerEvent(Height, (uint)events.Count, type, actor, subject, id) { Detail = Rules.HasEventDetails ? detail : null };
         events.Add(happened);
         return happened;
     }

@@ -13,7 +13,8 @@ public sealed record ExecutionResult(IReadOnlyDictionary<byte[], byte[]?> Change
     public Hash256 ReceiptRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Receipts, Receipt.Size, static (r, w) => r.Encode(w)));
 
     /// <summary>RFC 6962 root over the events' encodings.</summary>
-    public Hash256 EventRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w)));
+    public Hash256 EventRoot { get; } =
+        MerkleTree.Root(MerkleTree.LeafHashes(Events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w)));
 }
 
 /// <summary>Executes a decided block: its evidence, then its transactions.</summary>

@@ -66,7 +66,8 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (transaction.ExpiryHeight < nextHeight) return new Refusal(RefusalReason.Expired, $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
         if (transaction.ExpiryHeight - nextHeight > parameters.MaxExpiryAhead) return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {nextHeight + parameters.MaxExpiryAhead} is allowed");
         if (rules.RuleOf(transaction.Action) is not { } rule)
-            return new Refusal(RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
+            return new Refusal(
+                RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
         if (rule.Check(transaction, sender, terms) is { } refusal) return refusal;
         if (sender.SigningKey is not { } key) return new Refusal(RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
         if (transaction.Envelope.Signer != key) return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");

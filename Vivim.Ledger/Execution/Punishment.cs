@@ -9,7 +9,9 @@ namespace Vivim.Ledger.Execution;
 /// <summary>What evidence in a block does to its equivocator.</summary>
 internal static class Punishment
 {
-    /// <summary>Jailing never leaves fewer: below four validators not even one may be faulty, and the chain would stop for a lesser evil.</summary>
+    /// <summary>
+    /// Jailing never leaves fewer: below four validators not even one may be faulty, and the chain would stop for a lesser evil.
+    /// </summary>
     private const int MinActive = 4;
 
     public static void Apply(Evidence evidence, BlockEffects block)

@@ -13,7 +13,9 @@ namespace Vivim.Ledger.Execution;
 /// <param name="Count">Registrations by work in the window of the next block.</param>
 public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uint Count)
 {
-    /// <summary>Heights from one anchor to the next. An anchor in every block would change the state, and keep an idle chain busy.</summary>
+    /// <summary>
+    /// Heights from one anchor to the next. An anchor in every block would change the state, and keep an idle chain busy.
+    /// </summary>
     public const ulong AnchorHeights = 50;
 
     private const ulong Steps = 16;
@@ -43,8 +45,11 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
             return new(RefusalReason.RegistrationsExceeded, $"the rest of this window is for invited keys: send again from height {next}");
         }
 
-        var pays = (work.Anchor == Anchor || work.Anchor == FormerAnchor) && work.Bits(paid.Identity, transaction.Nonce) >= Bits(parameters);
-        return pays ? null : new(RefusalReason.RegistrationUnpaid, $"the chain asks for work of {Bits(parameters)} bits on the anchor {Anchor}");
+        var pays = (work.Anchor == Anchor || work.Anchor == FormerAnchor)
+            && work.Bits(paid.Identity, transaction.Nonce) >= Bits(parameters);
+        return pays
+            ? null
+            : new(RefusalReason.RegistrationUnpaid, $"the chain asks for work of {Bits(parameters)} bits on the anchor {Anchor}");
     }
 
     /// <summary>The book after an included transaction, also one that fails.</summary>

@@ -101,6 +101,7 @@ public sealed record SnapshotManifest(ProofFile Certified, BlockRecord Base, Chu
         var receipts = StoredReceipts.Decode(Base.Receipts);
         if (MerkleTree.Root(MerkleTree.LeafHashes(receipts, Receipt.Size, static (r, w) => r.Encode(w))) != next.ReceiptRoot) throw new SnapshotException("its receipts are not those certified");
         var events = StoredEvents.Decode(Base.Events);
-        if (MerkleTree.Root(MerkleTree.LeafHashes(events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w))) != next.EventRoot) throw new SnapshotException("its events are not those certified");
+        if (MerkleTree.Root(MerkleTree.LeafHashes(events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w))) != next.EventRoot)
+            throw new SnapshotException("its events are not those certified");
     }
 }

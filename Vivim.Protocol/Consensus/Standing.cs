@@ -15,7 +15,10 @@ public readonly record struct RoundValue(int Round, Hash256? Value)
     public static readonly RoundValue None = new(-1, null);
 }
 
-/// <summary>What a validator is locked on, what it holds valid, and the votes on whose ground it stands: the polka of the valid value, and what opened its round.</summary>
+/// <summary>
+/// What a validator is locked on, what it holds valid, and the votes on whose ground it stands:
+/// the polka of the valid value, and what opened its round.
+/// </summary>
 public sealed record Standing(RoundValue Locked, RoundValue Valid, IReadOnlyList<Vote> Grounds)
 {
     /// <summary>At the beginning of a height.</summary>

@@ -39,7 +39,9 @@ public sealed record ChainParameters
     /// <summary>How many heights after a vote its validator can still be punished for it. Evidence expires by heights alone.</summary>
     public uint MaxEvidenceAge { get; init; } = 100_000;
 
-    /// <summary>From rules-version 2 on: the zero bits that the work of a window's first registrations needs. 0 makes registrations free.</summary>
+    /// <summary>
+    /// From rules-version 2 on: the zero bits that the work of a window's first registrations needs. 0 makes registrations free.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public uint RegistrationWorkBits { get; init; }
 

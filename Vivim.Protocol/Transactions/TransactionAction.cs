@@ -21,10 +21,15 @@ public sealed record Unfollow(Did Followee) : TransactionAction;
 /// <summary>An action of an authority: sent by the did:key of a current validator.</summary>
 public abstract record AuthorityAction : TransactionAction;
 
-/// <summary>The sender asks the authorities to give <paramref name="Validator"/> this voting power; 0 removes it. Replaces the sender's open proposal.</summary>
+/// <summary>
+/// The sender asks the authorities to give <paramref name="Validator"/> this voting power; 0 removes it.
+/// Replaces the sender's open proposal.
+/// </summary>
 public sealed record ProposeValidatorChange(PublicKey Validator, ulong Power) : AuthorityAction;
 
-/// <summary>The sender agrees to the open proposal of <paramref name="Proposer"/>, the id of its transaction being <paramref name="ProposalId"/>.</summary>
+/// <summary>
+/// The sender agrees to the open proposal of <paramref name="Proposer"/>, the id of its transaction being <paramref name="ProposalId"/>.
+/// </summary>
 public sealed record ApproveValidatorChange(PublicKey Proposer, Hash256 ProposalId) : AuthorityAction;
 
 /// <summary>The sender agrees that the rules of <paramref name="Version"/> are in force from <paramref name="Height"/> on.</summary>

@@ -15,7 +15,8 @@ internal sealed record ViolationReport(ulong Seed, string Check, string Message,
 /// <param name="Culprits">Liars named for them.</param>
 /// <param name="ViolatingSeeds">The first of them, in order.</param>
 /// <param name="MostHeld">The most messages, votes and blocks that any correct validator has held.</param>
-internal sealed record SeedReport(int Seeds, ulong Heights, long Faults, int Violations, double Seconds, int Disagreements, int Culprits, int MostHeld, IReadOnlyList<ulong> ViolatingSeeds, ViolationReport? Violation)
+internal sealed record SeedReport(int Seeds, ulong Heights, long Faults, int Violations, double Seconds, int Disagreements, int Culprits,
+    int MostHeld, IReadOnlyList<ulong> ViolatingSeeds, ViolationReport? Violation)
 {
     /// <summary>A hash over all that happened under all seeds. A change that keeps the behaviour keeps this hash.</summary>
     public required string TraceHash { get; init; }

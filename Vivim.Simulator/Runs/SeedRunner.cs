@@ -42,7 +42,8 @@ internal sealed class SeedRunner(RunSettings settings)
             }
         });
         var seconds = Math.Round(clock.Elapsed.TotalSeconds, 1);
-        return new SeedReport(done, heights, faults, violatingSeeds.Count, seconds, disagreements, culprits, mostHeld, [.. violatingSeeds.Take(SeedsShown)], violatingSeeds.Count > 0 ? Explain(violatingSeeds.Min) : null)
+        return new SeedReport(done, heights, faults, violatingSeeds.Count, seconds, disagreements, culprits, mostHeld,
+            [.. violatingSeeds.Take(SeedsShown)], violatingSeeds.Count > 0 ? Explain(violatingSeeds.Min) : null)
         {
             TraceHash = $"{traceHash:x16}",
         };

@@ -48,7 +48,8 @@ internal static class CommittedParts
     public static bool HoldsReceipts(ReadOnlySpan<byte> receipts, BlockHeader next) => Root(receipts, Receipt.Size) == next.ReceiptRoot;
 
     /// <summary>Whether kept events are those that the next block commits to.</summary>
-    public static bool HoldsEvents(ReadOnlySpan<byte> events, BlockHeader next) => Root(events, LedgerEvent.SizeAt(events)) == next.EventRoot;
+    public static bool HoldsEvents(ReadOnlySpan<byte> events, BlockHeader next) =>
+        Root(events, LedgerEvent.SizeAt(events)) == next.EventRoot;
 
     private static Hash256? Root(ReadOnlySpan<byte> encodings, int size) =>
         encodings.Length % size == 0 ? MerkleTree.Root(MerkleTree.LeafHashes(encodings, size)) : null;

@@ -76,7 +76,8 @@ public sealed class DroppedVoteTests : ActorTests
 
     private Vote Prevote(Hash256? block, SigningKey key) => Vote.Sign(VoteType.Prevote, 1, 0, block, Genesis.ChainId, key);
 
-    private void Send(Vote vote) => validator.Tell(new DeliverMessage(ValidatorKey.PublicKey, vote.Validator, new ConsensusMessage.Voted(vote)));
+    private void Send(Vote vote) =>
+        validator.Tell(new DeliverMessage(ValidatorKey.PublicKey, vote.Validator, new ConsensusMessage.Voted(vote)));
 
     private ValueTask<LogEvent> LineAsync(Func<string, bool> isWanted) =>
         FishForMessageAsync<LogEvent>(line => isWanted($"{line.Message}"), Patience);

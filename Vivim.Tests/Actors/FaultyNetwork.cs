@@ -100,6 +100,7 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
 
     private sealed class Link : ReceiveActor
     {
-        public Link(FaultyNetwork network, Action<DeliverMessage> deliver) => Receive<AddressedMessage>(outgoing => network.Send(Context.System.Scheduler, outgoing, deliver));
+        public Link(FaultyNetwork network, Action<DeliverMessage> deliver) =>
+            Receive<AddressedMessage>(outgoing => network.Send(Context.System.Scheduler, outgoing, deliver));
     }
 }

@@ -80,14 +80,17 @@ public sealed class ArchitectureTests
         static string FolderOf(TypeDefinition type) => type.Namespace.Split('.').ElementAtOrDefault(2) ?? "(top)";
     }
 
-    /// <summary>Protocol and ledger are cores as a whole. Elsewhere a core says so by its name or an attribute, and all that it uses counts.</summary>
+    /// <summary>
+    /// Protocol and ledger are cores as a whole. Elsewhere a core says so by its name or an attribute, and all that it uses counts.
+    /// </summary>
     [Fact]
     public void The_cores_touch_no_clock_disk_network_chance_or_actor()
     {
         string[] ofFiles = [.. new[] { "DurableFile", "FileStatus", "HeldFile", "RegularFile" }.Select(name => $"Vivim.Protocol.{name}")];
         var whole = Written("Vivim.Protocol", "Vivim.Ledger").Values.Where(t => !ofFiles.Contains(t.FullName) && t.Name != "SigningKey");
         var above = Written(Layers.Except(["Vivim.Protocol", "Vivim.Ledger"]));
-        var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole).ToList();
+        var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole)
+            .ToList();
         Assert.Empty(((string[])["ValidatorCore", "SyncCore", "EvidencePool", "FrameScanner"]).Except(cores.Select(type => type.Name)));
 
         string[] forbidden = [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net", "Microsoft"];
@@ -103,7 +106,8 @@ public sealed class ArchitectureTests
     public void No_service_sees_the_ledger_or_the_host_and_each_reaches_the_chain_by_its_queries()
     {
         var faces = Written("Vivim.Gateway").Values
-            .Where(t => t.Namespace.Split('.') is [_, _, not ("Node" or "Init" or "Clustering" or "Health" or "Metrics" or "Errors"), ..]).ToList();
+            .Where(t => t.Namespace.Split('.') is [_, _, not ("Node" or "Init" or "Clustering" or "Health" or "Metrics" or "Errors"), ..])
+            .ToList();
         Assert.Contains(faces, t => t.Name == "ChainService");
         string[] insides = ["Vivim.Ledger.NodeLedger", "Vivim.Ledger.Storage.IChainReader", "Vivim.Storage", "Vivim.Gateway.Node"];
         Assert.Empty(faces.SelectMany(t => UsesOf(t, insides)));
@@ -145,14 +149,16 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Execution_has_no_floating_point() =>
-        Assert.Empty(Types("Vivim.Ledger").Where(t => t.Namespace.StartsWith("Vivim.Ledger.Execution", StringComparison.Ordinal)).SelectMany(t => UsesOf(t, Floats)));
+        Assert.Empty(Types("Vivim.Ledger").Where(t => t.Namespace.StartsWith("Vivim.Ledger.Execution", StringComparison.Ordinal))
+            .SelectMany(t => UsesOf(t, Floats)));
 
     /// <summary>A command that wrote past the terminal could print what a node sends as it is.</summary>
     [Fact]
     public void Nothing_is_printed_past_the_place_that_makes_it_printable()
     {
         string[] outputs = ["System.Console", "System.IO.TextWriter", "Spectre.Console.AnsiConsole", "Spectre.Console.IAnsiConsole", "Spectre.Console.AnsiConsoleExtensions", "Spectre.Console.Markup"];
-        string[] places = ["Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program"];
+        string[] places =
+            ["Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program"];
         var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.Name)).ToList();
         Assert.Contains(commands, t => t.FullName == "Vivim.Cli.Commands.EventsCommand");
         Assert.Empty(commands.SelectMany(t => UsesOf(t, outputs)));

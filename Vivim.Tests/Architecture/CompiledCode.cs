@@ -14,13 +14,15 @@ internal static class CompiledCode
         "Vivim.Simulator", "Vivim.Faults",
     ];
 
-    private static readonly Dictionary<string, string> Assemblies = Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
+    private static readonly Dictionary<string, string> Assemblies =
+        Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
 
     public static AssemblyDefinition Load(string project) => AssemblyDefinition.ReadAssembly(Assemblies[project]);
 
     public static IEnumerable<TypeDefinition> Types(string project) => Load(project).MainModule.Types;
 
-    public static IEnumerable<Type> Reflected(params string[] projects) => (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
+    public static IEnumerable<Type> Reflected(params string[] projects) =>
+        (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
 
     public static IEnumerable<string> Named(TypeDefinition type) =>
     [
@@ -40,10 +42,13 @@ internal static class CompiledCode
 
     private static IEnumerable<string> Named(Instruction instruction) => instruction.Operand switch
     {
-        MethodReference method => [.. Parts(method.DeclaringType), $"{method.DeclaringType.FullName}.{method.Name}", .. Parts(method.ReturnType), .. method is GenericInstanceMethod generic ? generic.GenericArguments.SelectMany(Parts) : []],
+        MethodReference method => [.. Parts(method.DeclaringType), $"{method.DeclaringType.FullName}.{method.Name}",
+            .. Parts(method.ReturnType), .. method is GenericInstanceMethod generic ? generic.GenericArguments.SelectMany(Parts) : []],
         FieldReference field => [.. Parts(field.DeclaringType), .. Parts(field.FieldType)],
         TypeReference named => Parts(named),
-        _ => instruction.OpCode.Code is Code.Ldc_R4 or Code.Ldc_R8 or Code.Conv_R4 or Code.Conv_R8 or Code.Conv_R_Un ? ["System.Double"] : [],
+        _ => instruction.OpCode.Code is Code.Ldc_R4 or Code.Ldc_R8 or Code.Conv_R4 or Code.Conv_R8 or Code.Conv_R_Un
+            ? ["System.Double"]
+            : [],
     };
 
     private static IEnumerable<string> Parts(TypeReference type) => type switch
@@ -75,7 +80,9 @@ internal static class CompiledCode
         .Where(type => type.Namespace.Split('.') is ["Vivim", .., not "V1"])
         .ToDictionary(type => type.FullName);
 
-    /// <summary>Where a type, with all that is nested in it and that the compiler made of it, names one of the types or namespaces.</summary>
+    /// <summary>
+    /// Where a type, with all that is nested in it and that the compiler made of it, names one of the types or namespaces.
+    /// </summary>
     public static IEnumerable<string> UsesOf(TypeDefinition type, string[] forbidden) =>
         from name in Named(type).Distinct()
         from prefix in forbidden

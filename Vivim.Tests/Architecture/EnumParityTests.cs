@@ -5,7 +5,8 @@ namespace Vivim.Tests.Architecture;
 /// <summary>An enum that is cast to its twin in a .proto file has the same names under the same numbers.</summary>
 public sealed class EnumParityTests
 {
-    private static readonly Dictionary<string, string> OtherNames = new() { ["LogLevel"] = "LogSeverity", ["WorkerHealth"] = "HealthStatus" };
+    private static readonly Dictionary<string, string> OtherNames =
+        new() { ["LogLevel"] = "LogSeverity", ["WorkerHealth"] = "HealthStatus" };
 
     /// <summary>These count from 0 in the code, and their serializer adds 1.</summary>
     private static readonly Type[] Shifted = [typeof(MessagePriority), typeof(RequestFailure)];

@@ -81,7 +81,8 @@ public sealed class PoolCoreTests
     [Fact]
     public void A_restart_drops_nothing_whose_place_nobody_needs()
     {
-        var core = new PoolCore(PoolModel.ChainId, new PoolLimits(200, 200 * 1_024), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(
+            PoolModel.ChainId, new PoolLimits(200, 200 * 1_024), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         // More than a sender's gaps allow, and more than may be parked, as it comes about when a first nonce expires.
         for (var nonce = 1ul; nonce <= 150; nonce++) core.Recover(PoolModel.TransactionOf(0, nonce, 10, 0), AccountRecord.Empty, (long)nonce);
         Assert.Empty(core.EndRecovery());
@@ -129,7 +130,8 @@ public sealed class PoolCoreTests
     [Fact]
     public void Senders_take_turns_in_a_block_and_its_limits_hold()
     {
-        var core = new PoolCore(PoolModel.ChainId, new PoolLimits(1_000, 1 << 20), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
+        var core = new PoolCore(
+            PoolModel.ChainId, new PoolLimits(1_000, 1 << 20), new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1)));
         foreach (var sender in new[] { 0, 1 })
         {
             for (var nonce = 0ul; nonce < 40; nonce++) core.Admit(PoolModel.TransactionOf(sender, nonce, 10, 0), new SenderState(AccountRecord.Empty, TestValidator.Key(sender), IsAuthority: false));

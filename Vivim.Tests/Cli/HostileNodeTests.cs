@@ -102,7 +102,8 @@ public sealed class HostileNodeTests : IDisposable
             AssertHarmless(command, output);
             AssertHarmless(command, error);
             if (json) Assert.All(output.Split('\n', StringSplitOptions.RemoveEmptyEntries), printed => JsonDocument.Parse(printed));
-            if (hostility == Hostility.Refusing) Assert.True(exitCode == ExitCodes.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
+            if (hostility == Hostility.Refusing)
+                Assert.True(exitCode == ExitCodes.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
             if (hostility == Hostility.Plausible && Showing.Contains(command)) Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
         }));
     }

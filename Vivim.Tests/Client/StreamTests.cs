@@ -129,7 +129,8 @@ public sealed class StreamTests
                 await Task.Delay(Timeout.Infinite, context.CancellationToken);
             }
 
-            if (AskedFrom.Count == 2) throw ErrorReason.CallsLimited.Because("too many calls", TimeSpan.FromSeconds(1)).ToStatus().ToRpcException();
+            if (AskedFrom.Count == 2)
+                throw ErrorReason.CallsLimited.Because("too many calls", TimeSpan.FromSeconds(1)).ToStatus().ToRpcException();
             await responseStream.WriteAsync(new V1.SubscribeEventsResponse { Event = new V1.Event { Cursor = "9:0" } });
         }
     }

@@ -76,7 +76,8 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
             using var request = new HttpRequestMessage(HttpMethod.Get, path);
             if (by is not null) request.Headers.Add("authorization", gateway.By(by)[0].Value);
             using var answer = await http.SendAsync(request);
-            return (await answer.Content.ReadAsStringAsync(), answer.Headers.TryGetValues(CallRates.Header, out var left) ? left.Single() : null);
+            return (await answer.Content.ReadAsStringAsync(),
+                answer.Headers.TryGetValues(CallRates.Header, out var left) ? left.Single() : null);
         }
     }
 

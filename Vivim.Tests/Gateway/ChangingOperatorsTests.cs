@@ -56,7 +56,8 @@ public sealed class ChangingOperatorsTests : IAsyncLifetime
 
         var tip = await nodes[6].Tip();
         Assert.DoesNotContain(validators[0].Key.PublicKey, Enumerable.Range(0, tip.Validators.Count).Select(i => tip.Validators[i].Key));
-        var proposers = Enumerable.Range(1, (int)shrunk).Select(h => Vivim.Protocol.Blocks.Block.FromBytes(nodes[0].Chain.Read((ulong)h)!.Block).Header.Proposer).ToHashSet();
+        var proposers = Enumerable.Range(1, (int)shrunk)
+            .Select(h => Vivim.Protocol.Blocks.Block.FromBytes(nodes[0].Chain.Read((ulong)h)!.Block).Header.Proposer).ToHashSet();
         Assert.Contains(validators[5].Key.PublicKey, proposers);
 
         var file = await nodes[5].Node.Actor("ledger").Read(ledger => ledger.Prove([StateKey.Account(registered[0].KeyDid)])!);

@@ -32,7 +32,8 @@ public sealed class ClocksTests
         var figure = (await http.GetStringAsync(new Uri(right.Http, "metrics"))).Split('\n').Single(line => line.StartsWith("vivim_chain_time_ahead_seconds", StringComparison.Ordinal));
         Assert.InRange(double.Parse(figure.Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture), 3_000, 3_600.5);
         using var output = new StringWriter();
-        Assert.Equal(ExitCodes.Success, await new VivimCommand(new KeyStore("no-keys"), output, TextWriter.Null).RunAsync(["status", "--json", "--node", right.Grpc.OriginalString]));
+        Assert.Equal(ExitCodes.Success, await new VivimCommand(new KeyStore("no-keys"), output, TextWriter.Null)
+            .RunAsync(["status", "--json", "--node", right.Grpc.OriginalString]));
         Assert.InRange(JsonDocument.Parse(output.ToString()).RootElement.GetProperty("timeAheadMs").GetInt64(), 3_000_000, 3_600_500);
     }
 }

@@ -95,7 +95,8 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     {
         var submissions = Node.Offers.Require<IChain>().Submissions;
         SubmitOutcome? outcome = null;
-        await Eventually.Async(async () => (outcome = (await submissions.Submit("", [envelope], "", CancellationToken.None))[0]) is not null);
+        await Eventually.Async(
+            async () => (outcome = (await submissions.Submit("", [envelope], "", CancellationToken.None))[0]) is not null);
         if (outcome?.Refusal is { } refusal) throw new InvalidOperationException(refusal.Message);
     }
 

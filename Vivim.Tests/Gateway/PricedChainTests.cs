@@ -11,7 +11,8 @@ public sealed class PricedChainTests
     public async Task People_register_by_work_at_a_rising_price_and_an_invited_one_without()
     {
         using var folder = new TemporaryFolder();
-        (string, string)[] priced = [("genesis.registration-work-bits", "4"), ("genesis.max-registrations", "64"), ("genesis.block-interval", "250ms")];
+        (string, string)[] priced =
+            [("genesis.registration-work-bits", "4"), ("genesis.max-registrations", "64"), ("genesis.block-interval", "250ms")];
         await using var gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [], priced);
         using var client = VivimClient.Connect(gateway.Grpc);
         using var validator = SigningKey.ReadFrom(folder.PathOf("data/keys/validator.key"));

@@ -159,7 +159,8 @@ public sealed class SettingsTests : IDisposable
         environment["VIVIM_WORKERS_VALIDATOR_RETRY_ATTEMPTS"] = "9";
         var workers = ChainSettings.From(Read("workers { defaults.retry.attempts = 7, txpool.retry.attempts = 8 }").Reader).ChainWorkers;
 
-        Assert.Equal([7, 8, 9], new[] { workers.BlockMaker, workers.Pool, workers.Validator }.Select(worker => worker.RetryPolicy.Attempts));
+        Assert.Equal(
+            [7, 8, 9], new[] { workers.BlockMaker, workers.Pool, workers.Validator }.Select(worker => worker.RetryPolicy.Attempts));
     }
 
     [Fact]
@@ -181,7 +182,8 @@ public sealed class SettingsTests : IDisposable
         environment["VIVIM_BLOCK_MAKER_REAP_DEADLINE"] = "20ms";
         commandLine["http.port"] = "3";
         var settings = Read(file);
-        Assert.Equal((2, 3, TimeSpan.FromMilliseconds(20)), (settings.Grpc.Port, settings.Http.Port, ChainSettings.From(settings.Reader).ReapDeadline));
+        Assert.Equal((2, 3, TimeSpan.FromMilliseconds(20)),
+            (settings.Grpc.Port, settings.Http.Port, ChainSettings.From(settings.Reader).ReapDeadline));
     }
 
     [Theory]
@@ -330,6 +332,7 @@ public sealed class SettingsTests : IDisposable
     private NodeSettings Read(string? content)
     {
         if (content is not null) File.WriteAllText(OperatorFile, $"vivim {{ {content} }}");
-        return NodeSettings.From(new SettingsReader(Reference, content is null ? null : OperatorFile, environment.GetValueOrDefault, commandLine), TestSettings.Parts);
+        return NodeSettings.From(new SettingsReader(
+            Reference, content is null ? null : OperatorFile, environment.GetValueOrDefault, commandLine), TestSettings.Parts);
     }
 }

@@ -25,7 +25,8 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
 
     // Not ended for not reading: that is another test's.
     public async Task InitializeAsync() =>
-        gateway = await InnerGateway.StartAsync(folder.FullName, [], ("supervision.keep-events", $"{Kept}"), ("limits.stalled-after", "600s"));
+        gateway =
+            await InnerGateway.StartAsync(folder.FullName, [], ("supervision.keep-events", $"{Kept}"), ("limits.stalled-after", "600s"));
 
     public async Task DisposeAsync() => await gateway.DisposeAsync();
 
@@ -43,7 +44,8 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
         var reading = ReadAsync(quick);
         for (var i = 0; i < Published; i++)
         {
-            gateway.Node.ActorSystem().EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, new string('x', 200)));
+            gateway.Node.ActorSystem().EventStream.Publish(
+                new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, new string('x', 200)));
             // Slow enough for who reads, whose page is 256.
             if (i % 64 == 0) await Task.Delay(20);
         }
@@ -81,9 +83,11 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
         // Its first event is one from before.
         using var key = SigningKey.ReadFrom(Path.Combine(folder.FullName, "keys", "operator.key"));
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var token = CallerToken.Sign(gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId, "127.0.0.1", key, now, TimeSpan.FromMinutes(1)).ToText();
+        var token = CallerToken.Sign(
+            gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId, "127.0.0.1", key, now, TimeSpan.FromMinutes(1)).ToText();
         var headers = new Metadata { { "authorization", $"Bearer {token}" } };
-        var call = new V1.Supervision.SupervisionClient(gateway.Channel).Watch(new V1.WatchSupervisionRequest { Last = 1 }, headers, cancellationToken: limit.Token);
+        var call = new V1.Supervision.SupervisionClient(gateway.Channel)
+            .Watch(new V1.WatchSupervisionRequest { Last = 1 }, headers, cancellationToken: limit.Token);
         Assert.True(await call.ResponseStream.MoveNext(limit.Token));
         return call;
     }

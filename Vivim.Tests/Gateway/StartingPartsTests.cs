@@ -14,7 +14,8 @@ public sealed class StartingPartsTests
         var ran = new List<string>();
         await using var starting = new StartingParts();
         await starting.Begin(new Part("a", ran, NodeStage.Stores, NodeStage.Sync), null!, CancellationToken.None);
-        await starting.Begin(new Part("b", ran, NodeStage.Stores, NodeStage.Cluster, NodeStage.Serve, NodeStage.Sync), null!, CancellationToken.None);
+        await starting.Begin(
+            new Part("b", ran, NodeStage.Stores, NodeStage.Cluster, NodeStage.Serve, NodeStage.Sync), null!, CancellationToken.None);
 
         foreach (var stage in Enum.GetValues<NodeStage>().SkipLast(1)) await starting.Run(stage);
 

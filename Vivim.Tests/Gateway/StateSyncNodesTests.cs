@@ -77,8 +77,10 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Submit(late.Register());
         await nodes[0].Commits(late.Register());
         var common = (await nodes[3].Reaches((await nodes[0].Tip()).Height)).Height;
-        for (var height = status.Result.Height; height <= common; height++) Assert.Equal(Hash256.Of(nodes[0].Chain.Read(height)!.Block), Hash256.Of(nodes[3].Chain.Read(height)!.Block));
-        Assert.NotNull(await nodes[3].Node.Actor("ledger").Read(ledger => ledger.Prove([StateKey.Identity(people[0].Did)])!.Verify(nodes[3].Node.Offers.Require<IChain>().Genesis)));
+        for (var height = status.Result.Height; height <= common; height++) Assert.Equal(
+            Hash256.Of(nodes[0].Chain.Read(height)!.Block), Hash256.Of(nodes[3].Chain.Read(height)!.Block));
+        Assert.NotNull(await nodes[3].Node.Actor("ledger")
+            .Read(ledger => ledger.Prove([StateKey.Identity(people[0].Did)])!.Verify(nodes[3].Node.Offers.Require<IChain>().Genesis)));
         Assert.Empty(network.Contradictions());
         Assert.All(nodes, node => Assert.Null(node.Fault));
 
@@ -95,5 +97,6 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Reaches(common + 1);
     }
 
-    private static Task<StateSyncStatus> StatusOf(OperatorNode node) => node.Node.Actor("state-sync").Ask<StateSyncStatus>(new ReadStateSync(), Patience);
+    private static Task<StateSyncStatus> StatusOf(OperatorNode node) =>
+        node.Node.Actor("state-sync").Ask<StateSyncStatus>(new ReadStateSync(), Patience);
 }

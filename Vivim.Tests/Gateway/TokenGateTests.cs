@@ -106,7 +106,8 @@ public sealed class TokenGateTests
     [Fact]
     public void An_operator_is_heard_though_refusals_come_from_everywhere()
     {
-        for (var network = 0; network < 50_000; network++) Assert.Throws<CallRefusedException>(() => Admit(null, new IPAddress([0x20, 1, 0xd, 0xb8, 0, 0, (byte)(network >> 8), (byte)network, 0, 0, 0, 0, 0, 0, 0, 1])));
+        for (var network = 0; network < 50_000; network++) Assert.Throws<CallRefusedException>(
+            () => Admit(null, new IPAddress([0x20, 1, 0xd, 0xb8, 0, 0, (byte)(network >> 8), (byte)network, 0, 0, 0, 0, 0, 0, 0, 1])));
         Assert.Equal(Examples.Alice.KeyDid, Admit($"Bearer {TokenOf(Examples.Alice)}"));
         Assert.Equal(RefusalLogBudget.NodeBurst, log.Lines.Count);
     }

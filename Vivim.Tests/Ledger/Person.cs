@@ -74,7 +74,8 @@ internal sealed class Person
     public TransactionEnvelope Pay(RegistrationWork? work, ulong nonce = 0)
     {
         var body = new TransactionBody { PaidRegistration = new() { Registration = RegistrationWith(RotationKeyOf(0)) } };
-        if (work is not null) (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(work.Anchor.Bytes), work.Counter);
+        if (work is not null)
+            (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(work.Anchor.Bytes), work.Counter);
         return Sign(body, KeyDid, nonce, expiry: 1_000);
     }
 

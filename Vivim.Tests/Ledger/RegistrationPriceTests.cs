@@ -38,7 +38,8 @@ public sealed class RegistrationPriceTests
         chain.Commit([.. People[10..18].Select((person, i) => person.Pay(person.Work(Anchor, 1 + i)))]);
         var work = People[0].Work(Anchor, 10);
         TransactionEnvelope[] unpaid =
-            [People[0].Register(), People[0].Pay(null), People[1].Pay(work), People[0].Pay(work, 1), People[0].Pay(People[0].Work(default, 10))];
+            [People[0].Register(), People[0].Pay(null), People[1].Pay(work), People[0].Pay(work, 1),
+                People[0].Pay(People[0].Work(default, 10))];
         Assert.All(unpaid, envelope => Assert.Equal(RefusalReason.RegistrationUnpaid, Refusal(envelope)));
 
         CommitUpTo(98);
@@ -52,7 +53,8 @@ public sealed class RegistrationPriceTests
     public void A_validator_has_a_hundred_invitations_in_each_window_and_each_pays_once()
     {
         var receipts = chain.Commit([.. Enumerable.Range(0, 101).Select(i => Invite(i, (ulong)i)), Invite(0, 101)]).Receipts;
-        Assert.Equal([ReceiptCode.Ok, ReceiptCode.NoInvitationLeft, ReceiptCode.KeyNotNew], receipts.Skip(99).Select(receipt => receipt.Code));
+        Assert.Equal(
+            [ReceiptCode.Ok, ReceiptCode.NoInvitationLeft, ReceiptCode.KeyNotNew], receipts.Skip(99).Select(receipt => receipt.Code));
         Assert.Equal(RefusalReason.SenderUnknown, Refusal(People[0].Invite(People[0].KeyDid, People[101], 0)));
 
         Assert.Equal(People[0].Did, chain.Commit(People[0].Pay(null)).Events[0].Actor);
@@ -85,12 +87,14 @@ public sealed class RegistrationPriceTests
 
         chain.Commit(People[2].Pay(People[2].Work(Anchor, 1)));
         var tip = PoolTip.Of(chain.Ledger);
-        pool.OnCommitted(tip with { Terms = tip.Terms with { Parameters = Priced with { MaxExpiryAhead = 5 } } }, new Dictionary<Did, ulong>());
+        pool.OnCommitted(
+            tip with { Terms = tip.Terms with { Parameters = Priced with { MaxExpiryAhead = 5 } } }, new Dictionary<Did, ulong>());
 
         Assert.Equal(cheap.IdOn(TestChain.ChainId), Assert.Single(pool.DropUnpaid()).TransactionId);
         Assert.Equal(RefusalReason.ExpiryTooFar, Admit(Invite(3, 0)).Refusal?.Reason);
 
-        Admission Admit(TransactionEnvelope envelope) => pool.Admit(TestChain.Decode(envelope), new(AccountRecord.Empty, envelope.Signer, true));
+        Admission Admit(TransactionEnvelope envelope) =>
+            pool.Admit(TestChain.Decode(envelope), new(AccountRecord.Empty, envelope.Signer, true));
     }
 
     [Fact]
@@ -100,7 +104,8 @@ public sealed class RegistrationPriceTests
         var pool = new PoolCore(TestChain.ChainId, new PoolLimits(100, 1 << 20), PoolTip.Of(chain.Ledger));
         var sent = People[..5].Select(person => person.Pay(person.Work(Anchor, 1))).Append(People[100].Pay(null)).Select(TestChain.Decode);
 
-        var admitted = sent.Select(one => pool.Admit(one, SenderState.Read(chain.Ledger.State, one.Sender, chain.Ledger.Tip.Validators)).Admit);
+        var admitted =
+            sent.Select(one => pool.Admit(one, SenderState.Read(chain.Ledger.State, one.Sender, chain.Ledger.Tip.Validators)).Admit);
 
         Assert.Equal([true, true, true, true, false, true], admitted.ToList());
     }
@@ -108,7 +113,8 @@ public sealed class RegistrationPriceTests
     /// <summary>The counter was found with Python's hashlib, from docs/spec/rules.md.</summary>
     [Fact]
     public void Work_is_hashed_as_the_specification_says() =>
-        Assert.Equal(42126UL, new RegistrationWork(Hash256.Of("a"u8), 0).CountOn(new(DidMethod.Vivim, Hash256.Of("b"u8)), 7, 14, default)?.Counter);
+        Assert.Equal(
+            42126UL, new RegistrationWork(Hash256.Of("a"u8), 0).CountOn(new(DidMethod.Vivim, Hash256.Of("b"u8)), 7, 14, default)?.Counter);
 
     private static TransactionEnvelope Invite(int person, ulong nonce) => Validator.Invite(Validator.KeyDid, People[person], nonce);
 

@@ -24,7 +24,8 @@ public sealed class RulesVersionTests
             var sender = SenderState.Read(chain.Ledger.State, later.Sender, chain.Ledger.Tip.Validators);
             Assert.Equal(RefusalReason.UnknownAction, pool.Admit(later, sender).Refusal?.Reason);
             Assert.Empty(chain.Assemble([later.Envelope]).Transactions);
-            Assert.Contains("UNKNOWN_ACTION", chain.Ledger.Validate(chain.Make(later.Envelope), static _ => false), StringComparison.Ordinal);
+            Assert.Contains(
+                "UNKNOWN_ACTION", chain.Ledger.Validate(chain.Make(later.Envelope), static _ => false), StringComparison.Ordinal);
         }
     }
 
@@ -38,7 +39,8 @@ public sealed class RulesVersionTests
 
         Assert.Equal([1U, 1, 1, 1, 1, 2, 2], chain.Stored().Select(stored => stored.Block.Header.RulesVersion));
         Assert.Equal(2, results[0].Receipts.Count(receipt => receipt.Code == ReceiptCode.ActivationImpossible));
-        Assert.Equal([3UL], results.SelectMany(result => result.Events).Where(e => e.Type == LedgerEventType.RulesScheduled).Select(e => e.Height));
+        Assert.Equal(
+            [3UL], results.SelectMany(result => result.Events).Where(e => e.Type == LedgerEventType.RulesScheduled).Select(e => e.Height));
         Assert.Equal((112, 2 * 160), (chain.Chain.ReadEvents(5)!.Length, chain.Chain.ReadEvents(6)!.Length));
         Assert.Equal(results[5].Events, StoredEvents.Decode(chain.Chain.ReadEvents(6)));
         Assert.Equal("7e58002806c26e0dc4ede04de9dde1ef7f4e4f4323ca540ec93c170845311883", verifier.BlockId.ToString());
@@ -99,7 +101,8 @@ public sealed class RulesVersionTests
     [Fact]
     public void Evidence_against_a_validator_that_has_left_is_kept_until_a_block_has_it()
     {
-        var (chain, pool, leaver) = (new TestChain(rulesVersion: 2, validators: TestChain.Validators(5)), new EvidencePool(), Authorities[4]);
+        var (chain, pool, leaver) =
+            (new TestChain(rulesVersion: 2, validators: TestChain.Validators(5)), new EvidencePool(), Authorities[4]);
         pool.Add(leaver.Equivocate(1));
         var proposal = leaver.Propose(leaver, 0, 0);
         chain.Commit([proposal, .. Authorities[..3].Select(other => other.Approve(leaver, proposal, 0))]);

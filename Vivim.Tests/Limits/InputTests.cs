@@ -55,7 +55,8 @@ public sealed class InputTests
     public async Task Streams_count_as_long_as_their_answers_cannot_be_written()
     {
         var (book, socket) = (new StreamBook(), new Pipe());
-        var write = new WatchedOutput(socket.Writer, _ => { }, isClogged => book.IsClogged = isClogged).WriteAsync(new byte[1 << 20]).AsTask();
+        var write = new WatchedOutput(socket.Writer, _ => { }, isClogged => book.IsClogged = isClogged).WriteAsync(new byte[1 << 20])
+            .AsTask();
         book.Read(new ReadOnlySequence<byte>(Preface), TimeSpan.Zero);
         for (var id = 1; id < 200; id += 2)
         {
@@ -134,7 +135,8 @@ public sealed class InputTests
     {
         var (clock, settings) = (new VirtualTime(), TestSettings.Of().Limits);
         using var tally = new LimitTally();
-        var limiter = new ConnectionLimiter(settings, new BytesInFlight(1 << 20, clock), tally, clock, NullLogger<ConnectionLimiter>.Instance);
+        var limiter =
+            new ConnectionLimiter(settings, new BytesInFlight(1 << 20, clock), tally, clock, NullLogger<ConnectionLimiter>.Instance);
         var ends = new Ends(new Pipe().Reader, new Pipe().Writer);
         await using var connection = new DefaultConnectionContext { Transport = ends };
         connection.Features.Set<IMemoryPoolFeature>(ends);

@@ -42,7 +42,8 @@ internal static class Examples
     public static readonly TransactionEnvelope Approving = Alice.Approve(Validator, Proposing, nonce: 4, expiry: 300);
     public static readonly ValidatorProposal ValidatorProposal = new(Proposing.IdOn(TestChain.ChainId), Bob.Key.PublicKey, 5, 6, [TestChain.Validator.PublicKey, Alice.Key.PublicKey]);
     public static readonly Dictionary<byte[], byte[]?> Schedule = new(
-        ValidatorSchedule.Of(Validators).With(7, ProposerRotation.Start(Validators).Next(), 0, most: 64).ChangesFrom(before: null), KeyComparer.Instance);
+        ValidatorSchedule.Of(Validators).With(7, ProposerRotation.Start(Validators).Next(), 0, most: 64).ChangesFrom(before: null),
+        KeyComparer.Instance);
     public static readonly Dictionary<byte[], byte[]?> Changes = new(KeyComparer.Instance) { [[1, 2]] = [3], [[1]] = null };
 
     public static readonly BlockHeader Header = new()

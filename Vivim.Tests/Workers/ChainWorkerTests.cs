@@ -157,7 +157,8 @@ public sealed class ChainWorkerTests : ActorTests
     }
 
     private async Task HostWorkers(IReadOnlyList<SigningKey> validators) =>
-        workers = (await NodeWorkers.Host(Sys, new WorkerRegistry("local", [.. Entities(validators).WorkerTypes()]), TimeProvider.System)).Region;
+        workers =
+            (await NodeWorkers.Host(Sys, new WorkerRegistry("local", [.. Entities(validators).WorkerTypes()]), TimeProvider.System)).Region;
 
     private ChainEntities Entities(IReadOnlyList<SigningKey> validators)
     {
@@ -172,7 +173,8 @@ public sealed class ChainWorkerTests : ActorTests
         };
         var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
-        return new(node, ChainSettings.From(settings.Reader), new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known));
+        return new(
+            node, ChainSettings.From(settings.Reader), new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known));
     }
 
     private IActorRef RegionOf(string name) => ClusterSharding.Get(Sys).ShardRegion(name);

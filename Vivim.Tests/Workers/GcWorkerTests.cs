@@ -95,5 +95,6 @@ public sealed class GcWorkerTests : IDisposable
 
     private static Task<string> Read(GcWorker worker) => worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.Scrub, ""), CancellationToken.None);
 
-    private GcWorker Worker(long scrubBytes = 1 << 20) => new([Database], ChainSettings.From(TestSettings.Of().Reader).Gc with { ScrubBytes = scrubBytes });
+    private GcWorker Worker(long scrubBytes = 1 << 20) =>
+        new([Database], ChainSettings.From(TestSettings.Of().Reader).Gc with { ScrubBytes = scrubBytes });
 }

@@ -8,7 +8,9 @@ internal abstract class ActionRule
 {
     public abstract Type Action { get; }
 
-    /// <summary>Why no block may include the transaction, judged by the parent's state. By default only persons and authorities act.</summary>
+    /// <summary>
+    /// Why no block may include the transaction, judged by the parent's state. By default only persons and authorities act.
+    /// </summary>
     public virtual Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) => transaction switch
     {
         { Action: AuthorityAction } when sender.IsAuthority => null,

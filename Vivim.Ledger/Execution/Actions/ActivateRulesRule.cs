@@ -4,10 +4,14 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Execution.Actions;
 
-/// <summary>The authorities decide from which height on the next rules-version is in force. This program need not have that version.</summary>
+/// <summary>
+/// The authorities decide from which height on the next rules-version is in force. This program need not have that version.
+/// </summary>
 internal sealed class ActivateRulesRule : ActionRule<ActivateRules>
 {
-    /// <summary>The last block of the old rules writes the new version and nothing else, so that an older program executes it alike.</summary>
+    /// <summary>
+    /// The last block of the old rules writes the new version and nothing else, so that an older program executes it alike.
+    /// </summary>
     public static void Finish(BlockEffects block)
     {
         if (ExecutionRules.NextActivation(block.State) != block.Height + 1) return;

@@ -6,7 +6,9 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Execution.Actions;
 
-/// <summary>A person or a validator lets a new key register without work (docs/decisions/0016). The state keeps who has invited whom.</summary>
+/// <summary>
+/// A person or a validator lets a new key register without work (docs/decisions/0016). The state keeps who has invited whom.
+/// </summary>
 internal sealed class InviteRule : ActionRule<Invite>
 {
     /// <summary>A person earns one invitation in so many heights after its registration.</summary>

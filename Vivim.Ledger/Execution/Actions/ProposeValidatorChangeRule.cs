@@ -33,7 +33,8 @@ internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorCh
 
         if (block.NeededSets >= block.Rules.MaxSetsByAuthorities) return ReceiptCode.ChangeImpossible;
         if (block.State.Get(key) is not null) block.State.Set(key, null);
-        if (proposal.Power > 0 && block.State.Get(StateKey.Jail(proposal.Validator)) is not null) block.State.Set(StateKey.Jail(proposal.Validator), null);
+        if (proposal.Power > 0 && block.State.Get(StateKey.Jail(proposal.Validator)) is not null)
+            block.State.Set(StateKey.Jail(proposal.Validator), null);
         block.Schedule(changed);
         var detail = new EventDetail(proposal.Id, proposal.Power, block.Height + 2);
         block.Emit(LedgerEventType.ValidatorSetChanged, transaction.Sender, Did.OfKey(proposal.Validator), transaction.Id, detail);

@@ -92,6 +92,7 @@ internal static class LimitPipeline
     public static void UseLimits(this WebApplication app, Func<HttpContext, LimitRefusal, Task> refuse, Func<HttpContext, bool> isOperators)
     {
         app.Use(app.Services.GetRequiredService<InputLimiter>().Serve);
+        app.Use(WithoutCharset);
         var limiter = app.Services.GetRequiredService<CallLimiter>();
         app.Use((http, next) => limiter.Serve(http, next, refusal => refuse(http, refusal), () => isOperators(http)));
     }
@@ -107,5 +108,12 @@ internal static class LimitPipeline
         if (OperatingSystem.IsLinux())
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, UserTimeout, BitConverter.GetBytes((int)patience.TotalMilliseconds));
         return socket;
+    }
+
+    /// <summary>JSON is UTF-8 (RFC 8259 §8.1). The transcoder would answer in the caller's charset, at four times the size.</summary>
+    private static Task WithoutCharset(HttpContext http, RequestDelegate next)
+    {
+        if (CallForm.IsJson(http)) http.Request.ContentType = http.Request.ContentType?.Split(';')[0];
+        return next(http);
     }
 }

@@ -4,6 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
+using Vivim.Gateway.Limits;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
@@ -48,7 +49,8 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         var height = await blocks.Reach(request.Height, cancellation);
         await context.TakeBytes(blocks.SizeOf(height) + (request.Prove ? AnswerBytes.ProofBytes : 0));
         var (block, proof) = await blocks.Read(context.Caller().Origin, height, request.Prove, cancellation);
-        return block.ToMessage(proof);
+        var (message, http) = (block.ToMessage(proof), context.GetHttpContext());
+        return CallForm.IsJson(http) ? await BlockJson.Answer(http.Response, message, cancellation) : message;
     }
 
     public override async Task StreamBlocks(

@@ -42,14 +42,21 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.ChainDatabase));
     }
 
+    /// <summary>Writes a new genesis, its keys and their signer rows.</summary>
+    /// <exception cref="StartException">The settings do not go with that genesis.</exception>
+    public static void CreateNetwork(ChainSettings settings, ISignerStore signers, TimeProvider clock)
+    {
+        SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+        new NetworkFolder(settings.Network).Create(settings.Genesis, signers, clock);
+    }
+
     private static Network ReadNetwork(PartContext node, ChainSettings settings, ISignerStore signers, string signerPlace)
     {
         var (files, folder) = (new NetworkFolder(settings.Network), node.Folder);
         if (node.Cluster.IsAlone && !files.HasGenesis)
         {
             if (File.Exists(folder.ChainDatabase)) throw new StartException($"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: put it back, or start in an empty data folder");
-            SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
-            files.Create(settings.Genesis, signers, node.Clock);
+            CreateNetwork(settings, signers, node.Clock);
         }
 
         // Where the rows are in a database of their own, restoring a node's files does not touch them, and they must be there.

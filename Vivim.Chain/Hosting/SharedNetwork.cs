@@ -22,8 +22,7 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     public (GenesisFile Genesis, bool IsNew) Prepare(TimeProvider clock)
     {
         var isNew = !Files.HasGenesis;
-        if (isNew) SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
-        if (isNew) Files.Create(settings.Genesis, signers, clock);
+        if (isNew) ChainStores.CreateNetwork(settings, signers, clock);
         using var network = Files.Read(settings.Genesis);
         return (network.Genesis, isNew);
     }

@@ -32,7 +32,7 @@ public sealed class GraphQueries(StateReads reads)
     {
         var prefix = StateKey.FollowersPrefix(followee);
         var (rows, hasMore) = state.Page(prefix, after is { } last ? StateKey.Edge(last, followee) : prefix, size);
-        var total = state.Get(StateKey.Account(followee)) is { } bytes ? AccountRecord.FromBytes(bytes).Followers : 0;
+        var total = AccountRecord.FromState(state.Get(StateKey.Account(followee))).Followers;
         var followers = rows.ConvertAll(row => (StateKey.ParseEdge(row.Key).Follower, EdgeRecord.FromBytes(row.Value).Since));
         return new FollowerPage(followers, total, hasMore);
     }

@@ -39,7 +39,7 @@ public sealed class IdentityQueries(StateReads reads)
 
     private static FoundAccount Account(StateView state, Did did)
     {
-        var account = state.Get(StateKey.Account(did)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
+        var account = AccountRecord.FromState(state.Get(StateKey.Account(did)));
         var (next, parameters) = (state.Tip.Height + 1, state.Tip.System.Parameters);
         var left = account.QuotaLeft(next, parameters.QuotaWindowHeights, parameters.QuotaActions);
         var inviter = did.Method == DidMethod.Key ? SenderState.InviterOf(state.Unproven, did.Key) : null;

@@ -74,7 +74,7 @@ public sealed class BlockEffects
     public void ChangeAccount(in Did did, Func<AccountRecord, AccountRecord> change)
     {
         var key = StateKey.Account(did);
-        State.Set(key, change(State.Get(key) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty).ToBytes());
+        State.Set(key, change(AccountRecord.FromState(State.Get(key))).ToBytes());
     }
 
     /// <summary>Adds an event, numbered on. It has its detail where the rules have details.</summary>

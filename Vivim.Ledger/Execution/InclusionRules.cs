@@ -17,7 +17,7 @@ public readonly record struct SenderState(AccountRecord Account, PublicKey? Sign
     /// <param name="authorities">The validators of the height that is to include what is sent.</param>
     public static SenderState Read(IStateReader state, in Did sender, ValidatorSet authorities)
     {
-        var account = state.Get(StateKey.Account(sender)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
+        var account = AccountRecord.FromState(state.Get(StateKey.Account(sender)));
         if (sender.Method == DidMethod.Key)
             return new SenderState(account, sender.Key, authorities.IndexOf(sender.Key) >= 0) { InvitedBy = InviterOf(state, sender.Key) };
         return new SenderState(account, state.Get(StateKey.Identity(sender)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null, IsAuthority: false);

@@ -20,6 +20,10 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
 
     public byte[] ToBytes() => new CanonicalWriter(28).U64(Nonce).U64(QuotaWindow).U32(QuotaUsed).U32(Followers).U32(Following).ToArray();
 
+    /// <summary>The account in a value of the state. A sender without a value has the empty account.</summary>
+    /// <exception cref="MalformedException">Not an account.</exception>
+    public static AccountRecord FromState(byte[]? value) => value is null ? Empty : FromBytes(value);
+
     /// <exception cref="MalformedException">Not an account.</exception>
     public static AccountRecord FromBytes(ReadOnlySpan<byte> bytes)
     {

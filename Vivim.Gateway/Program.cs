@@ -24,8 +24,9 @@ var addValidator = new Option<bool>("--add-validator") { Description = "make the
 var init = new Command("init", "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. A second run adds only certificates that are missing or near their end.") { addValidator };
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
-    NodeConsole.Write(arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings) : await NetworkInit.Run(
-        settings, parts, TimeProvider.System, cancellation));
+    NodeConsole.Write(arguments.GetValue(addValidator)
+        ? await NetworkInit.AddValidator(settings)
+        : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
     return 0;
 }));
 command.Subcommands.Add(init);

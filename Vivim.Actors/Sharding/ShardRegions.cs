@@ -13,8 +13,7 @@ public static class ShardRegions
 
     /// <summary>
     /// A shard region, for as long as the node does not stop.
-    /// What is sent while shards are handed over waits in the region for a place that is given
-    /// to no shard any more, and holds up the stop until the phase of shards is over.
+    /// A stopping region would keep new messages for shards that get no place, and so would delay the stop.
     /// </summary>
     public static IActorRef WhileRunning(ActorSystem system, string name) =>
         CoordinatedShutdown.Get(system).ShutdownReason is null ? ClusterSharding.Get(system).ShardRegion(name) : system.DeadLetters;

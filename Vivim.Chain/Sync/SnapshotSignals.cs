@@ -9,8 +9,7 @@ public sealed record StateSyncEnded(string Why) : INoSerializationVerificationNe
 
 /// <summary>
 /// No other node keeps the next block: get a snapshot, however near it is, and ask until there is one.
-/// Ignored while one is being got, and where the
-/// node takes none.
+/// A node ignores this while it fetches a snapshot, or if it takes no snapshots.
 /// </summary>
 public sealed record NeedSnapshot : INoSerializationVerificationNeeded;
 

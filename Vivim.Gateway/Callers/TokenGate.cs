@@ -14,14 +14,12 @@ namespace Vivim.Gateway.Callers;
 internal sealed record TokenCall(string? Authorization, IPAddress Remote, string Method);
 
 /// <summary>
-/// Checks tokens. Operators are those of the settings, and the holder of the node's own operator key. Every call's token is
-/// checked, also from an address that was refused a thousand times: nobody can shut an operator out by being refused at the same address.
-/// A refusal is
-/// logged, with who, whence, what and why, as far as <see cref="RefusalLogBudget"/> has a line for it.
+/// Checks tokens. The settings name the operators, and the node's own operator key counts too.
+/// The gate checks every token, so a stranger's refused calls cannot shut out an operator at that address.
+/// It logs each refusal while <see cref="RefusalLogBudget"/> has a line left.
 /// </summary>
 /// <remarks>
-/// What a refusal costs:
-/// the token's form, chain and time are checked first, then its signature, in about 60 µs, less than the call itself takes.
+/// The gate checks form, chain and time before the signature. A signature takes about 60 µs, less than the call itself.
 /// </remarks>
 internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogger<TokenGate> log)
 {

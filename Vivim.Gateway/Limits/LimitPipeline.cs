@@ -35,7 +35,7 @@ internal static class LimitPipeline
     /// </summary>
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(30);
 
-    /// <summary>The kernel ends a stalled connection so much later than the node, which counts what it ends.</summary>
+    /// <summary>The kernel waits this much longer than the node, so the node ends and counts a stalled connection first.</summary>
     private static readonly TimeSpan KernelMargin = TimeSpan.FromSeconds(10);
 
     /// <summary>Makes the limits.</summary>

@@ -21,8 +21,8 @@ internal static class NodeMetrics
             () => node.Health.Read().Results.Select(result => Labelled(result.Problem is null ? 1 : 0, "probe", result.Name)),
             description: "1 where a probe of this node's health finds all well, 0 where it does not");
         meter.CreateObservableGauge(
-            "vivim.data.damaged", () =>
-                DataDamage.In(folder).Count, "files", "Files of this node that were found damaged since it started");
+            "vivim.data.damaged", () => DataDamage.In(folder).Count, "files",
+            "Files of this node that were found damaged since it started");
         meter.CreateObservableCounter(
             "vivim.supervision.events",
             () => supervision.Read().Select(tally => Labelled(tally.Count, "kind", KebabCase.Of(tally.Kind.ToString()))),

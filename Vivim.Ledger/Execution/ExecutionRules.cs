@@ -61,7 +61,8 @@ public sealed record ExecutionRules
     internal int MaxValidatorSets { get; private init; }
 
     /// <summary>
-    /// While evidence can need so many sets, the authorities make no other: they could push the sets of their offences out.
+    /// The authorities cannot change the validators while evidence can need this many sets.
+    /// More changes could push the set of an offence out of the state.
     /// </summary>
     internal int MaxSetsByAuthorities { get; private init; }
 
@@ -74,9 +75,8 @@ public sealed record ExecutionRules
         version >= 1 && version <= newest ? Table[version - 1] : throw new RulesVersionUnknownException(version, height, newest);
 
     /// <summary>The height from which the next version is in force; null where the authorities have decided on none.</summary>
-    public static ulong? NextActivation(IStateReader state) => state.Get(StateKey.Activation) is { } at
-        ? new CanonicalReader(at).U64()
-        : null;
+    public static ulong? NextActivation(IStateReader state) =>
+        state.Get(StateKey.Activation) is { } at ? new CanonicalReader(at).U64() : null;
 
     /// <summary>Executes one included transaction: charges nonce and quota, then acts or fails with a receipt code.</summary>
     public ReceiptCode Execute(Transaction transaction, BlockEffects block)

@@ -26,7 +26,7 @@ internal sealed class InviteRule : ActionRule<Invite>
         if ((state.Get(StateKey.Invitation(action.Key)) ?? state.Get(StateKey.Account(invited))) is not null) return ReceiptCode.KeyNotNew;
         var (earned, most) = Earned(sender, block);
         var recorded = state.Get(StateKey.SpentInvitations(sender)) is { } bytes ? new CanonicalReader(bytes).U64() : 0;
-        // What is beyond the most has lapsed.
+        // Invitations lapse when a sender earns more than it can hold.
         var spent = Math.Max(recorded, earned - Math.Min(earned, most));
         if (spent >= earned) return ReceiptCode.NoInvitationLeft;
 

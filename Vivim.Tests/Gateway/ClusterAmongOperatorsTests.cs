@@ -11,7 +11,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>One operator with a cluster of two nodes, and two operators with a node each.</summary>
-[Collection(ClusterCollection.Name)]
+[Collection(NodeCollection.Name)]
 public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");

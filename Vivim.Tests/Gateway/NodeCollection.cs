@@ -14,7 +14,7 @@ public sealed class BrokenNodeCollection
     public const string Name = "broken nodes";
 }
 
-/// <summary>Tests that start several nodes run one after another.</summary>
+/// <summary>Most tests that start several nodes run one after another. A few run among the single nodes, to save time.</summary>
 [CollectionDefinition(Name)]
 public sealed class ClusterCollection
 {

@@ -10,7 +10,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Readiness;
 
 /// <summary>A node has lost its chain, and no other keeps its first blocks any more or has made a snapshot.</summary>
-[Collection(ClusterCollection.Name)]
+[Collection(NodeCollection.Name)]
 public sealed class LaggingNodeTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-lagging-");

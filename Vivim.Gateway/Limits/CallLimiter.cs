@@ -42,13 +42,7 @@ internal sealed class CallLimiter(
         var place = http.Features.GetRequiredFeature<ConnectionPlace>();
         if (!connections.TryBegin(place, isOperators))
         {
-            // The server ends the connection when the refusal is sent.
-            var connection = http.Features.Get<IConnectionLifetimeNotificationFeature>();
-            http.Response.OnCompleted(() =>
-            {
-                connection?.RequestClose();
-                return Task.CompletedTask;
-            });
+            // The connection stays until its first call is overdue. Closing it now could reset it before the caller has read the refusal.
             await Refuse(LimitRefusal.Connections, refuse);
             return;
         }

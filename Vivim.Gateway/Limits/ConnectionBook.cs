@@ -8,7 +8,7 @@ internal enum PlaceKind
     /// <summary>Within the limits.</summary>
     Regular,
 
-    /// <summary>Beyond the limits: it ends unless its first call is an operator's.</summary>
+    /// <summary>Beyond the limits: the node serves only an operator's call on it, and ends it when none comes in time.</summary>
     Trial,
 
     /// <summary>Beyond the limits, and an operator's.</summary>
@@ -100,6 +100,13 @@ internal sealed class ConnectionBook(int total)
         if (GivesWay(address) is not { } other) return EnterOnTrial(place, now);
         Leave(other);
         return new Entry(Add(place), other);
+    }
+
+    /// <summary>Gives a connection on trial a regular place, if one has become free.</summary>
+    public void Reconsider(ConnectionPlace place)
+    {
+        if (place.Kind == PlaceKind.Trial && shares.Fits(place.Address, 1, Divisor) && extra.Remove(place))
+            Add(place).Kind = PlaceKind.Regular;
     }
 
     /// <summary>A connection has ended. Says nothing where it has left before.</summary>

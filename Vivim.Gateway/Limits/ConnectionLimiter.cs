@@ -60,6 +60,7 @@ internal sealed class ConnectionLimiter(
     /// <returns>False where it is on trial, and not an operator's.</returns>
     public bool TryBegin(ConnectionPlace place, Func<bool> isOperators)
     {
+        lock (gate) book.Reconsider(place);
         if (place.Kind == PlaceKind.Trial && !isOperators()) return false;
         lock (gate) place.Begin();
         return true;

@@ -86,6 +86,26 @@ public sealed class ConnectionBookTests
     }
 
     [Fact]
+    public void A_connection_on_trial_gets_a_place_that_has_become_free()
+    {
+        var book = new ConnectionBook(Total);
+        var busy = new List<ConnectionPlace>();
+        ConnectionPlace place;
+        while ((place = book.Enter(Caller(1 + busy.Count), TimeSpan.Zero, () => { }).Place!).Kind == PlaceKind.Regular)
+        {
+            place.Begin();
+            busy.Add(place);
+        }
+
+        book.Reconsider(place);
+        Assert.Equal(PlaceKind.Trial, place.Kind);
+
+        book.Leave(busy[0]);
+        book.Reconsider(place);
+        Assert.Equal((PlaceKind.Regular, busy.Count), (place.Kind, book.Count));
+    }
+
+    [Fact]
     public void A_flood_from_many_addresses_leaves_a_connection_on_trial_the_time_for_its_call()
     {
         var book = new ConnectionBook(Total);

@@ -17,7 +17,6 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
     private const string Worker = "test-0";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(1.5);
 
     private readonly Members members = new();
 
@@ -30,9 +29,12 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
     {
         var (lost, taken) = (new Effects { Job = Hang }, new Effects());
         var first = await Join("first");
-        var region = await Host(first, "first", lost);
+        // The first node's clock stands still, so its attempt never times out, however slow this machine is.
+        var region = await Host(first, "first", lost, new VirtualTime());
+        // A region registers some time after its start. The worker must be placed before the second region can be chosen.
+        await region.Ask<WorkerReport>(new ReadWorker(Worker), Patience);
         var second = await Join("second");
-        var other = await Host(second, "second", taken);
+        var other = await Host(second, "second", taken, TimeProvider.System);
         foreach (var (id, kind) in new[] { ("a", "store"), ("b", "charge") }) Assert.Equal(TaskRefusal.None, (await other.Ask<TaskAnswer>(new SubmitTask(Worker, id, kind, "", 0), Patience)).Refusal);
         await Eventually.Async(() => Task.FromResult(lost.Attempts.Count == 1));
         Assert.Equal("first", (await other.Ask<WorkerReport>(new ReadWorker(Worker), Patience)).Node);
@@ -67,13 +69,13 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
         }
     }
 
-    private static Task<IActorRef> Host(ActorSystem system, string name, Effects effects)
+    private static Task<IActorRef> Host(ActorSystem system, string name, Effects effects, TimeProvider clock)
     {
         var pause = TimeSpan.FromMilliseconds(10);
-        var template = new WorkerConfig { WorkerId = Worker, WorkerType = "test", RetryPolicy = new RetryPolicy(3, pause, pause, 0), Timeout = Lease };
+        var template = new WorkerConfig { WorkerId = Worker, WorkerType = "test", RetryPolicy = new RetryPolicy(3, pause, pause, 0), Timeout = Patience };
         var registry = new WorkerRegistry(name, [new WorkerType(template, 1, _ => new ScriptedWorker(effects)) { HomeOf = _ => "first" }]);
         var turns = system.ActorOf(Props.Create(() => new WorkerTurns(1)));
-        var settings = new WorkerSettings(registry, turns, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, TimeProvider.System, () => 0);
+        var settings = new WorkerSettings(registry, turns, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, clock, () => 0);
         return ClusterSharding.Get(system).StartAsync(
             "workers",
             id => Props.Create(() => new WorkerActor(id, settings)),

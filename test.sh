@@ -4,7 +4,7 @@
 set -u
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-# Hundreds of short processes spend most of their time compiling. These settings make that cheaper; 3e8 is the node's own threshold, 1,000.
+# Hundreds of short processes spend most of their time compiling. These settings make that cheaper; 3e8 is 1,000 in hexadecimal.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_EnableWriteXorExecute=0
 
 passed=0 failed=0 skipped=0

@@ -7,7 +7,7 @@ namespace Vivim.Chain.Pool;
 /// <param name="ExpiryHeight">The last height that could have included it; the pool remembers it no longer than that.</param>
 public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeight, RefusalReason Reason)
 {
-    /// <summary>What who waits for it is told.</summary>
+    /// <summary>The answer for a caller that waits for the transaction.</summary>
     public Refusal Refusal => new(Reason, Reason switch
     {
         RefusalReason.NonceGap => "the pool needed its place, since an earlier nonce was missing: send that nonce, then the same bytes again",
@@ -15,6 +15,8 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.RegistrationsExceeded => "the pool needed its place, since the window was full: send the same bytes in the next window",
         RefusalReason.NotAnAuthority => "the pool needed its place, since its sender is no validator any more: do not send it again",
         RefusalReason.RegistrationUnpaid => "the price of a registration has risen, or its work is too old: do new work, and sign again",
+        RefusalReason.TooLarge => "the chain has lowered its limit for the size of a transaction: sign a smaller one",
+        RefusalReason.ExpiryTooFar => "the chain has lowered its limit for expiries: sign again with an earlier expiry",
         RefusalReason.DroppedByOperator => "an operator has dropped what its sender had waiting: ask them, or use another node",
         _ => "the pool was full, and its sender held the most places: send the same bytes again after the next block",
     });

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -80,16 +81,19 @@ public sealed partial class PoolCore
         return gone;
     }
 
-    /// <summary>Drops the registrations whose work pays no more. To wait would not help them, and would hold their nonces.</summary>
-    /// <returns>What is dropped, to be journalled.</returns>
-    public IReadOnlyList<DroppedTransaction> DropUnpaid()
+    /// <summary>Drops the transactions that a risen price or a lowered limit rules out. They would only hold their nonces.</summary>
+    /// <returns>The drops, to be journalled.</returns>
+    public IReadOnlyList<DroppedTransaction> DropRuledOut()
     {
-        if (Parameters.RegistrationWorkBits == 0) return [];
+        var (isPriced, areLimitsNew) = (Parameters.RegistrationWorkBits > 0, checkedParameters != Parameters);
+        checkedParameters = Parameters;
+        if (!isPriced && !areLimitsNew) return [];
         var gone = new List<DroppedTransaction>();
-        foreach (var waiting in byId.Values.Where(waiting => waiting.IsRegistration).ToList())
+        foreach (var waiting in byId.Values.Where(waiting => areLimitsNew || waiting.IsRegistration).ToList())
         {
-            if (tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) is { } refusal)
-                gone.Add(Drop(waiting, refusal.Reason));
+            var refusal = isPriced && waiting.IsRegistration ? tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) : null;
+            if (areLimitsNew) refusal ??= InclusionRules.CheckLimits(waiting.Transaction, tip.Terms);
+            if (refusal is not null) gone.Add(Drop(waiting, refusal.Reason));
         }
 
         return gone;

@@ -4,6 +4,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Chain.Pool;
 
@@ -44,6 +45,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     private readonly Queue<Hash256> expiredOrder = new();
     private readonly SortedDictionary<long, int> unsettled = [];
     private PoolTip tip = tip;
+    private ChainParameters checkedParameters = tip.Terms.Parameters;
     private long lastSequenceNr;
 
     /// <summary>The height of the last block this partition has heard of.</summary>

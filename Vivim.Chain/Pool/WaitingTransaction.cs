@@ -1,4 +1,5 @@
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Chain.Pool;
 

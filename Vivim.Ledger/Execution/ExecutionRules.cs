@@ -29,6 +29,7 @@ public sealed record ExecutionRules
             new FollowRule(), new UnfollowRule(), new RegisterIdentityRule(), new ProposeValidatorChangeRule(),
             new ApproveValidatorChangeRule(), new ActivateRulesRule(),
         ],
+        LastReceiptCode = ReceiptCode.ActivationImpossible,
         MaxValidatorSets = 64,
         MaxSetsByAuthorities = int.MaxValue,
     };
@@ -37,6 +38,7 @@ public sealed record ExecutionRules
     {
         Version = 2,
         Actions = [.. Version1.Actions, new PaidRegistrationRule(), new InviteRule()],
+        LastReceiptCode = ReceiptCode.KeyNotNew,
         HasEventDetails = true,
         PursuesFormerValidators = true,
         MaxValidatorSets = ValidatorSchedule.MaxEntries,
@@ -66,6 +68,9 @@ public sealed record ExecutionRules
     /// </summary>
     internal int MaxSetsByAuthorities { get; private init; }
 
+    /// <summary>An older program could not read a receipt with a later code.</summary>
+    private ReceiptCode LastReceiptCode { get; init; }
+
     private ActionRule[] Actions { get; init; } = [];
 
     /// <summary>The rules in force at a height.</summary>
@@ -90,7 +95,8 @@ public sealed record ExecutionRules
             QuotaUsed = account.QuotaWindow == window ? account.QuotaUsed + 1 : 1,
         });
         rule.Charge(transaction, block);
-        return block.Attempt(() => rule.Execute(transaction, block));
+        var code = block.Attempt(() => rule.Execute(transaction, block));
+        return code <= LastReceiptCode ? code : throw new BrokenInvariantException("a receipt has a code of its rules-version");
     }
 
     /// <summary>Null for an action that these rules lack.</summary>

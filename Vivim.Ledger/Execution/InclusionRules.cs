@@ -5,6 +5,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution;
 
@@ -59,12 +60,11 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     /// <param name="terms">Of the lowest height that could include the transaction.</param>
     public static Refusal? CheckAlone(Transaction transaction, SenderState sender, string chainId, BlockTerms terms)
     {
-        var (nextHeight, rules, parameters, _) = terms;
+        var (nextHeight, rules, _, _) = terms;
         if (transaction.ChainId != chainId) return new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'");
-        if (transaction.Envelope.Body.Length > parameters.MaxTransactionBytes) return new Refusal(RefusalReason.TooLarge, $"the body has {transaction.Envelope.Body.Length} bytes, at most {parameters.MaxTransactionBytes} are allowed");
+        if (CheckLimits(transaction, terms) is { } excess) return excess;
         if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, $"rules-version {rules.Version} takes no fee: set it to 0");
         if (transaction.ExpiryHeight < nextHeight) return new Refusal(RefusalReason.Expired, $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
-        if (transaction.ExpiryHeight - nextHeight > parameters.MaxExpiryAhead) return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {nextHeight + parameters.MaxExpiryAhead} is allowed");
         if (rules.RuleOf(transaction.Action) is not { } rule)
             return new Refusal(
                 RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
@@ -72,6 +72,18 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (sender.SigningKey is not { } key) return new Refusal(RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
         if (transaction.Envelope.Signer != key) return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");
         return null;
+    }
+
+    /// <summary>Refuses a transaction that is larger, or expires later, than the parameters allow.</summary>
+    public static Refusal? CheckLimits(Transaction transaction, BlockTerms terms)
+    {
+        var (nextHeight, _, parameters, _) = terms;
+        var (bytes, latest) = (transaction.Envelope.Body.Length, nextHeight + parameters.MaxExpiryAhead);
+        if (bytes > parameters.MaxTransactionBytes)
+            return new Refusal(RefusalReason.TooLarge, $"the body has {bytes} bytes, at most {parameters.MaxTransactionBytes} are allowed");
+        return transaction.ExpiryHeight > latest
+            ? new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {latest} is allowed")
+            : null;
     }
 
     /// <summary>Takes the next transaction of the block, or says why it cannot be there; then nothing has changed.</summary>

@@ -4,6 +4,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution;
 

@@ -2,6 +2,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.State;
 

@@ -78,4 +78,6 @@ public sealed record Refusal(RefusalReason Reason, string Message)
 
     /// <summary>Upper snake case, e.g. NONCE_STALE.</summary>
     public static string CodeOf(RefusalReason reason) => UpperSnakeCase.Of(reason.ToString());
+
+    internal static Refusal Malformed(string message) => new(RefusalReason.Malformed, message);
 }

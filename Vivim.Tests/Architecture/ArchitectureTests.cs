@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Mono.Cecil;
+using Vivim.Actors.Parts;
 using Vivim.Protocol;
 using static Vivim.Tests.Architecture.CompiledCode;
 
@@ -114,9 +115,21 @@ public sealed class ArchitectureTests
 
         var chain = Written("Vivim.Chain");
         Assert.DoesNotContain(faces.SelectMany(t => Used(t, chain)), t => t.Namespace != "Vivim.Chain.Queries" && !IsValue(t));
+    }
 
-        static bool IsValue(TypeDefinition type) =>
-            type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());
+    /// <summary>A part is all code under the namespace of an <see cref="INodePart"/>. The sample part counts too.</summary>
+    [Fact]
+    public void A_part_uses_only_the_interfaces_queries_and_values_of_another()
+    {
+        var types = Written([.. Layers, "Vivim.Tests"]);
+        var parts = types.Values.Where(t => t.IsPublic || t.Name == "TallyPart")
+            .Where(t => t.Interfaces.Any(i => i.InterfaceType.Name == nameof(INodePart))).Select(t => t.Namespace).ToList();
+        var crossings = types.Values.Where(t => PartOf(t) is not null && !t.Name.EndsWith("Tests", StringComparison.Ordinal))
+            .SelectMany(t => Used(t, types).Where(used => PartOf(used) is { } other && other != PartOf(t))).ToList();
+        Assert.Contains(crossings, t => t.Name == "IChain");
+        Assert.DoesNotContain(crossings, t => !t.IsInterface && t.Namespace != $"{PartOf(t)}.Queries" && !IsValue(t));
+
+        string? PartOf(TypeDefinition type) => parts.Find(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -208,6 +221,9 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(
             Reflected().Where(t => !t.Name.StartsWith('<')).Select(t => t.Name.Split('`')[0]),
             name => new[] { "Util", "Utils", "Utilities", "Helper", "Helpers", "Common", "Manager" }.Any(empty => name.EndsWith(empty, StringComparison.Ordinal)));
+
+    private static bool IsValue(TypeDefinition type) =>
+        type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());
 
     /// <summary>Does all that is forbidden, each in another way.</summary>
     private sealed class Offender

@@ -14,8 +14,8 @@ internal static class CompiledCode
         "Vivim.Simulator", "Vivim.Faults",
     ];
 
-    private static readonly Dictionary<string, string> Assemblies =
-        Layers.ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
+    private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")
+        .ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
 
     public static AssemblyDefinition Load(string project) => AssemblyDefinition.ReadAssembly(Assemblies[project]);
 

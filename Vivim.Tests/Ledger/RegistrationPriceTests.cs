@@ -87,10 +87,12 @@ public sealed class RegistrationPriceTests
 
         chain.Commit(People[2].Pay(People[2].Work(Anchor, 1)));
         var tip = PoolTip.Of(chain.Ledger);
+        pool.OnCommitted(tip, new Dictionary<Did, ulong>());
+        Assert.Equal(cheap.IdOn(TestChain.ChainId), Assert.Single(pool.DropRuledOut()).TransactionId);
+
         pool.OnCommitted(
             tip with { Terms = tip.Terms with { Parameters = Priced with { MaxExpiryAhead = 5 } } }, new Dictionary<Did, ulong>());
-
-        Assert.Equal(cheap.IdOn(TestChain.ChainId), Assert.Single(pool.DropUnpaid()).TransactionId);
+        Assert.Equal(RefusalReason.ExpiryTooFar, Assert.Single(pool.DropRuledOut()).Reason);
         Assert.Equal(RefusalReason.ExpiryTooFar, Admit(Invite(3, 0)).Refusal?.Reason);
 
         Admission Admit(TransactionEnvelope envelope) =>

@@ -4,6 +4,7 @@ using Vivim.Ledger.State;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Tests.Ledger;
 

@@ -3,9 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
-using Vivim.Cli.Demo;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Blocks;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 

@@ -17,6 +17,7 @@ using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Tests.Protocol;
 

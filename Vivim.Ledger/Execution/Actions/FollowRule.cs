@@ -1,5 +1,6 @@
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution.Actions;
 

@@ -1,6 +1,7 @@
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution.Actions;
 

@@ -1,0 +1,13 @@
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender follows <paramref name="Followee"/> from now on.</summary>
+public sealed record Follow(Did Followee) : TransactionAction
+{
+    internal static Refusal? Decode(V1.Follow message, out TransactionAction? action)
+    {
+        action = Did.TryParse(message.Followee, out var followee) && followee.Method == DidMethod.Vivim ? new Follow(followee) : null;
+        return action is null ? Refusal.Malformed("the followee is not a did:vivim") : null;
+    }
+}

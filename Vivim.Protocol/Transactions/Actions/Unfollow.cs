@@ -1,0 +1,13 @@
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender no longer follows <paramref name="Followee"/>.</summary>
+public sealed record Unfollow(Did Followee) : TransactionAction
+{
+    internal static Refusal? Decode(V1.Unfollow message, out TransactionAction? action)
+    {
+        action = Did.TryParse(message.Followee, out var followee) && followee.Method == DidMethod.Vivim ? new Unfollow(followee) : null;
+        return action is null ? Refusal.Malformed("the followee is not a did:vivim") : null;
+    }
+}

@@ -57,7 +57,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     /// read from its first answer on; one that joins meanwhile from its start on.
     /// </summary>
     /// <param name="last">Entries of each node to begin with.</param>
-    public async IAsyncEnumerable<IReadOnlyList<TPage>> Follow(int last, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<IReadOnlyList<TPage>> Watch(int last, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var members = Members();
         var tails = await Tails(members, last, cancellation);
@@ -65,8 +65,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var pages = Channel.CreateBounded<TPage>(PagesAhead);
-        var readers = Enumerable.Range(0, members.Count).ToDictionary(i => members[i], i => Follow(members[i], tails[i] is { } tail ? (tail.Incarnation, tail.Next) : null, pages.Writer, stop.Token));
-        var joining = FollowJoining(readers, pages.Writer, stop.Token);
+        var readers = Enumerable.Range(0, members.Count).ToDictionary(i => members[i], i => Watch(members[i], tails[i] is { } tail ? (tail.Incarnation, tail.Next) : null, pages.Writer, stop.Token));
+        var joining = WatchJoining(readers, pages.Writer, stop.Token);
         try
         {
             await foreach (var page in pages.Reader.ReadAllAsync(cancellation)) yield return [page];
@@ -84,7 +84,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     private IReadOnlyList<UniqueAddress> Members() => [.. cluster.State.Members.Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Leaving or MemberStatus.Exiting).Select(member => member.UniqueAddress)];
 
     /// <summary>Follows whoever joins, until cancelled; returns when nobody is followed any more.</summary>
-    private async Task FollowJoining(Dictionary<UniqueAddress, Task> readers, ChannelWriter<TPage> pages, CancellationToken cancellation)
+    private async Task WatchJoining(Dictionary<UniqueAddress, Task> readers, ChannelWriter<TPage> pages, CancellationToken cancellation)
     {
         try
         {
@@ -97,7 +97,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
                     readers.Remove(gone);
                 }
 
-                foreach (var joined in Members().Where(member => !readers.ContainsKey(member))) readers[joined] = Follow(joined, (joined.Uid, 0), pages, cancellation);
+                foreach (var joined in Members().Where(member => !readers.ContainsKey(member))) readers[joined] = Watch(joined, (joined.Uid, 0), pages, cancellation);
             }
         }
         catch (OperationCanceledException)
@@ -112,7 +112,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
 
     /// <summary>Passes on what is new on a member, until it is gone or the reader has left.</summary>
     /// <param name="known">How far it has been read; null where it has not answered yet.</param>
-    private async Task Follow(UniqueAddress member, (int Incarnation, ulong Next)? known, ChannelWriter<TPage> pages, CancellationToken cancellation)
+    private async Task Watch(UniqueAddress member, (int Incarnation, ulong Next)? known, ChannelWriter<TPage> pages, CancellationToken cancellation)
     {
         try
         {

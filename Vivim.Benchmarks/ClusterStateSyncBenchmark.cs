@@ -24,7 +24,7 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     private const int Asked = 1, Damaged = 2, Fresh = 3;
     private const int Accounts = 100;
     // Plain connections: the member that poisons has no certificate.
-    private static readonly string Settings = $"state-sync {{ every = {Every}, least-ahead = 10 }}\ncluster.insecure-bind = true";
+    private static readonly string Settings = $"state-sync {{ every-heights = {Every}, least-ahead-heights = 10 }}\ncluster.insecure-bind = true";
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     private readonly WorkFolder folder;
@@ -169,7 +169,7 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
                 try
                 {
                     // The same again tells how far it is.
-                    done = (await workers.SubmitTaskAsync($"statesync-{node.Name}", task, "report", cancellationToken: cancellation)).Task;
+                    done = (await workers.SubmitTaskAsync($"state-sync-{node.Name}", task, "report", cancellationToken: cancellation)).Task;
                     return done.Phase == V1.TaskPhase.Done;
                 }
                 catch (VivimException e) when (e.Reason == "WORKER_AWAY" || e.OutcomeUnknown)

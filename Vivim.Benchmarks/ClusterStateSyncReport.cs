@@ -4,7 +4,7 @@ namespace Vivim.Benchmarks;
 /// <param name="Keys">Of the state.</param>
 /// <param name="LoadTxPerSecond">As `vivim load graph` says.</param>
 /// <param name="LoadedHeight">The height after which the whole graph is in the state.</param>
-/// <param name="SnapshotHeight">Of the snapshot that all other nodes offer; the next multiple of `state-sync.every`.</param>
+/// <param name="SnapshotHeight">Of the snapshot that all other nodes offer; the next multiple of `state-sync.every-heights`.</param>
 /// <param name="RestartMs">From the process's start to ready for the same node with all its data: what joining the cluster and hosting entities cost alone.</param>
 /// <param name="Ratio">How much longer the start by blocks takes than by a snapshot.</param>
 /// <param name="SyncRatio">The same with <paramref name="RestartMs"/> taken off both.</param>

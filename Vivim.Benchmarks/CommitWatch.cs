@@ -54,7 +54,7 @@ internal sealed class CommitWatch : IAsyncDisposable
 
     private async Task Watch(VivimClient client, ulong fromHeight)
     {
-        await foreach (var block in client.BlocksAsync(fromHeight, follow: true, stop.Token))
+        await foreach (var block in client.BlocksAsync(fromHeight, watch: true, stop.Token))
         {
             var now = Stopwatch.GetTimestamp();
             var receipts = block.DecodeReceipts();

@@ -82,10 +82,10 @@ internal sealed class ConsensusNetwork : IDisposable
                 timers.Enqueue((self, timer), (now + (long)after.TotalMilliseconds, timers.Count));
                 break;
             case ValidatorOutput.Build build:
-                arriving.Enqueue((self, new ValidatorInput.Built(build.Round, ledger.Assemble([], build.Evidence, build.Round, build.Time, self))));
+                arriving.Enqueue((self, new ValidatorInput.Built(build.Round, ledger.Assemble([], build.Evidence, build.Round, build.TimeMs, self))));
                 break;
             case ValidatorOutput.Judge { Block: var block }:
-                arriving.Enqueue((self, new ValidatorInput.Judged(block.Header.Height, block.Id, ledger.Validate(block, static _ => false))));
+                arriving.Enqueue((self, new ValidatorInput.Judged(block.Header.Height, block.Id, ledger.Judge(block, static _ => false))));
                 break;
             case ValidatorOutput.Commit { Block: var block, Certificate: var certificate } when block.Header.Height > ledger.Tip.Height:
                 Commit(block, certificate);

@@ -73,7 +73,7 @@ internal sealed class GraphChain : IDisposable
     public void Commit(IReadOnlyList<TransactionEnvelope> envelopes)
     {
         var candidates = envelopes.Select(envelope => Transaction.TryDecode(envelope, out var transaction, out var refusal) ? transaction : throw new InvalidOperationException(refusal.Message)).ToList();
-        var block = Ledger.Assemble(candidates, [], 0, Ledger.Tip.Time + 1_000, validator.PublicKey);
+        var block = Ledger.Assemble(candidates, [], 0, Ledger.Tip.TimeMs + 1_000, validator.PublicKey);
         if (block.Transactions.Count != envelopes.Count) throw new InvalidOperationException($"{block.Transactions.Count} of {envelopes.Count} transactions fit block {block.Header.Height}");
         var vote = Vote.Sign(VoteType.Precommit, block.Header.Height, 0, block.Id, Genesis.ChainId, validator);
         Ledger.Commit(block, new CommitCertificate(block.Header.Height, 0, block.Id, [new CommitSignature(0, vote.Signature)]), static _ => true);

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Telemetry;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Protocol;
@@ -23,7 +23,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     [
         Form<SubmitTransactions, V1.Envelopes>("submit/3", V1.Envelopes.Parser, Write, m => new SubmitTransactions(m.Partition, Read(m), m.Height) { TraceParent = TransactionTrace.Checked(m.TraceParent), Origin = m.Origin }),
         Form<TransactionsAdmitted, V1.Envelopes>("admitted/1", V1.Envelopes.Parser, m => Write(0, m.Transactions), m => new TransactionsAdmitted(Read(m))),
-        Form<Reaped, V1.Envelopes>("reaped/1", V1.Envelopes.Parser, Write, m => new Reaped(Read(m)) { Followed = ReadFollowed(m) }),
+        Form<Reaped, V1.Envelopes>("reaped/1", V1.Envelopes.Parser, Write, m => new Reaped(Read(m)) { Traced = ReadTraced(m) }),
         Form<SubmitOutcomes, V1.SubmitOutcomes>("outcomes/1", V1.SubmitOutcomes.Parser, Write, Read),
         Form<Reap, V1.Reap>("reap/1", V1.Reap.Parser, m => new V1.Reap { Partition = m.Partition, MaxTransactions = m.MaxTransactions, MaxBytes = m.MaxBytes }, m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)),
         Form<FindTransactions, V1.FindTransactions>("find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
@@ -83,12 +83,12 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static V1.Envelopes Write(Reaped reaped)
     {
         var message = Write(0, reaped.Transactions);
-        message.Followed.AddRange(reaped.Followed.Select(one => new V1.FollowedTransaction { TransactionId = Bytes(one.TransactionId), TraceParent = one.TraceParent }));
+        message.Traced.AddRange(reaped.Traced.Select(one => new V1.TracedTransaction { TransactionId = Bytes(one.TransactionId), TraceParent = one.TraceParent }));
         return message;
     }
 
-    private static FollowedTransaction[] ReadFollowed(V1.Envelopes message) =>
-        [.. message.Followed.Take(Reaped.MaxTraces).Select(one => new FollowedTransaction(Hash(one.TransactionId), TransactionTrace.Checked(one.TraceParent)))];
+    private static TracedTransaction[] ReadTraced(V1.Envelopes message) =>
+        [.. message.Traced.Take(Reaped.MaxTraces).Select(one => new TracedTransaction(Hash(one.TransactionId), TransactionTrace.Checked(one.TraceParent)))];
 
     private static TransactionEnvelope[] Read(V1.Envelopes message) => [.. message.Envelopes_.Select(ReadEnvelope)];
 
@@ -130,7 +130,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
 
     private static V1.BuildBlock Write(BuildBlock build)
     {
-        var message = new V1.BuildBlock { Validator = Bytes(build.Validator), Height = build.Height, Round = build.Round, Time = build.Time };
+        var message = new V1.BuildBlock { Validator = Bytes(build.Validator), Height = build.Height, Round = build.Round, TimeMs = build.TimeMs };
         foreach (var evidence in build.Evidence)
         {
             var writer = new CanonicalWriter();
@@ -141,7 +141,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         return message;
     }
 
-    private static BuildBlock Read(V1.BuildBlock message) => new(Key(message.Validator), message.Height, message.Round, message.Time, [.. message.Evidence.Select(ReadEvidence)]);
+    private static BuildBlock Read(V1.BuildBlock message) => new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)]);
 
     private static Evidence ReadEvidence(ByteString bytes)
     {

@@ -34,7 +34,7 @@ internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProv
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         var current = token;
-        if (current is null || now < current.IssuedAt || current.ExpiresAt - now < Reserve.TotalMilliseconds)
+        if (current is null || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
             var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken);
             token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), key, now, Lifetime);

@@ -197,14 +197,14 @@ public sealed partial class VivimClient : IDisposable
     /// Blocks in order, each once. A node that is away at first is an error, later one that is waited for, up to 5 minutes.
     /// </summary>
     /// <param name="from">The first height wanted; 0 and 1 mean the first block.</param>
-    /// <param name="follow">Go on with new blocks instead of ending at the last one.</param>
-    public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(ulong from, bool follow = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    /// <param name="watch">Go on with new blocks instead of ending at the last one.</param>
+    public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(ulong from, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await GetStatusAsync(cancellationToken);
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
-            ct => chain.StreamBlocks(new V1.StreamBlocksRequest { FromHeight = next, Follow = follow }, cancellationToken: ct),
-            follow, Node, time, cancellationToken);
+            ct => chain.StreamBlocks(new V1.StreamBlocksRequest { FromHeight = next, Watch = watch }, cancellationToken: ct),
+            watch, Node, time, cancellationToken);
         await foreach (var block in stream)
         {
             if (block.Height < next) continue;
@@ -220,26 +220,26 @@ public sealed partial class VivimClient : IDisposable
     /// <param name="from">The first cursor wanted, inclusive.</param>
     /// <param name="authors">Only events whose actor is one of these, at most 1,024; all when null.</param>
     /// <param name="types">Only these types, e.g. FOLLOWED; all when null.</param>
-    /// <param name="follow">Go on with new events instead of ending at the last one.</param>
+    /// <param name="watch">Go on with new events instead of ending at the last one.</param>
     /// <exception cref="VivimException">
     /// Also when the node no longer has, or does not have yet, the cursor; STREAM_STALLED when it does not follow and no event has come for
     /// 5 minutes.
     /// </exception>
     public async IAsyncEnumerable<V1.Event> EventsAsync(
-        EventCursor from = default, IEnumerable<Did>? authors = null, IEnumerable<string>? types = null, bool follow = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        EventCursor from = default, IEnumerable<Did>? authors = null, IEnumerable<string>? types = null, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var request = new V1.SubscribeEventsRequest { From = from.ToString(), Follow = follow };
+        var request = new V1.SubscribeEventsRequest { From = from.ToString(), Watch = watch };
         request.Authors.AddRange((authors ?? []).Select(a => a.ToString()));
         request.Types_.AddRange(types ?? []);
         await GetStatusAsync(cancellationToken);
         EventCursor? last = null;
         var waitingSince = time.GetTimestamp();
-        var stream = ResumableStream.ReadAsync(ct => chain.SubscribeEvents(request, cancellationToken: ct), follow, Node, time, cancellationToken);
+        var stream = ResumableStream.ReadAsync(ct => chain.SubscribeEvents(request, cancellationToken: ct), watch, Node, time, cancellationToken);
         await foreach (var item in stream)
         {
             if (item.ItemCase == V1.SubscribeEventsResponse.ItemOneofCase.Progress) request.From = item.Progress;
             // A node could go on with marks of progress for ever.
-            if (!follow && time.GetElapsedTime(waitingSince) >= ResumableStream.StallLimit) throw ResumableStream.Stalled(Node);
+            if (!watch && time.GetElapsedTime(waitingSince) >= ResumableStream.StallLimit) throw ResumableStream.Stalled(Node);
             if (item.ItemCase != V1.SubscribeEventsResponse.ItemOneofCase.Event) continue;
             var cursor = EventCursor.Parse(item.Event.Cursor);
             if (cursor <= last) continue;

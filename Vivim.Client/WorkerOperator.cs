@@ -24,17 +24,17 @@ public sealed class WorkerOperator
     /// <summary>All about one worker.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
     public Task<V1.ShowWorkerResponse> ShowAsync(string worker, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.ShowAsync(new V1.ShowWorkerRequest { Worker = worker }, o), cancellationToken);
+        calls.CallAsync(o => workers.ShowAsync(new V1.ShowWorkerRequest { WorkerId = worker }, o), cancellationToken);
 
     /// <summary>Has a worker stop, after what it has begun, and start again; does not wait for it.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
     public Task<V1.RestartWorkerResponse> RestartAsync(string worker, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.RestartAsync(new V1.RestartWorkerRequest { Worker = worker }, o), cancellationToken);
+        calls.CallAsync(o => workers.RestartAsync(new V1.RestartWorkerRequest { WorkerId = worker }, o), cancellationToken);
 
     /// <summary>Makes a worker fail on purpose, to see what follows.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
     public Task<V1.CrashWorkerResponse> CrashAsync(string worker, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.CrashAsync(new V1.CrashWorkerRequest { Worker = worker }, o), cancellationToken);
+        calls.CallAsync(o => workers.CrashAsync(new V1.CrashWorkerRequest { WorkerId = worker }, o), cancellationToken);
 
     /// <summary>Fixes how many workers of a type accept tasks.</summary>
     /// <param name="count">0 leaves it to the load.</param>
@@ -45,7 +45,7 @@ public sealed class WorkerOperator
     /// <summary>Asks a worker over the workers' bus whether it hears.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY, WORKER_BUSY.</exception>
     public Task<V1.PingWorkerResponse> PingAsync(string worker, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.PingAsync(new V1.PingWorkerRequest { Worker = worker }, o), cancellationToken);
+        calls.CallAsync(o => workers.PingAsync(new V1.PingWorkerRequest { WorkerId = worker }, o), cancellationToken);
 
     /// <summary>A page of a worker's tasks, in the order of their ids.</summary>
     /// <param name="phase">Only these; unspecified for all.</param>
@@ -53,16 +53,16 @@ public sealed class WorkerOperator
     /// <param name="size">Tasks of the page, at most 500; 0 for the node's choice.</param>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
     public Task<V1.ListTasksResponse> ListTasksAsync(string worker, V1.TaskPhase phase = V1.TaskPhase.Unspecified, string pageToken = "", uint size = 0, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.ListTasksAsync(new V1.ListTasksRequest { Worker = worker, Phase = phase, PageToken = pageToken, PageSize = size }, o), cancellationToken);
+        calls.CallAsync(o => workers.ListTasksAsync(new V1.ListTasksRequest { WorkerId = worker, Phase = phase, PageToken = pageToken, PageSize = size }, o), cancellationToken);
 
     /// <summary>Gives a worker a task; the same again tells how far it is.</summary>
     /// <param name="task">Chosen by the caller, unique among the worker's tasks.</param>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY, WORKER_BUSY, TASK_ID_TAKEN, INVALID_ARGUMENT.</exception>
-    public Task<V1.SubmitTaskResponse> SubmitTaskAsync(string worker, string task, string kind, string argument = "", CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.SubmitTaskAsync(new V1.SubmitTaskRequest { Worker = worker, Task = task, Kind = kind, Argument = argument }, o), cancellationToken);
+    public Task<V1.SubmitTaskResponse> SubmitTaskAsync(string worker, string task, string job, string argument = "", CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = worker, TaskId = task, Job = job, Argument = argument }, o), cancellationToken);
 
     /// <summary>Decides about a task in doubt, or has a failed one tried again.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY, TASK_UNKNOWN, TASK_NOT_IN_DOUBT.</exception>
     public Task<V1.ResolveTaskResponse> ResolveTaskAsync(string worker, string task, V1.TaskDecision decision, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.ResolveTaskAsync(new V1.ResolveTaskRequest { Worker = worker, Task = task, Decision = decision }, o), cancellationToken);
+        calls.CallAsync(o => workers.ResolveTaskAsync(new V1.ResolveTaskRequest { WorkerId = worker, TaskId = task, Decision = decision }, o), cancellationToken);
 }

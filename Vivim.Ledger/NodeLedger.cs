@@ -138,11 +138,11 @@ public sealed class NodeLedger
 
     /// <summary>Null when the block may follow the tip, else a sentence saying why not. A block found valid is remembered until the next commit.</summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of the block's height, so it cannot tell.</exception>
-    public string? Validate(Block block, Func<TransactionEnvelope, bool> isKnownValid)
+    public string? Judge(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {
         try
         {
-            Judge(block, isKnownValid);
+            RequireValid(block, isKnownValid);
             return null;
         }
         catch (InvalidBlockException e)
@@ -157,7 +157,7 @@ public sealed class NodeLedger
     {
         if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id) throw new InvalidBlockException("the certificate is for another block");
         if (certificate.Verify(Tip.ChainId, Tip.Validators, scheme) is { } problem) throw new InvalidBlockException(problem);
-        var transactions = Judge(block, isKnownValid);
+        var transactions = RequireValid(block, isKnownValid);
         var result = BlockExecution.Execute(state, Tip, block, transactions);
         var record = new BlockRecord(block.Header.Height, block.ToBytes(), certificate.ToBytes(), StoredReceipts.Encode(result.Receipts), StoredEvents.Encode(result.Events));
         var setChange = Tip.NextValidators.Hash == Tip.Validators.Hash ? null : new ValidatorSetChange(block.Header, certificate, Tip.NextValidators);
@@ -226,7 +226,7 @@ public sealed class NodeLedger
     /// <summary>Forgets blocks below a height; the last is always kept.</summary>
     public void DropBlocksBelow(ulong height) => chain.DropBlocksBelow(Math.Min(height, Tip.Height));
 
-    private IReadOnlyList<Transaction> Judge(Block block, Func<TransactionEnvelope, bool> isKnownValid)
+    private IReadOnlyList<Transaction> RequireValid(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {
         if (judged.Find(block) is { } known) return known;
         var transactions = BlockValidity.Check(block, RequireRules(), state, scheme, isKnownValid);

@@ -43,8 +43,8 @@ internal readonly partial struct FileStatus
     /// <summary>Of the file to which a path leads; null where there is none. The file is not opened.</summary>
     public static FileStatus? Of(string path)
     {
-        const int fromWorkingDirectory = -100, followLinks = 0;
-        return Read(fromWorkingDirectory, path, followLinks, BasicFields, out var status) == 0 ? status : null;
+        const int fromWorkingDirectory = -100, resolveLinks = 0;
+        return Read(fromWorkingDirectory, path, resolveLinks, BasicFields, out var status) == 0 ? status : null;
     }
 
     public static string NameOf(int kind) => kind switch

@@ -17,13 +17,13 @@ public readonly record struct LogProperty(string Name, string Value);
 
 /// <summary>One entry of a node's log. Every text is bounded and on one line.</summary>
 /// <param name="Sequence">Its place among the records that the node keeps, from 1 on without a gap; 0 before it is kept.</param>
-/// <param name="At">Unix milliseconds, by the node's clock.</param>
+/// <param name="AtMs">Unix milliseconds, by the node's clock.</param>
 /// <param name="Source">The actor without an address, e.g. <c>/user/ledger</c>; what is no actor by its type.</param>
 /// <param name="Template">The message with its properties' names in place of their values; empty where it is the message.</param>
 /// <param name="CorrelationId">The request that it belongs to: 32 hexadecimal digits, or empty.</param>
 /// <param name="Failure">The exception, if there was one.</param>
 [Deterministic]
-public sealed record LogRecord(ulong Sequence, long At, LogSeverity Severity, string Source, string Message, string Template, IReadOnlyList<LogProperty> Properties, string CorrelationId, FailureCause Failure)
+public sealed record LogRecord(ulong Sequence, long AtMs, LogSeverity Severity, string Source, string Message, string Template, IReadOnlyList<LogProperty> Properties, string CorrelationId, FailureCause Failure)
 {
     /// <summary>Properties kept.</summary>
     public const int MaxProperties = 16;
@@ -51,14 +51,14 @@ public sealed record LogRecord(ulong Sequence, long At, LogSeverity Severity, st
 /// <summary>Which records a reader wants.</summary>
 /// <param name="Least">The least severity.</param>
 /// <param name="SourcePrefix">What the source begins with; empty: any.</param>
-/// <param name="Since">Unix milliseconds; older ones are left out.</param>
+/// <param name="SinceMs">Unix milliseconds; older ones are left out.</param>
 /// <param name="CorrelationId">The only request wanted; empty: all.</param>
 [Deterministic]
-public sealed record LogFilter(LogSeverity Least, string SourcePrefix, long Since, string CorrelationId)
+public sealed record LogFilter(LogSeverity Least, string SourcePrefix, long SinceMs, string CorrelationId)
 {
     /// <summary>Wants all.</summary>
     public static readonly LogFilter All = new(LogSeverity.Debug, "", 0, "");
 
     public bool Wants(LogRecord record) =>
-        record.Severity >= Least && record.At >= Since && record.Source.StartsWith(SourcePrefix, StringComparison.Ordinal) && (CorrelationId.Length == 0 || record.CorrelationId == CorrelationId);
+        record.Severity >= Least && record.AtMs >= SinceMs && record.Source.StartsWith(SourcePrefix, StringComparison.Ordinal) && (CorrelationId.Length == 0 || record.CorrelationId == CorrelationId);
 }

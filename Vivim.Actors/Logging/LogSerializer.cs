@@ -33,16 +33,16 @@ public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializ
 
     private static LogRead Read(V1.LogRead message) => new(message.Node, message.Incarnation, message.Next, message.Lost, [.. message.Records.Select(Of)]);
 
-    private static V1.LogFilter Of(LogFilter filter) => new() { Least = (int)filter.Least, SourcePrefix = filter.SourcePrefix, Since = filter.Since, CorrelationId = filter.CorrelationId };
+    private static V1.LogFilter Of(LogFilter filter) => new() { Least = (int)filter.Least, SourcePrefix = filter.SourcePrefix, SinceMs = filter.SinceMs, CorrelationId = filter.CorrelationId };
 
-    private static LogFilter Of(V1.LogFilter message) => new((LogSeverity)message.Least, message.SourcePrefix, message.Since, message.CorrelationId);
+    private static LogFilter Of(V1.LogFilter message) => new((LogSeverity)message.Least, message.SourcePrefix, message.SinceMs, message.CorrelationId);
 
     private static V1.LogRecord Of(LogRecord record)
     {
         var message = new V1.LogRecord
         {
             Sequence = record.Sequence,
-            At = record.At,
+            AtMs = record.AtMs,
             Severity = (int)record.Severity,
             Source = record.Source,
             Message = record.Message,
@@ -57,7 +57,7 @@ public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializ
 
     private static LogRecord Of(V1.LogRecord message) => new(
         message.Sequence,
-        message.At,
+        message.AtMs,
         (LogSeverity)message.Severity,
         message.Source,
         message.Message,

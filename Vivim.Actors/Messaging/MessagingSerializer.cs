@@ -27,8 +27,8 @@ public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSe
             Type = message.Type,
             Payload = UnsafeByteOperations.UnsafeWrap(message.Payload),
             Priority = (V1.MessagePriority)(message.Priority + 1),
-            Ttl = (long)message.TimeToLive.TotalMilliseconds,
-            Timestamp = message.Timestamp.ToUnixTimeMilliseconds(),
+            TtlMs = (long)message.TimeToLive.TotalMilliseconds,
+            TimestampMs = message.Timestamp.ToUnixTimeMilliseconds(),
         };
         if (message.CorrelationId is { } correlation) form.CorrelationId = correlation;
         return form.ToByteArray();
@@ -37,10 +37,10 @@ public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSe
     private static WorkerMessage Read(byte[] bytes)
     {
         var form = V1.WorkerMessage.Parser.ParseFrom(bytes);
-        if (form.Ttl is < 0 or > int.MaxValue || form.Timestamp is < 0 or > 253_402_300_799_999) throw new SerializationException("a worker message has an impossible time");
+        if (form.TtlMs is < 0 or > int.MaxValue || form.TimestampMs is < 0 or > 253_402_300_799_999) throw new SerializationException("a worker message has an impossible time");
         var message = new WorkerMessage(
-            form.Id, form.From, form.To, form.Type, form.Payload.Memory, (MessagePriority)(form.Priority - 1), TimeSpan.FromMilliseconds(form.Ttl),
-            form.HasCorrelationId ? form.CorrelationId : null, DateTimeOffset.FromUnixTimeMilliseconds(form.Timestamp));
+            form.Id, form.From, form.To, form.Type, form.Payload.Memory, (MessagePriority)(form.Priority - 1), TimeSpan.FromMilliseconds(form.TtlMs),
+            form.HasCorrelationId ? form.CorrelationId : null, DateTimeOffset.FromUnixTimeMilliseconds(form.TimestampMs));
         return message.Problem() is { } problem ? throw new SerializationException($"a worker message is not possible: {problem}") : message;
     }
 

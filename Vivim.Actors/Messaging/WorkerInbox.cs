@@ -41,8 +41,8 @@ internal sealed class WorkerInbox : ReceiveActor
     }
 
     /// <param name="ReplyTo">Nobody where no answer is asked for.</param>
-    /// <param name="Since">When it came, as a timestamp of the clock.</param>
-    private sealed record Waiting(WorkerMessage Message, IActorRef ReplyTo, long Since) : INoSerializationVerificationNeeded;
+    /// <param name="SinceTimestamp">When it came, as a timestamp of the clock.</param>
+    private sealed record Waiting(WorkerMessage Message, IActorRef ReplyTo, long SinceTimestamp) : INoSerializationVerificationNeeded;
 
     private sealed record Done(Waiting Handled, BusOutcome Outcome, object Answer) : INoSerializationVerificationNeeded;
 
@@ -72,7 +72,7 @@ internal sealed class WorkerInbox : ReceiveActor
     {
         while (!isBusy && lanes.TryTake(out var next))
         {
-            if (LifeLeft(next) <= TimeSpan.Zero)
+            if (TimeLeft(next) <= TimeSpan.Zero)
             {
                 Answer(next, BusOutcome.Expired, new RequestRefused(next.Message.Id, RequestFailure.Expired, "it was no longer wanted when its turn came"));
                 continue;
@@ -91,7 +91,7 @@ internal sealed class WorkerInbox : ReceiveActor
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         try
         {
-            var left = LifeLeft(waiting);
+            var left = TimeLeft(waiting);
             limit.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
             var payload = await handler(message, limit.Token);
             return new Done(waiting, BusOutcome.Handled, message with { Id = $"{message.Id}/answer", From = message.To, To = message.From, Payload = payload, CorrelationId = message.Id, Timestamp = clock.GetUtcNow() });
@@ -112,7 +112,7 @@ internal sealed class WorkerInbox : ReceiveActor
         }
     }
 
-    private TimeSpan LifeLeft(Waiting waiting) => waiting.Message.TimeToLive - clock.GetElapsedTime(waiting.Since);
+    private TimeSpan TimeLeft(Waiting waiting) => waiting.Message.TimeToLive - clock.GetElapsedTime(waiting.SinceTimestamp);
 
     private void Answer(Waiting waiting, BusOutcome outcome, object answer)
     {

@@ -34,7 +34,7 @@ public sealed record WorkerMessage(
 
     private const int MaxName = 128;
 
-    private static readonly TimeSpan LongestLife = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxTimeToLive = TimeSpan.FromHours(1);
 
     /// <summary>Bytes it counts for in an inbox.</summary>
     internal int Size => Payload.Length + 256;
@@ -47,7 +47,7 @@ public sealed record WorkerMessage(
         : !IsName(Type) ? $"type must have 1 to {MaxName} characters"
         : Payload.Length > MaxPayload ? $"payload has {Payload.Length} bytes, at most {MaxPayload} are allowed"
         : !Enum.IsDefined(Priority) ? "priority must be high, normal or low"
-        : TimeToLive <= TimeSpan.Zero || TimeToLive > LongestLife ? $"ttl must be more than 0 and at most {LongestLife.TotalMilliseconds:F0} ms"
+        : TimeToLive <= TimeSpan.Zero || TimeToLive > MaxTimeToLive ? $"ttl must be more than 0 and at most {MaxTimeToLive.TotalMilliseconds:F0} ms"
         : CorrelationId is { Length: 0 or > MaxName } ? $"correlationId must have 1 to {MaxName} characters"
         : null;
 

@@ -45,7 +45,7 @@ public sealed class SettingsReader
         {
             foreach (var (key, value) in Flatten(operatorFile))
             {
-                if (!values.ContainsKey(key)) throw new SettingsException($"{operatorFile}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}");
+                if (!values.ContainsKey(key)) throw Unknown(key, operatorFile);
                 Set(key, value, operatorFile);
             }
         }
@@ -53,6 +53,8 @@ public sealed class SettingsReader
         foreach (var key in values.Keys.ToList())
         {
             var variable = Variable(key);
+            if (RenamedSettings.FormerKeys(key).Select(Variable).FirstOrDefault(name => environment(name) is not null) is { } former)
+                throw new SettingsException($"the environment variable {former} is now called {variable}: rename it");
             if (environment(variable) is { } value) Set(key, value, $"the environment variable {variable}");
         }
 
@@ -129,6 +131,11 @@ public sealed class SettingsReader
         values[key] = value;
         sources[key] = source;
     }
+
+    private SettingsException Unknown(string key, string file) =>
+        values.Keys.FirstOrDefault(known => RenamedSettings.FormerKeys(known).Contains(key)) is { } present
+            ? new($"{file}: the key {Root}.{key} is now called {Root}.{present}: rename it")
+            : new($"{file}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}");
 
     private List<string> Siblings(string key)
     {

@@ -18,8 +18,8 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         WorkerId = new WorkerId(type, 0).ToString(),
         WorkerType = type,
         Priority = (int)reader.Number(Key("priority"), 1, WorkerConfig.MaxPriority),
-        MaxMemory = reader.Number(Key("max-memory"), WorkerConfig.MinMemory, 1L << 40),
-        MaxCpu = (int)reader.Number(Key("max-cpu"), 1, 100),
+        MaxMemoryBytes = reader.Number(Key("max-memory-bytes"), WorkerConfig.MinMemoryBytes, 1L << 40),
+        MaxCpuPercent = (int)reader.Number(Key("max-cpu-percent"), 1, 100),
         Timeout = reader.Duration(Key("timeout"), Shortest, Longest),
         RetryPolicy = ReadRetry(),
     };
@@ -46,7 +46,7 @@ public sealed class WorkerSection(SettingsReader reader, string type)
             (int)reader.Number(Key("retry.attempts"), 1, RetryPolicy.MaxAttempts),
             reader.Duration(first, Shortest, Longest),
             reader.Duration(longest, Shortest, Longest),
-            (int)reader.Number(Key("retry.jitter"), 0, 100));
+            (int)reader.Number(Key("retry.jitter-percent"), 0, 100));
         reader.RequireTogether(first, longest, retry.First <= retry.Longest, "make the second at least as long as the first");
         return retry;
     }

@@ -22,9 +22,9 @@ public sealed record RestartEntity(string Entity, string By) : IEntityMessage;
 public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 
 /// <summary>Answer to <see cref="CheckEntity"/>.</summary>
-/// <param name="Life">Of this incarnation and no other.</param>
+/// <param name="Incarnation">Of this incarnation and no other.</param>
 /// <param name="Message">A sentence for people.</param>
-public sealed record EntityStatus(string Life, string Message) : IEntityForm;
+public sealed record EntityStatus(string Incarnation, string Message) : IEntityForm;
 
 /// <summary>What an actor fails by that is told to.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");

@@ -30,7 +30,7 @@ public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSeria
     private static byte[] Write(Status.Failure failure) =>
         new V1.Failure { Message = failure.Cause?.Message is { } message ? message[..Math.Min(message.Length, MaxFailure)] : "" }.ToByteArray();
 
-    private static byte[] Write(EntityStatus status) => new V1.EntityStatus { Life = status.Life, Message = status.Message }.ToByteArray();
+    private static byte[] Write(EntityStatus status) => new V1.EntityStatus { Incarnation = status.Incarnation, Message = status.Message }.ToByteArray();
 
-    private static EntityStatus Read(V1.EntityStatus status) => new(status.Life, status.Message);
+    private static EntityStatus Read(V1.EntityStatus status) => new(status.Incarnation, status.Message);
 }

@@ -24,7 +24,7 @@ public abstract class JournaledActor : ReceivePersistentActor
     public override string PersistenceId { get; }
 
     /// <summary>Of this incarnation and no other: what was begun in one may end in the next.</summary>
-    protected string Life { get; } = Guid.NewGuid().ToString("n");
+    protected string Incarnation { get; } = Guid.NewGuid().ToString("n");
 
     /// <summary>At which this entity ends in order, as where it moves to another node.</summary>
     protected virtual object EndMessage => PoisonPill.Instance;
@@ -74,7 +74,7 @@ public abstract class JournaledActor : ReceivePersistentActor
             case DeleteMessagesSuccess:
                 break;
             case CheckEntity:
-                Sender.Tell(new EntityStatus(Life, Describe()));
+                Sender.Tell(new EntityStatus(Incarnation, Describe()));
                 break;
             case RestartEntity restart:
                 Log.Info("{0} restarts {1}", restart.By, PersistenceId);

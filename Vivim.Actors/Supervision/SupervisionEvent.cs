@@ -69,12 +69,12 @@ public readonly record struct FailureCause(string Type, string Message)
 
 /// <summary>One entry of a node's supervision log.</summary>
 /// <param name="Sequence">Its place in the node's log, from 1 on without a gap; 0 before it is in a log.</param>
-/// <param name="At">Unix milliseconds, by the node's clock.</param>
+/// <param name="AtMs">Unix milliseconds, by the node's clock.</param>
 /// <param name="Path">The actor or shard without an address, e.g. <c>/user/ledger</c>; of a member its address.</param>
 /// <param name="Region">The type of the shard region, e.g. <c>pool</c>; empty where there is none.</param>
 /// <param name="Entity">The sharded entity; empty where there is none.</param>
 /// <param name="Detail">What else there is to say, as words; may be empty.</param>
-public sealed record SupervisionEvent(ulong Sequence, SupervisionKind Kind, long At, string Path, string Region, string Entity, FailureCause Cause, string Detail)
+public sealed record SupervisionEvent(ulong Sequence, SupervisionKind Kind, long AtMs, string Path, string Region, string Entity, FailureCause Cause, string Detail)
 {
     private const int MaxPath = 512;
     private const int MaxDetail = 256;

@@ -20,10 +20,10 @@ public sealed class SupervisionFeed(ActorSystem system)
     {
         var questions = new NodeQuestions(SupervisionWatch.Name, count => new ReadSupervisionTail(count, filter), (incarnation, after) => new ReadSupervision(incarnation, after, filter));
         var isFirst = true;
-        await foreach (var pages in new NodeFeed<SupervisionRead>(system, questions).Follow(last, cancellation))
+        await foreach (var pages in new NodeFeed<SupervisionRead>(system, questions).Watch(last, cancellation))
         {
             var items = pages.Where(page => node is null || page.Node == node).SelectMany(Items);
-            if (isFirst) items = items.OrderBy(item => item.Event!.At).ThenBy(item => item.Node, StringComparer.Ordinal).TakeLast(last);
+            if (isFirst) items = items.OrderBy(item => item.Event!.AtMs).ThenBy(item => item.Node, StringComparer.Ordinal).TakeLast(last);
             isFirst = false;
             foreach (var item in items) yield return item;
         }

@@ -47,7 +47,7 @@ public sealed class SupervisionSerializer(ExtendedActorSystem system) : Manifest
     {
         Sequence = e.Sequence,
         Kind = (int)e.Kind,
-        At = e.At,
+        AtMs = e.AtMs,
         Path = e.Path,
         Region = e.Region,
         Entity = e.Entity,
@@ -61,6 +61,6 @@ public sealed class SupervisionSerializer(ExtendedActorSystem system) : Manifest
     {
         var cause = new FailureCause(message.CauseType, message.CauseMessage);
         var kind = (SupervisionKind)message.Kind;
-        return new(message.Sequence, kind, message.At, message.Path, message.Region, message.Entity, cause, message.Detail) { IsRoutine = message.IsRoutine };
+        return new(message.Sequence, kind, message.AtMs, message.Path, message.Region, message.Entity, cause, message.Detail) { IsRoutine = message.IsRoutine };
     }
 }

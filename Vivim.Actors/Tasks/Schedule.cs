@@ -15,7 +15,7 @@ public enum MissedRuns
 /// <summary>A kind of task that a worker does again and again. A run waits while the one before is not over.</summary>
 /// <param name="Name">Unique among a worker's schedules. A task is named after it and its run.</param>
 /// <param name="When">Its times.</param>
-public sealed record Schedule(string Name, string Kind, string Argument, ScheduleTimes When, MissedRuns Missed)
+public sealed record Schedule(string Name, string Job, string Argument, ScheduleTimes When, MissedRuns Missed)
 {
     /// <summary>A run later than this is missed.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
@@ -54,9 +54,9 @@ public abstract record ScheduleTimes
 }
 
 /// <summary>At even distances from when the schedule was first declared.</summary>
-/// <param name="Interval">Milliseconds.</param>
+/// <param name="IntervalMs">Milliseconds.</param>
 [Deterministic]
-public sealed record IntervalTimes(long Interval) : ScheduleTimes
+public sealed record IntervalTimes(long IntervalMs) : ScheduleTimes
 {
     /// <summary>Longest first; the last fits everything.</summary>
     internal static readonly (string Name, long Length)[] Units = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
@@ -65,12 +65,12 @@ public sealed record IntervalTimes(long Interval) : ScheduleTimes
     {
         get
         {
-            var (name, length) = Units.First(unit => Interval % unit.Length == 0);
-            return $"every {Interval / length}{name}";
+            var (name, length) = Units.First(unit => IntervalMs % unit.Length == 0);
+            return $"every {IntervalMs / length}{name}";
         }
     }
 
-    public override long? NextAfter(long time) => time + Interval;
+    public override long? NextAfter(long time) => time + IntervalMs;
 
-    public override long? LatestBetween(long after, long now) => now - after < Interval ? null : after + ((now - after) / Interval * Interval);
+    public override long? LatestBetween(long after, long now) => now - after < IntervalMs ? null : after + ((now - after) / IntervalMs * IntervalMs);
 }

@@ -29,7 +29,7 @@ public sealed class TaskBook
     };
 
     /// <summary>Counts the lives of the worker.</summary>
-    public ulong Epoch { get; private set; }
+    public ulong Incarnation { get; private set; }
 
     /// <summary>Whether the last life ended as it should; true before the first.</summary>
     public bool EndedInOrder { get; private set; } = true;
@@ -53,7 +53,7 @@ public sealed class TaskBook
 
     public IReadOnlyCollection<ScheduleState> Schedules => schedules.Values;
 
-    public TaskBookState State => new(Epoch, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over], [.. schedules.Values]);
+    public TaskBookState State => new(Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over], [.. schedules.Values]);
 
     /// <summary>The task of this id that is open or kept; null where there is none.</summary>
     public WorkerTask? Find(string id) => open.TryGetValue(id, out var task) ? task : over.FirstOrDefault(t => t.Id == id);
@@ -65,7 +65,7 @@ public sealed class TaskBook
         {
             case IncarnationBegun begun:
                 if (!EndedInOrder) Crashes++;
-                (Epoch, EndedInOrder) = (begun.Epoch, false);
+                (Incarnation, EndedInOrder) = (begun.Incarnation, false);
                 break;
             case IncarnationEnded:
                 EndedInOrder = true;
@@ -74,13 +74,13 @@ public sealed class TaskBook
                 Apply(recorded.Task);
                 break;
             case ScheduleRecorded recorded:
-                schedules[recorded.Schedule.Name] = new ScheduleState(recorded.Schedule, recorded.Last);
+                schedules[recorded.Schedule.Name] = new ScheduleState(recorded.Schedule, recorded.LastMs);
                 break;
             case ScheduleDropped dropped:
                 schedules.Remove(dropped.Name);
                 break;
             case TasksForgotten forgotten:
-                while (over.First is { } oldest && oldest.Value.EndedAt < forgotten.Before) over.RemoveFirst();
+                while (over.First is { } oldest && oldest.Value.EndedAtMs < forgotten.BeforeMs) over.RemoveFirst();
                 break;
             case TaskBookSaved saved:
                 Load(saved.State);
@@ -96,7 +96,7 @@ public sealed class TaskBook
         if (!Transitions.Contains((before?.Phase, task.Phase))) throw new InvalidOperationException($"task {task.Id} cannot become {task.Phase} when it is {before?.Phase.ToString() ?? "new"}");
         if (open.Remove(task.Id)) OpenBytes -= Invariant.Present(before, "an open task is in the book").Size;
         else if (before is not null) over.Remove(before);
-        if (task.Schedule.Length > 0 && schedules.TryGetValue(task.Schedule, out var schedule) && task.Occurrence > schedule.Last) schedules[task.Schedule] = schedule with { Last = task.Occurrence };
+        if (task.Schedule.Length > 0 && schedules.TryGetValue(task.Schedule, out var schedule) && task.OccurrenceMs > schedule.LastMs) schedules[task.Schedule] = schedule with { LastMs = task.OccurrenceMs };
         if (!task.IsOver)
         {
             open.Add(task.Id, task);
@@ -115,7 +115,7 @@ public sealed class TaskBook
         open.Clear();
         over.Clear();
         schedules.Clear();
-        (Epoch, EndedInOrder, Crashes, Done, Failed) = (state.Epoch, state.EndedInOrder, state.Crashes, state.Done, state.Failed);
+        (Incarnation, EndedInOrder, Crashes, Done, Failed) = (state.Incarnation, state.EndedInOrder, state.Crashes, state.Done, state.Failed);
         foreach (var task in state.Open) open.Add(task.Id, task);
         foreach (var task in state.Over) over.AddLast(task);
         foreach (var schedule in state.Schedules) schedules.Add(schedule.Schedule.Name, schedule);

@@ -49,7 +49,7 @@ public sealed record TaskVerdict(TaskRefusal Refusal, string Message, IReadOnlyL
 {
     internal static TaskVerdict Refuse(TaskRefusal refusal, string message) => new(refusal, message, []);
 
-    internal static TaskVerdict Take(params IReadOnlyList<ITaskEvent> events) => new(TaskRefusal.None, "", events);
+    internal static TaskVerdict Accept(params IReadOnlyList<ITaskEvent> events) => new(TaskRefusal.None, "", events);
 }
 
 /// <summary>
@@ -73,13 +73,13 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     public IReadOnlyList<ITaskEvent> Begin(string node, IReadOnlyList<Schedule> declared, long now)
     {
         owner = node;
-        var events = new List<ITaskEvent> { new IncarnationBegun(node, Book.Epoch + 1, now) };
+        var events = new List<ITaskEvent> { new IncarnationBegun(node, Book.Incarnation + 1, now) };
         events.AddRange(InOrder(task => task.Phase == TaskPhase.Started && !task.IsIdempotent).Select(task =>
             Doubt(task, $"its {Ordinal(task.Attempts)} attempt was under way on {task.Lease?.Owner} when the worker ended")));
         foreach (var schedule in declared)
         {
             var known = Book.Schedules.FirstOrDefault(state => state.Schedule.Name == schedule.Name);
-            if (known is null || known.Schedule != schedule) events.Add(new ScheduleRecorded(schedule, known?.Schedule.When == schedule.When ? known.Last : now));
+            if (known is null || known.Schedule != schedule) events.Add(new ScheduleRecorded(schedule, known?.Schedule.When == schedule.When ? known.LastMs : now));
         }
 
         events.AddRange(Book.Schedules.Where(state => declared.All(schedule => schedule.Name != state.Schedule.Name)).Select(state => new ScheduleDropped(state.Schedule.Name)));
@@ -87,20 +87,20 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     }
 
     /// <summary>A life ends in order; nothing may be started any more.</summary>
-    public IReadOnlyList<ITaskEvent> End() => Book.EndedInOrder ? [] : [new IncarnationEnded(Book.Epoch)];
+    public IReadOnlyList<ITaskEvent> End() => Book.EndedInOrder ? [] : [new IncarnationEnded(Book.Incarnation)];
 
     /// <summary>Takes a task. The same again is taken without any event.</summary>
-    public TaskVerdict Submit(string id, string kind, string argument, long dueAt, long now)
+    public TaskVerdict Submit(string id, string job, string argument, long dueAtMs, long now)
     {
         if (id.Length is 0 or > WorkerTask.MaxName) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an id has 1 to {WorkerTask.MaxName} letters");
         if (System.Text.Encoding.UTF8.GetByteCount(argument) > WorkerTask.MaxArgument) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an argument has at most {WorkerTask.MaxArgument} bytes");
-        if (JobOf(kind) is not { IsIdempotent: var isIdempotent })
-            return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{kind}'; {KnownJobs()}");
+        if (JobOf(job) is not { IsIdempotent: var isIdempotent })
+            return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{job}'; {KnownJobs()}");
         if (Book.Find(id) is { } known)
-            return known.Kind == kind && known.Argument == argument ? TaskVerdict.Take() : TaskVerdict.Refuse(TaskRefusal.IdTaken, $"{worker} has another task {id}");
-        var task = new WorkerTask { Id = id, Kind = kind, Argument = argument, IsIdempotent = isIdempotent, IntendedAt = now, DueAt = dueAt };
+            return known.Job == job && known.Argument == argument ? TaskVerdict.Accept() : TaskVerdict.Refuse(TaskRefusal.IdTaken, $"{worker} has another task {id}");
+        var task = new WorkerTask { Id = id, Job = job, Argument = argument, IsIdempotent = isIdempotent, IntendedAtMs = now, DueAtMs = dueAtMs };
         return HasRoom(task)
-            ? TaskVerdict.Take(new TaskRecorded(task))
+            ? TaskVerdict.Accept(new TaskRecorded(task))
             : TaskVerdict.Refuse(TaskRefusal.QueueFull, $"{worker} has {Book.Open.Count} open tasks of {Book.OpenBytes} bytes, and takes at most {limits.MaxOpen} of {limits.MaxBytes}: send again when some are over");
     }
 
@@ -116,18 +116,18 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
                 continue;
             }
 
-            if (JobOf(schedule.Kind) is not { IsIdempotent: var isIdempotent }) continue;
+            if (JobOf(schedule.Job) is not { IsIdempotent: var isIdempotent }) continue;
             if (HasOpenRun(schedule) || schedule.When.LatestBetween(last, now) is not { } run) continue;
             var task = new WorkerTask
             {
                 Id = $"{schedule.Name}@{run}",
-                Kind = schedule.Kind,
+                Job = schedule.Job,
                 Argument = schedule.Argument,
                 IsIdempotent = isIdempotent,
                 Schedule = schedule.Name,
-                Occurrence = run,
-                IntendedAt = now,
-                DueAt = run,
+                OccurrenceMs = run,
+                IntendedAtMs = now,
+                DueAtMs = run,
             };
             // A clock that was ahead may have had this very run.
             if (Book.Find(task.Id) is not null) events.Add(new ScheduleRecorded(schedule, run));
@@ -143,10 +143,10 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     public TaskRecorded? Next(long now)
     {
         if (!IsReady(now)) return null;
-        var task = Book.Open.Where(t => IsReady(t, now)).OrderBy(t => t.DueAt).ThenBy(t => t.IntendedAt).ThenBy(t => t.Id, StringComparer.Ordinal).First();
+        var task = Book.Open.Where(t => IsReady(t, now)).OrderBy(t => t.DueAtMs).ThenBy(t => t.IntendedAtMs).ThenBy(t => t.Id, StringComparer.Ordinal).First();
         if (task.Attempts >= limits.Retry.Attempts)
-            return new TaskRecorded(task with { Phase = TaskPhase.Failed, Lease = null, EndedAt = now, Outcome = $"given up: the worker ended during its {Ordinal(task.Attempts)} attempt" });
-        return new TaskRecorded(task with { Phase = TaskPhase.Started, Attempts = task.Attempts + 1, Lease = new TaskLease(owner, Book.Epoch, now + (long)limits.Timeout.TotalMilliseconds) });
+            return new TaskRecorded(task with { Phase = TaskPhase.Failed, Lease = null, EndedAtMs = now, Outcome = $"given up: the worker ended during its {Ordinal(task.Attempts)} attempt" });
+        return new TaskRecorded(task with { Phase = TaskPhase.Started, Attempts = task.Attempts + 1, Lease = new TaskLease(owner, Book.Incarnation, now + (long)limits.Timeout.TotalMilliseconds) });
     }
 
     /// <summary>Whether <see cref="Next"/> has one.</summary>
@@ -155,33 +155,33 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     /// <summary>An attempt has ended.</summary>
     /// <param name="chance">From 0 to 1, for the jitter of a pause.</param>
     /// <returns>Null when the attempt is not the current one.</returns>
-    public TaskRecorded? Finish(string id, ulong epoch, AttemptEnd end, string outcome, long now, double chance)
+    public TaskRecorded? Finish(string id, ulong incarnation, AttemptEnd end, string outcome, long now, double chance)
     {
-        if (Book.Find(id) is not { Phase: TaskPhase.Started, Lease: { } lease } task || lease.Epoch != epoch) return null;
+        if (Book.Find(id) is not { Phase: TaskPhase.Started, Lease: { } lease } task || lease.Incarnation != incarnation) return null;
         var ended = task with { Lease = null, Outcome = Short(outcome) };
-        if (end == AttemptEnd.Succeeded) return new TaskRecorded(ended with { Phase = TaskPhase.Done, EndedAt = now });
+        if (end == AttemptEnd.Succeeded) return new TaskRecorded(ended with { Phase = TaskPhase.Done, EndedAtMs = now });
         if (end == AttemptEnd.Unknown && !task.IsIdempotent) return Doubt(task, outcome);
         return task.Attempts < limits.Retry.Attempts
-            ? new TaskRecorded(ended with { Phase = TaskPhase.Intended, DueAt = now + (long)limits.Retry.DelayAfter(task.Attempts, chance).TotalMilliseconds })
-            : new TaskRecorded(ended with { Phase = TaskPhase.Failed, EndedAt = now });
+            ? new TaskRecorded(ended with { Phase = TaskPhase.Intended, DueAtMs = now + (long)limits.Retry.DelayAfter(task.Attempts, chance).TotalMilliseconds })
+            : new TaskRecorded(ended with { Phase = TaskPhase.Failed, EndedAtMs = now });
     }
 
     /// <summary>An operator decides what became of a task in doubt, or that a failed one is to be tried again.</summary>
     public TaskVerdict Resolve(string id, TaskDecision decision, string by, long now) => (Book.Find(id), decision) switch
     {
         (null, _) => TaskVerdict.Refuse(TaskRefusal.UnknownTask, $"{worker} has no task {id}, or keeps it no longer"),
-        ({ Phase: TaskPhase.InDoubt } task, TaskDecision.Done) => TaskVerdict.Take(new TaskRecorded(task with { Phase = TaskPhase.Done, EndedAt = now, Outcome = Short($"done, says {by}") })),
-        ({ Phase: TaskPhase.InDoubt or TaskPhase.Failed } task, TaskDecision.Again) => TaskVerdict.Take(new TaskRecorded(task with { Phase = TaskPhase.Intended, Attempts = 0, IntendedAt = now, DueAt = now, EndedAt = 0, Outcome = Short($"again, says {by}") })),
+        ({ Phase: TaskPhase.InDoubt } task, TaskDecision.Done) => TaskVerdict.Accept(new TaskRecorded(task with { Phase = TaskPhase.Done, EndedAtMs = now, Outcome = Short($"done, says {by}") })),
+        ({ Phase: TaskPhase.InDoubt or TaskPhase.Failed } task, TaskDecision.Again) => TaskVerdict.Accept(new TaskRecorded(task with { Phase = TaskPhase.Intended, Attempts = 0, IntendedAtMs = now, DueAtMs = now, EndedAtMs = 0, Outcome = Short($"again, says {by}") })),
         ({ } task, _) => TaskVerdict.Refuse(TaskRefusal.NotInDoubt, $"task {id} of {worker} is {task.Phase}, there is nothing to decide"),
     };
 
     /// <summary>When there will be something to do; null for never. Times that have passed are those that something else is waited for.</summary>
     public long? WakeAt()
     {
-        var schedules = Book.Schedules.Where(state => !HasOpenRun(state.Schedule)).Select(state => state.Schedule.When.NextAfter(state.Last));
+        var schedules = Book.Schedules.Where(state => !HasOpenRun(state.Schedule)).Select(state => state.Schedule.When.NextAfter(state.LastMs));
         var tasks = Book.Open.Where(task => !IsUnderWay(task)).Select(task => task.Phase switch
         {
-            TaskPhase.Intended => task.DueAt,
+            TaskPhase.Intended => task.DueAtMs,
             TaskPhase.Started => ReadyAt(LeaseOf(task)),
             _ => (long?)null,
         });
@@ -200,23 +200,23 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     private bool HasOpenRun(Schedule schedule) => Book.Open.Any(task => task.Schedule == schedule.Name);
 
-    private bool IsUnderWay(WorkerTask task) => task.Phase == TaskPhase.Started && LeaseOf(task).Epoch == Book.Epoch;
+    private bool IsUnderWay(WorkerTask task) => task.Phase == TaskPhase.Started && LeaseOf(task).Incarnation == Book.Incarnation;
 
     private bool IsReady(WorkerTask task, long now) => task.Phase switch
     {
-        TaskPhase.Intended => task.DueAt <= now || (task.Attempts == 0 ? task.DueAt <= task.IntendedAt : task.DueAt - now > limits.Retry.Longest.TotalMilliseconds),
+        TaskPhase.Intended => task.DueAtMs <= now || (task.Attempts == 0 ? task.DueAtMs <= task.IntendedAtMs : task.DueAtMs - now > limits.Retry.Longest.TotalMilliseconds),
         TaskPhase.Started =>
-            !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).Until - now > limits.Timeout.TotalMilliseconds),
+            !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).UntilMs - now > limits.Timeout.TotalMilliseconds),
         _ => false,
     };
 
     /// <summary>A node's former process is gone when the next one writes; another node may still be at work.</summary>
-    private long ReadyAt(TaskLease lease) => lease.Owner == owner ? 0 : lease.Until;
+    private long ReadyAt(TaskLease lease) => lease.Owner == owner ? 0 : lease.UntilMs;
 
-    private Job? JobOf(string kind) => jobs.FirstOrDefault(job => job.Kind == kind);
+    private Job? JobOf(string job) => jobs.FirstOrDefault(known => known.Name == job);
 
     private string KnownJobs() =>
-        jobs.Count == 0 ? "it has none" : $"it has: {string.Join(", ", jobs.Select(job => job.Kind).Order(StringComparer.Ordinal))}";
+        jobs.Count == 0 ? "it has none" : $"it has: {string.Join(", ", jobs.Select(job => job.Name).Order(StringComparer.Ordinal))}";
 
     private static TaskLease LeaseOf(WorkerTask task) => Invariant.Present(task.Lease, "a started task has a lease");
 }

@@ -21,9 +21,9 @@ public enum TaskPhase
 
 /// <summary>The right to carry out a task, for a time.</summary>
 /// <param name="Owner">The node.</param>
-/// <param name="Epoch">The incarnation of the worker, counted in its journal: of two the one with the lower number writes nothing any more.</param>
-/// <param name="Until">Unix milliseconds. Another node takes an idempotent task over after that; the same node at once, as its former process is gone.</param>
-public sealed record TaskLease(string Owner, ulong Epoch, long Until);
+/// <param name="Incarnation">The incarnation of the worker, counted in its journal: of two the one with the lower number writes nothing any more.</param>
+/// <param name="UntilMs">Unix milliseconds. Another node takes an idempotent task over after that; the same node at once, as its former process is gone.</param>
+public sealed record TaskLease(string Owner, ulong Incarnation, long UntilMs);
 
 /// <summary>A task of a worker, as of its last journalled event. Times are Unix milliseconds.</summary>
 public sealed record WorkerTask
@@ -41,7 +41,7 @@ public sealed record WorkerTask
     public required string Id { get; init; }
 
     /// <summary>Which of the worker's jobs.</summary>
-    public required string Kind { get; init; }
+    public required string Job { get; init; }
 
     /// <summary>What the job works on; the kind says in which form.</summary>
     public string Argument { get; init; } = "";
@@ -53,12 +53,12 @@ public sealed record WorkerTask
     public string Schedule { get; init; } = "";
 
     /// <summary>Which run of its schedule.</summary>
-    public long Occurrence { get; init; }
+    public long OccurrenceMs { get; init; }
 
-    public long IntendedAt { get; init; }
+    public long IntendedAtMs { get; init; }
 
     /// <summary>Not before.</summary>
-    public long DueAt { get; init; }
+    public long DueAtMs { get; init; }
 
     /// <summary>Begun so far.</summary>
     public int Attempts { get; init; }
@@ -72,11 +72,11 @@ public sealed record WorkerTask
     public string Outcome { get; init; } = "";
 
     /// <summary>When it became done or failed; 0 before.</summary>
-    public long EndedAt { get; init; }
+    public long EndedAtMs { get; init; }
 
     /// <summary>Whether nothing more happens with it.</summary>
     public bool IsOver => Phase is TaskPhase.Done or TaskPhase.Failed;
 
     /// <summary>Bytes that it is counted with in a queue.</summary>
-    public long Size => 256 + System.Text.Encoding.UTF8.GetByteCount(Argument) + (2 * (Id.Length + Kind.Length + Outcome.Length));
+    public long Size => 256 + System.Text.Encoding.UTF8.GetByteCount(Argument) + (2 * (Id.Length + Job.Length + Outcome.Length));
 }

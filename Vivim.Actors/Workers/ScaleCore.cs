@@ -17,28 +17,28 @@ public sealed record ScaleLimits(int Least, int Most)
     public double ShrinkBelow { get; init; } = 0.2;
 
     /// <summary>So many samples in a row, before one more accepts tasks.</summary>
-    public int GrowAfter { get; init; } = 3;
+    public int GrowAfterSamples { get; init; } = 3;
 
     /// <summary>So many samples in a row, before one fewer does: ending work is slower to be regretted than beginning it.</summary>
-    public int ShrinkAfter { get; init; } = 12;
+    public int ShrinkAfterSamples { get; init; } = 12;
 
     /// <exception cref="WorkerConfigException">Something is not possible.</exception>
     internal void Validate()
     {
         if (Least < 1 || Least > Most || Most > MaxWorkers) throw new WorkerConfigException(nameof(ScaleLimits), $"{Least} to {Most}", $"1 to {MaxWorkers}, the least first");
         if (!(ShrinkBelow >= 0 && ShrinkBelow < GrowAbove && GrowAbove <= 1)) throw new WorkerConfigException(nameof(ScaleLimits), $"{ShrinkBelow} to {GrowAbove}", "0 to 1, the lower first");
-        if (GrowAfter < 1 || ShrinkAfter < 1) throw new WorkerConfigException(nameof(ScaleLimits), $"{GrowAfter}, {ShrinkAfter}", "at least one sample");
+        if (GrowAfterSamples < 1 || ShrinkAfterSamples < 1) throw new WorkerConfigException(nameof(ScaleLimits), $"{GrowAfterSamples}, {ShrinkAfterSamples}", "at least one sample");
     }
 }
 
 /// <summary>How many workers a type has, in the journal: each entry is the whole state.</summary>
 /// <param name="Count">Partitions 0 to this accept tasks.</param>
-/// <param name="IsPinned">An operator has said so, and load changes nothing.</param>
+/// <param name="IsFixed">An operator has said so, and load changes nothing.</param>
 /// <param name="MostEver">Workers it has had at most.</param>
 /// <param name="Draining">Partitions that accept no tasks any more, but have, or may have, some that are not over.</param>
-/// <param name="At">Unix milliseconds.</param>
+/// <param name="AtMs">Unix milliseconds.</param>
 /// <param name="Cause">Why it changed.</param>
-public sealed record ScaleRecorded(int Count, bool IsPinned, int MostEver, IReadOnlyList<int> Draining, long At, string Cause) : IWorkerForm;
+public sealed record ScaleRecorded(int Count, bool IsFixed, int MostEver, IReadOnlyList<int> Draining, long AtMs, string Cause) : IWorkerForm;
 
 /// <summary>
 /// Decides how many workers of a type accept tasks: one more or one fewer at a time, after the mean load has stayed beyond a threshold for some
@@ -63,9 +63,9 @@ public sealed class ScaleCore(ScaleLimits limits)
     {
         above = load > limits.GrowAbove ? above + 1 : 0;
         below = load < limits.ShrinkBelow ? below + 1 : 0;
-        if (State.IsPinned) return null;
-        if (State.Count > limits.Most || (below >= limits.ShrinkAfter && State.Count > limits.Least)) return With(State.Count - 1, false, now, $"load {load:0.00}");
-        if (State.Count < limits.Least || (above >= limits.GrowAfter && State.Count < limits.Most)) return With(State.Count + 1, false, now, $"load {load:0.00}");
+        if (State.IsFixed) return null;
+        if (State.Count > limits.Most || (below >= limits.ShrinkAfterSamples && State.Count > limits.Least)) return With(State.Count - 1, false, now, $"load {load:0.00}");
+        if (State.Count < limits.Least || (above >= limits.GrowAfterSamples && State.Count < limits.Most)) return With(State.Count + 1, false, now, $"load {load:0.00}");
         return null;
     }
 
@@ -77,12 +77,12 @@ public sealed class ScaleCore(ScaleLimits limits)
 
     /// <summary>A worker that was draining has nothing left to do; null where it is not draining.</summary>
     public ScaleRecorded? Retire(int partition, long now) => State.Draining.Contains(partition)
-        ? State with { Draining = [.. State.Draining.Where(p => p != partition)], At = now, Cause = $"partition {partition} has ended" }
+        ? State with { Draining = [.. State.Draining.Where(p => p != partition)], AtMs = now, Cause = $"partition {partition} has ended" }
         : null;
 
-    private ScaleRecorded With(int count, bool isPinned, long now, string cause) => new(
+    private ScaleRecorded With(int count, bool isFixed, long now, string cause) => new(
         count,
-        isPinned,
+        isFixed,
         Math.Max(count, State.MostEver),
         [.. State.Draining.Concat(Enumerable.Range(count, Math.Max(0, State.Count - count))).Where(p => p >= count).Distinct().Order()],
         now,

@@ -5,9 +5,9 @@ namespace Vivim.Actors.Workers;
 
 /// <summary>One attempt at a task.</summary>
 /// <param name="Key">By which the effect is recognised: the same in every attempt.</param>
-/// <param name="Epoch">Grows with every life of the worker: whoever keeps effects apart by it refuses the lower one.</param>
+/// <param name="Incarnation">Grows with every life of the worker: whoever keeps effects apart by it refuses the lower one.</param>
 /// <param name="Number">From 1.</param>
-public sealed record TaskAttempt(string Key, ulong Epoch, int Number, string Kind, string Argument);
+public sealed record TaskAttempt(string Key, ulong Incarnation, int Number, string Job, string Argument);
 
 /// <summary>Thrown by a job that has failed before it has done anything: it is tried again, even if it is not idempotent.</summary>
 public sealed class NothingDoneException(string message, Exception? inner = null) : Exception(message, inner);

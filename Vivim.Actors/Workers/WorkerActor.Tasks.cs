@@ -21,7 +21,7 @@ public sealed partial class WorkerActor
     private sealed record AttemptOver(Attempt Attempt, AttemptEnd End, string Outcome, TimeSpan Used) : INoSerializationVerificationNeeded;
 
     /// <summary>A job that runs.</summary>
-    private sealed record Attempt(string TaskId, ulong Epoch, long Begun, CancellationTokenSource Cancellation);
+    private sealed record Attempt(string TaskId, ulong Incarnation, long BegunTimestamp, CancellationTokenSource Cancellation);
 
     /// <summary>Does what is due, and sleeps until something is.</summary>
     private void Step()
@@ -82,8 +82,8 @@ public sealed partial class WorkerActor
     /// <summary>Carries out what the journal says is started.</summary>
     private void Run(WorkerTask task)
     {
-        var running = attempt = new Attempt(task.Id, core.Book.Epoch, settings.Clock.GetTimestamp(), new CancellationTokenSource(config.Timeout, settings.Clock));
-        var order = new TaskAttempt(core.KeyOf(task), running.Epoch, task.Attempts, task.Kind, task.Argument);
+        var running = attempt = new Attempt(task.Id, core.Book.Incarnation, settings.Clock.GetTimestamp(), new CancellationTokenSource(config.Timeout, settings.Clock));
+        var order = new TaskAttempt(core.KeyOf(task), running.Incarnation, task.Attempts, task.Job, task.Argument);
         // A thread of its own for what does not wait but works.
         var job = worker;
         Task.Factory.StartNew(() => Attempted(job, running, order), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap().PipeTo(self);
@@ -109,7 +109,7 @@ public sealed partial class WorkerActor
             return Over(AttemptEnd.Unknown, $"{e.GetType().Name}: {e.Message}");
         }
 
-        AttemptOver Over(AttemptEnd end, string outcome) => new(running, end, outcome, settings.Clock.GetElapsedTime(running.Begun));
+        AttemptOver Over(AttemptEnd end, string outcome) => new(running, end, outcome, settings.Clock.GetElapsedTime(running.BegunTimestamp));
     }
 
     private void OnAttemptOver(AttemptOver over)
@@ -119,7 +119,7 @@ public sealed partial class WorkerActor
         processing += over.Used;
         settings.Turns.Tell(new ReturnTurn(Id, over.Used), self);
         budget.Spend(over.Used, Now);
-        var recorded = core.Finish(over.Attempt.TaskId, over.Attempt.Epoch, over.End, over.Outcome, Now, settings.Chance());
+        var recorded = core.Finish(over.Attempt.TaskId, over.Attempt.Incarnation, over.End, over.Outcome, Now, settings.Chance());
         Record(recorded is null ? [] : [recorded], () =>
         {
             if (recorded is { Task.Phase: TaskPhase.InDoubt }) log.Warning("task {0} of {1} is in doubt, an operator must decide: {2}", over.Attempt.TaskId, Id, over.Outcome);

@@ -37,7 +37,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     public const string JournalGroup = "tasks";
 
     /// <summary>So many events are journalled before all is saved as one.</summary>
-    private const int SaveInterval = 256;
+    private const int SaveIntervalEvents = 256;
 
     private const int MaxChanges = 20;
 
@@ -70,11 +70,11 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         this.settings = settings;
         config = settings.Registry.ConfigOf(id) ?? throw new ArgumentException($"there is no worker {id}", nameof(id));
         worker = settings.Registry.Create(config);
-        core = new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemory, config.Timeout, config.RetryPolicy), worker.Jobs);
-        budget = new CpuBudget(config.MaxCpu, Now);
+        core = new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemoryBytes, config.Timeout, config.RetryPolicy), worker.Jobs);
+        budget = new CpuBudget(config.MaxCpuPercent, Now);
         since = Now;
         Recover<ITaskEvent>(Apply);
-        Recover<RecoveryCompleted>(_ => Self.Tell(BeginLife.Instance));
+        Recover<RecoveryCompleted>(_ => Self.Tell(BeginIncarnation.Instance));
         ReceiveCommands();
     }
 
@@ -99,7 +99,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
 
     private void ReceiveCommands()
     {
-        Command<BeginLife>(_ => OnBeginLife());
+        Command<BeginIncarnation>(_ => OnBeginIncarnation());
         Command<WakeWorker>(_ => Step());
         Command<StepDue>(_ => Step());
         Command<RetryDue>(_ =>
@@ -129,7 +129,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         Command<LeaveWorker>(_ => OnLeave());
     }
 
-    private void OnBeginLife()
+    private void OnBeginIncarnation()
     {
         if (state != WorkerState.Initialized) return;
         if (core.Book.EndedInOrder)
@@ -139,7 +139,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         }
 
         // Its former life has ended without saying so: the process was killed, the journal failed, or the node is gone.
-        if (Signal(WorkerSignal.Fail, $"its life {core.Book.Epoch} ended without a stop")) Retry();
+        if (Signal(WorkerSignal.Fail, $"its incarnation {core.Book.Incarnation} ended without a stop")) Retry();
     }
 
     /// <summary>Journals events, applies each, and then goes on.</summary>
@@ -168,7 +168,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     /// <summary>Where the journal has grown long, replaces it by what it amounts to.</summary>
     private void SaveIfLong()
     {
-        if (eventsSinceSave < SaveInterval) return;
+        if (eventsSinceSave < SaveIntervalEvents) return;
         Persist(new TaskBookSaved(core.Book.State), saved =>
         {
             Apply(saved);
@@ -176,7 +176,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         });
     }
 
-    private void OnSubmit(SubmitTask submit) => Answer(core.Submit(submit.Id, submit.Kind, submit.Argument, submit.DueAt, Now), submit.Id);
+    private void OnSubmit(SubmitTask submit) => Answer(core.Submit(submit.Id, submit.Job, submit.Argument, submit.DueAtMs, Now), submit.Id);
 
     private void OnResolve(ResolveTask resolve)
     {
@@ -214,9 +214,9 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
             state,
             since,
             note,
-            core.Book.Epoch,
+            core.Book.Incarnation,
             health,
-            new WorkerMetrics(core.Book.Done, core.Book.Failed, inDoubt, open.Count - inDoubt, processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.Begun)), throttled, core.Book.Crashes),
+            new WorkerMetrics(core.Book.Done, core.Book.Failed, inDoubt, open.Count - inDoubt, processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)), throttled, core.Book.Crashes),
             [.. core.Book.Schedules],
             [.. changes]);
     }

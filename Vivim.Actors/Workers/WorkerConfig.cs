@@ -16,7 +16,7 @@ public sealed record WorkerConfig
     public const int MaxPriority = 10;
 
     /// <summary>A worker holds at least one task of any size.</summary>
-    public const long MinMemory = 64 << 10;
+    public const long MinMemoryBytes = 64 << 10;
 
     private const int MaxIdLength = 100;
 
@@ -32,10 +32,10 @@ public sealed record WorkerConfig
     public int Priority { get; init; } = 5;
 
     /// <summary>Bytes of the tasks that wait: one that would exceed them is refused.</summary>
-    public long MaxMemory { get; init; } = 16 << 20;
+    public long MaxMemoryBytes { get; init; } = 16 << 20;
 
     /// <summary>Percent of one processor's time, 1 to 100: after a task the next waits until what was used fits.</summary>
-    public int MaxCpu { get; init; } = 100;
+    public int MaxCpuPercent { get; init; } = 100;
 
     /// <summary>How long a task may take, and a lease lasts.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
@@ -50,11 +50,11 @@ public sealed record WorkerConfig
     public void Validate()
     {
         Require(IsName(WorkerId), nameof(WorkerId), WorkerId, $"1 to {MaxIdLength} letters, digits, '-', '_' and '.'");
-        Require(IsName(WorkerType) && !WorkerType.Contains('-', StringComparison.Ordinal), nameof(WorkerType), WorkerType, "letters and digits");
+        Require(IsName(WorkerType), nameof(WorkerType), WorkerType, "letters, digits and '-'");
         Require(WorkerId.StartsWith(WorkerType + "-", StringComparison.Ordinal), nameof(WorkerId), WorkerId, $"{WorkerType}-PARTITION");
         Require(Priority is >= 1 and <= MaxPriority, nameof(Priority), $"{Priority}", $"1 to {MaxPriority}");
-        Require(MaxMemory >= MinMemory, nameof(MaxMemory), $"{MaxMemory}", $"at least {MinMemory} bytes");
-        Require(MaxCpu is >= 1 and <= 100, nameof(MaxCpu), $"{MaxCpu}", "1 to 100 percent");
+        Require(MaxMemoryBytes >= MinMemoryBytes, nameof(MaxMemoryBytes), $"{MaxMemoryBytes}", $"at least {MinMemoryBytes} bytes");
+        Require(MaxCpuPercent is >= 1 and <= 100, nameof(MaxCpuPercent), $"{MaxCpuPercent}", "1 to 100 percent");
         Require(Timeout > TimeSpan.Zero && Timeout <= MaxTimeout, nameof(Timeout), $"{Timeout}", $"more than nothing and at most {MaxTimeout}");
         Require(RetryPolicy.Attempts is >= 1 and <= RetryPolicy.MaxAttempts, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.Attempts)}", $"{RetryPolicy.Attempts}", $"1 to {RetryPolicy.MaxAttempts}");
         Require(RetryPolicy.First > TimeSpan.Zero, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.First)}", $"{RetryPolicy.First}", "more than nothing");

@@ -1,7 +1,6 @@
 namespace Vivim.Actors.Workers;
 
 /// <summary>The name of a worker in its cluster. Messages and shards carry its text, <c>type-partition</c>.</summary>
-/// <param name="Type">Has no dash.</param>
 /// <param name="Partition">A number, or the name of the node that the worker is bound to.</param>
 public readonly record struct WorkerId(string Type, string Partition)
 {
@@ -13,8 +12,10 @@ public readonly record struct WorkerId(string Type, string Partition)
     /// <summary>The partition as a number; null where it is none in its one spelling.</summary>
     public int? Number => int.TryParse(Partition, out var number) && $"{number}" == Partition ? number : null;
 
-    /// <summary>Reads the text. A text without a dash has an empty partition, which no worker has.</summary>
-    public static WorkerId Parse(string text) => text.Split('-', 2) is [var type, var partition] ? new(type, partition) : new(text, "");
+    /// <summary>Reads the id of a worker of a known type. Types and node names may both have dashes, so the text alone is ambiguous.</summary>
+    /// <returns>An empty partition, which no worker has, where the text is of another type.</returns>
+    public static WorkerId Parse(string text, string type) =>
+        new(type, text.StartsWith($"{type}-", StringComparison.Ordinal) ? text[(type.Length + 1)..] : "");
 
     public override string ToString() => $"{Type}-{Partition}";
 }

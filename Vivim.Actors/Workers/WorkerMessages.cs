@@ -14,8 +14,8 @@ public interface IWorkerMessage : IWorkerForm
 public sealed record WakeWorker(string Worker) : IWorkerMessage;
 
 /// <summary>Do this; answered by <see cref="TaskAnswer"/> when it is durable. The same again is answered with what is known of it, as long as that is kept.</summary>
-/// <param name="DueAt">Not before; Unix milliseconds.</param>
-public sealed record SubmitTask(string Worker, string Id, string Kind, string Argument, long DueAt) : IWorkerMessage;
+/// <param name="DueAtMs">Not before; Unix milliseconds.</param>
+public sealed record SubmitTask(string Worker, string Id, string Job, string Argument, long DueAtMs) : IWorkerMessage;
 
 /// <summary>Answer to <see cref="SubmitTask"/> and <see cref="ResolveTask"/>.</summary>
 /// <param name="Message">A sentence, where it was refused.</param>
@@ -71,28 +71,28 @@ public sealed record WorkerHealth(HealthStatus Status, string Message);
 /// <summary>What a worker has done. Counts of tasks are of all its lives, times of this one.</summary>
 /// <param name="InDoubt">Tasks that wait for an operator now.</param>
 /// <param name="Waiting">Open tasks that are not in doubt: the depth of its durable mailbox.</param>
-/// <param name="Restarts">Failures it has come back from, in all its lives, crashes of its node included.</param>
-public sealed record WorkerMetrics(ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Restarts);
+/// <param name="Crashes">Failures it has come back from, in all its lives, crashes of its node included.</param>
+public sealed record WorkerMetrics(ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes);
 
 /// <summary>A change of state; published on the node's event stream as well.</summary>
-/// <param name="At">Unix milliseconds.</param>
+/// <param name="AtMs">Unix milliseconds.</param>
 /// <param name="Cause">Empty where there is none beyond the usual.</param>
-public sealed record WorkerChange(WorkerState From, WorkerState To, long At, string Cause);
+public sealed record WorkerChange(WorkerState From, WorkerState To, long AtMs, string Cause);
 
 /// <summary>Published on the node's event stream at each change of state.</summary>
 public sealed record WorkerStateChanged(string Worker, WorkerChange Change) : INoSerializationVerificationNeeded;
 
 /// <summary>All about a worker. Published on the node's event stream too, when something of it has changed.</summary>
-/// <param name="Since">When it came into this state; Unix milliseconds.</param>
+/// <param name="SinceMs">When it came into this state; Unix milliseconds.</param>
 /// <param name="Note">Why it is in this state or what it waits for; empty for nothing.</param>
 /// <param name="Changes">The last changes of state in this life, oldest first.</param>
 public sealed record WorkerReport(
     WorkerConfig Config,
     string Node,
     WorkerState State,
-    long Since,
+    long SinceMs,
     string Note,
-    ulong Epoch,
+    ulong Incarnation,
     WorkerHealth Health,
     WorkerMetrics Metrics,
     IReadOnlyList<ScheduleState> Schedules,

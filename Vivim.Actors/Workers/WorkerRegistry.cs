@@ -36,6 +36,8 @@ public sealed class WorkerRegistry
         {
             type.Template.Validate();
             type.Scale?.Validate();
+            if (types.FirstOrDefault(other => type.Name.StartsWith($"{other.Name}-", StringComparison.Ordinal)) is { } shorter)
+                throw new WorkerConfigException(nameof(WorkerConfig.WorkerType), type.Name, $"no name that begins with {shorter.Name}-");
             if (type.Scale is { } scale && scale.Most != type.Partitions) throw new WorkerConfigException(nameof(WorkerType.Partitions), $"{type.Partitions}", $"{scale.Most}, as it is scaled");
             if (type.Scale is not null && type.FirstPartition != 0) throw new WorkerConfigException(nameof(WorkerType.FirstPartition), $"{type.FirstPartition}", "0, as it is scaled");
         }
@@ -63,12 +65,15 @@ public sealed class WorkerRegistry
     public WorkerConfig? ConfigOf(string id)
     {
         if (TypeOf(id) is not { } type) return null;
-        var exists = type.IsHostBound ? WorkerId.Parse(id).Partition.Length > 0 : NumberOf(type, id) is not null;
+        var exists = type.IsHostBound ? WorkerId.Parse(id, type.Name).Partition.Length > 0 : NumberOf(type, id) is not null;
         return exists ? type.Template with { WorkerId = id } : null;
     }
 
+    /// <summary>The type of the worker with this id; null where no type fits.</summary>
+    public WorkerType? TypeOf(string id) => Order.FirstOrDefault(type => WorkerId.Parse(id, type.Name).Partition.Length > 0);
+
     /// <summary>The node to which a worker is bound; null where it may run anywhere.</summary>
-    public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } ? WorkerId.Parse(id).Partition : null;
+    public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } type ? WorkerId.Parse(id, type.Name).Partition : null;
 
     /// <summary>The role of the member on which a worker runs while that is up; empty where it may run anywhere.</summary>
     /// <param name="hostRole">The role of a node to which workers are bound, by its name.</param>
@@ -83,7 +88,7 @@ public sealed class WorkerRegistry
 
     /// <summary>The number of a worker's partition; null where its type has no such partition, or none at all.</summary>
     private static int? NumberOf(WorkerType type, string id) =>
-        WorkerId.Parse(id).Number is { } number && number >= type.FirstPartition && number < type.FirstPartition + type.Partitions
+        WorkerId.Parse(id, type.Name).Number is { } number && number >= type.FirstPartition && number < type.FirstPartition + type.Partitions
             ? number
             : null;
 
@@ -91,6 +96,4 @@ public sealed class WorkerRegistry
         ? hosts.Select(host => new WorkerId(type.Name, host).ToString())
         : Enumerable.Range(type.FirstPartition, type.Scale?.Least ?? type.Partitions)
             .Select(partition => new WorkerId(type.Name, partition).ToString());
-
-    private WorkerType? TypeOf(string id) => types.GetValueOrDefault(WorkerId.Parse(id).Type);
 }

@@ -53,7 +53,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     private long Now => settings.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>What a worker had done by the last sample.</summary>
-    private readonly record struct Sample(ulong Epoch, TimeSpan Busy, long At);
+    private readonly record struct Sample(ulong Incarnation, TimeSpan Busy, long AtMs);
 
     private sealed record SampleDue : INoSerializationVerificationNeeded;
 
@@ -108,7 +108,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         if (placed.Silent is { } silent)
             placed.ReplyTo.Tell(new TaskAnswer(TaskRefusal.WorkerAway, $"{silent}, which may have task {submit.Id}, does not answer: try again", null));
         else if (placed.Known is { Task: { } known } answer)
-            placed.ReplyTo.Tell(known.Kind == submit.Kind && known.Argument == submit.Argument ? answer : new TaskAnswer(TaskRefusal.IdTaken, $"{type} has another task {submit.Id}", null));
+            placed.ReplyTo.Tell(known.Job == submit.Job && known.Argument == submit.Argument ? answer : new TaskAnswer(TaskRefusal.IdTaken, $"{type} has another task {submit.Id}", null));
         else if (placed.Count != core.State.Count)
             self.Tell(submit, placed.ReplyTo);
         else
@@ -164,14 +164,14 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     private double? LoadOf(WorkerReport report)
     {
         var (id, busy, now) = (report.Config.WorkerId, report.Metrics.Processing + report.Metrics.Throttled, Now);
-        var known = samples.TryGetValue(id, out var before) && before.Epoch == report.Epoch && before.At < now;
-        samples[id] = new Sample(report.Epoch, busy, now);
-        return known ? Math.Clamp((busy - before.Busy).TotalMilliseconds / (now - before.At), 0, 1) : null;
+        var known = samples.TryGetValue(id, out var before) && before.Incarnation == report.Incarnation && before.AtMs < now;
+        samples[id] = new Sample(report.Incarnation, busy, now);
+        return known ? Math.Clamp((busy - before.Busy).TotalMilliseconds / (now - before.AtMs), 0, 1) : null;
     }
 
     private void OnRetired(WorkerRetired retired)
     {
-        if (WorkerId.Parse(retired.Worker).Number is { } partition && core.Retire(partition, Now) is { } changed)
+        if (WorkerId.Parse(retired.Worker, type).Number is { } partition && core.Retire(partition, Now) is { } changed)
             Record(changed, () => { });
     }
 

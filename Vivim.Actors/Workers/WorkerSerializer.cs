@@ -11,15 +11,15 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
-        Form<IncarnationBegun, V1.IncarnationBegun>("worker-begun/1", V1.IncarnationBegun.Parser, m => new V1.IncarnationBegun { Owner = m.Owner, Epoch = m.Epoch, At = m.At }, m => new IncarnationBegun(m.Owner, m.Epoch, m.At)),
-        Form<IncarnationEnded, V1.IncarnationEnded>("worker-ended/1", V1.IncarnationEnded.Parser, m => new V1.IncarnationEnded { Epoch = m.Epoch }, m => new IncarnationEnded(m.Epoch)),
+        Form<IncarnationBegun, V1.IncarnationBegun>("worker-begun/1", V1.IncarnationBegun.Parser, m => new V1.IncarnationBegun { Owner = m.Owner, Incarnation = m.Incarnation, AtMs = m.AtMs }, m => new IncarnationBegun(m.Owner, m.Incarnation, m.AtMs)),
+        Form<IncarnationEnded, V1.IncarnationEnded>("worker-ended/1", V1.IncarnationEnded.Parser, m => new V1.IncarnationEnded { Incarnation = m.Incarnation }, m => new IncarnationEnded(m.Incarnation)),
         Form<TaskRecorded, V1.Task>("task/1", V1.Task.Parser, m => Write(m.Task), m => new TaskRecorded(Read(m))),
-        Form<ScheduleRecorded, V1.Schedule>("schedule/1", V1.Schedule.Parser, m => Write(new ScheduleState(m.Schedule, m.Last)), m => new ScheduleRecorded(Read(m).Schedule, m.Last)),
+        Form<ScheduleRecorded, V1.Schedule>("schedule/1", V1.Schedule.Parser, m => Write(new ScheduleState(m.Schedule, m.LastMs)), m => new ScheduleRecorded(Read(m).Schedule, m.LastMs)),
         Form<ScheduleDropped, V1.ScheduleDropped>("schedule-dropped/1", V1.ScheduleDropped.Parser, m => new V1.ScheduleDropped { Name = m.Name }, m => new ScheduleDropped(m.Name)),
-        Form<TasksForgotten, V1.TasksForgotten>("tasks-forgotten/1", V1.TasksForgotten.Parser, m => new V1.TasksForgotten { Before = m.Before }, m => new TasksForgotten(m.Before)),
+        Form<TasksForgotten, V1.TasksForgotten>("tasks-forgotten/1", V1.TasksForgotten.Parser, m => new V1.TasksForgotten { BeforeMs = m.BeforeMs }, m => new TasksForgotten(m.BeforeMs)),
         Form<TaskBookSaved, V1.TaskBook>("task-book/1", V1.TaskBook.Parser, m => Write(m.State), m => new TaskBookSaved(Read(m))),
         Form<WakeWorker, V1.Worker>("wake-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new WakeWorker(m.Worker_)),
-        Form<SubmitTask, V1.SubmitTask>("submit-task/1", V1.SubmitTask.Parser, m => new V1.SubmitTask { Worker = m.Worker, Id = m.Id, Kind = m.Kind, Argument = m.Argument, DueAt = m.DueAt }, m => new SubmitTask(m.Worker, m.Id, m.Kind, m.Argument, m.DueAt)),
+        Form<SubmitTask, V1.SubmitTask>("submit-task/1", V1.SubmitTask.Parser, m => new V1.SubmitTask { Worker = m.Worker, Id = m.Id, Job = m.Job, Argument = m.Argument, DueAtMs = m.DueAtMs }, m => new SubmitTask(m.Worker, m.Id, m.Job, m.Argument, m.DueAtMs)),
         Form<TaskAnswer, V1.TaskAnswer>("task-answer/1", V1.TaskAnswer.Parser, m => new V1.TaskAnswer { Refusal = (int)m.Refusal, Message = m.Message, Task = m.Task is null ? null : Write(m.Task) }, m => new TaskAnswer((TaskRefusal)m.Refusal, m.Message, m.Task is null ? null : Read(m.Task))),
         Form<ReadWorker, V1.Worker>("read-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadWorker(m.Worker_)),
         Form<WorkerReport, V1.WorkerReport>("worker-report/1", V1.WorkerReport.Parser, Write, Read),
@@ -45,53 +45,53 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     private static V1.Task Write(WorkerTask task) => new()
     {
         Id = task.Id,
-        Kind = task.Kind,
+        Job = task.Job,
         Argument = task.Argument,
         IsIdempotent = task.IsIdempotent,
         Schedule = task.Schedule,
-        Occurrence = task.Occurrence,
-        IntendedAt = task.IntendedAt,
-        DueAt = task.DueAt,
+        OccurrenceMs = task.OccurrenceMs,
+        IntendedAtMs = task.IntendedAtMs,
+        DueAtMs = task.DueAtMs,
         Attempts = task.Attempts,
         Phase = (int)task.Phase,
         Outcome = task.Outcome,
-        EndedAt = task.EndedAt,
-        Lease = task.Lease is { } lease ? new V1.Lease { Owner = lease.Owner, Epoch = lease.Epoch, Until = lease.Until } : null,
+        EndedAtMs = task.EndedAtMs,
+        Lease = task.Lease is { } lease ? new V1.Lease { Owner = lease.Owner, Incarnation = lease.Incarnation, UntilMs = lease.UntilMs } : null,
     };
 
     private static WorkerTask Read(V1.Task task) => new()
     {
         Id = task.Id,
-        Kind = task.Kind,
+        Job = task.Job,
         Argument = task.Argument,
         IsIdempotent = task.IsIdempotent,
         Schedule = task.Schedule,
-        Occurrence = task.Occurrence,
-        IntendedAt = task.IntendedAt,
-        DueAt = task.DueAt,
+        OccurrenceMs = task.OccurrenceMs,
+        IntendedAtMs = task.IntendedAtMs,
+        DueAtMs = task.DueAtMs,
         Attempts = task.Attempts,
         Phase = (TaskPhase)task.Phase,
         Outcome = task.Outcome,
-        EndedAt = task.EndedAt,
-        Lease = task.Lease is { } lease ? new TaskLease(lease.Owner, lease.Epoch, lease.Until) : null,
+        EndedAtMs = task.EndedAtMs,
+        Lease = task.Lease is { } lease ? new TaskLease(lease.Owner, lease.Incarnation, lease.UntilMs) : null,
     };
 
     private static V1.Schedule Write(ScheduleState state) => new()
     {
         Name = state.Schedule.Name,
-        Kind = state.Schedule.Kind,
+        Job = state.Schedule.Job,
         Argument = state.Schedule.Argument,
         When = state.Schedule.When.Text,
         Missed = (int)state.Schedule.Missed,
-        Last = state.Last,
+        LastMs = state.LastMs,
     };
 
     private static ScheduleState Read(V1.Schedule schedule) =>
-        new(new Schedule(schedule.Name, schedule.Kind, schedule.Argument, ScheduleTimes.Parse(schedule.When), (MissedRuns)schedule.Missed), schedule.Last);
+        new(new Schedule(schedule.Name, schedule.Job, schedule.Argument, ScheduleTimes.Parse(schedule.When), (MissedRuns)schedule.Missed), schedule.LastMs);
 
     private static V1.TaskBook Write(TaskBookState state) => new()
     {
-        Epoch = state.Epoch,
+        Incarnation = state.Incarnation,
         EndedInOrder = state.EndedInOrder,
         Crashes = state.Crashes,
         Done = state.Done,
@@ -102,7 +102,7 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     };
 
     private static TaskBookState Read(V1.TaskBook book) =>
-        new(book.Epoch, book.EndedInOrder, book.Crashes, book.Done, book.Failed, [.. book.Open.Select(Read)], [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)]);
+        new(book.Incarnation, book.EndedInOrder, book.Crashes, book.Done, book.Failed, [.. book.Open.Select(Read)], [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)]);
 
     private static V1.WorkerReport Write(WorkerReport report) => new()
     {
@@ -110,9 +110,9 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         Type = report.Config.WorkerType,
         Node = report.Node,
         State = (int)report.State,
-        Since = report.Since,
+        SinceMs = report.SinceMs,
         Note = report.Note,
-        Epoch = report.Epoch,
+        Incarnation = report.Incarnation,
         Health = (int)report.Health.Status,
         HealthMessage = report.Health.Message,
         Metrics = new V1.Metrics
@@ -121,41 +121,41 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             Failed = report.Metrics.Failed,
             InDoubt = report.Metrics.InDoubt,
             Waiting = report.Metrics.Waiting,
-            Processing = report.Metrics.Processing.Ticks,
-            Throttled = report.Metrics.Throttled.Ticks,
-            Restarts = report.Metrics.Restarts,
+            ProcessingTicks = report.Metrics.Processing.Ticks,
+            ThrottledTicks = report.Metrics.Throttled.Ticks,
+            Crashes = report.Metrics.Crashes,
         },
         Config = Write(report.Config),
         Schedules = { report.Schedules.Select(Write) },
-        Changes = { report.Changes.Select(change => new V1.Change { From = (int)change.From, To = (int)change.To, At = change.At, Cause = change.Cause }) },
+        Changes = { report.Changes.Select(change => new V1.Change { From = (int)change.From, To = (int)change.To, AtMs = change.AtMs, Cause = change.Cause }) },
     };
 
     private static V1.Scale Write(ScaleRecorded scale) =>
-        new() { Count = scale.Count, IsPinned = scale.IsPinned, MostEver = scale.MostEver, Draining = { scale.Draining }, At = scale.At, Cause = scale.Cause };
+        new() { Count = scale.Count, IsFixed = scale.IsFixed, MostEver = scale.MostEver, Draining = { scale.Draining }, AtMs = scale.AtMs, Cause = scale.Cause };
 
-    private static ScaleRecorded Read(V1.Scale scale) => new(scale.Count, scale.IsPinned, scale.MostEver, [.. scale.Draining], scale.At, scale.Cause);
+    private static ScaleRecorded Read(V1.Scale scale) => new(scale.Count, scale.IsFixed, scale.MostEver, [.. scale.Draining], scale.AtMs, scale.Cause);
 
     private static WorkerReport Read(V1.WorkerReport report) => new(
         Read(report.Config, report.Worker, report.Type),
         report.Node,
         (WorkerState)report.State,
-        report.Since,
+        report.SinceMs,
         report.Note,
-        report.Epoch,
+        report.Incarnation,
         new WorkerHealth((HealthStatus)report.Health, report.HealthMessage),
-        new WorkerMetrics(report.Metrics.Done, report.Metrics.Failed, report.Metrics.InDoubt, report.Metrics.Waiting, new TimeSpan(report.Metrics.Processing), new TimeSpan(report.Metrics.Throttled), report.Metrics.Restarts),
+        new WorkerMetrics(report.Metrics.Done, report.Metrics.Failed, report.Metrics.InDoubt, report.Metrics.Waiting, new TimeSpan(report.Metrics.ProcessingTicks), new TimeSpan(report.Metrics.ThrottledTicks), report.Metrics.Crashes),
         [.. report.Schedules.Select(Read)],
-        [.. report.Changes.Select(change => new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.At, change.Cause))]);
+        [.. report.Changes.Select(change => new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))]);
 
     private static V1.Config Write(WorkerConfig config) => new()
     {
         Priority = config.Priority,
-        MaxMemory = config.MaxMemory,
-        MaxCpu = config.MaxCpu,
-        Timeout = config.Timeout.Ticks,
+        MaxMemoryBytes = config.MaxMemoryBytes,
+        MaxCpuPercent = config.MaxCpuPercent,
+        TimeoutTicks = config.Timeout.Ticks,
         Attempts = config.RetryPolicy.Attempts,
-        FirstPause = config.RetryPolicy.First.Ticks,
-        LongestPause = config.RetryPolicy.Longest.Ticks,
+        FirstPauseTicks = config.RetryPolicy.First.Ticks,
+        LongestPauseTicks = config.RetryPolicy.Longest.Ticks,
         JitterPercent = config.RetryPolicy.JitterPercent,
         Dependencies = { config.Dependencies },
     };
@@ -165,10 +165,10 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         WorkerId = id,
         WorkerType = type,
         Priority = config.Priority,
-        MaxMemory = config.MaxMemory,
-        MaxCpu = config.MaxCpu,
-        Timeout = new TimeSpan(config.Timeout),
-        RetryPolicy = new RetryPolicy(config.Attempts, new TimeSpan(config.FirstPause), new TimeSpan(config.LongestPause), config.JitterPercent),
+        MaxMemoryBytes = config.MaxMemoryBytes,
+        MaxCpuPercent = config.MaxCpuPercent,
+        Timeout = new TimeSpan(config.TimeoutTicks),
+        RetryPolicy = new RetryPolicy(config.Attempts, new TimeSpan(config.FirstPauseTicks), new TimeSpan(config.LongestPauseTicks), config.JitterPercent),
         Dependencies = [.. config.Dependencies],
     };
 }

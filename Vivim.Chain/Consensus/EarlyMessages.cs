@@ -40,7 +40,7 @@ internal sealed class EarlyMessages
     }
 
     /// <summary>Hands over the messages of a height and forgets all.</summary>
-    public IReadOnlyList<(PublicKey From, ConsensusMessage Message)> Take(ulong wanted)
+    public IReadOnlyList<(PublicKey From, ConsensusMessage Message)> Remove(ulong wanted)
     {
         IReadOnlyList<(PublicKey, ConsensusMessage)> taken = height == wanted ? [.. messages] : [];
         Clear();

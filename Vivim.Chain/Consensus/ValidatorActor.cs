@@ -4,7 +4,7 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
@@ -240,7 +240,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     private async Task<ValidatorInput> Build(ValidatorOutput.Build build)
     {
-        var built = await settings.BlockMakers.Ask<BlockBuilt>(new BuildBlock(key.PublicKey, build.Height, build.Round, build.Time, build.Evidence), AskTimeout);
+        var built = await settings.BlockMakers.Ask<BlockBuilt>(new BuildBlock(key.PublicKey, build.Height, build.Round, build.TimeMs, build.Evidence), AskTimeout);
         return new ValidatorInput.Built(build.Round, built.Block);
     }
 

@@ -13,13 +13,13 @@ public sealed partial class ValidatorCore
     private const int MaxBlocks = 16;
 
     /// <summary>How far clocks may differ, in milliseconds (proposer-based timestamps).</summary>
-    private const long Precision = 500;
+    private const long PrecisionMs = 500;
 
     /// <summary>How long a proposal may travel, in milliseconds.</summary>
-    private const long MessageDelay = 2_000;
+    private const long MessageDelayMs = 2_000;
 
     /// <summary>What the delay grows by with every round, so that a bound that is too tight slows the chain down but does not stop it.</summary>
-    private const long MessageDelayPerRound = 500;
+    private const long MessageDelayPerRoundMs = 500;
 
     private readonly Dictionary<Hash256, KnownBlock> blocks = [];
     private readonly Dictionary<(uint Round, Hash256 BlockId), WaitingProposal> waiting = [];
@@ -29,7 +29,7 @@ public sealed partial class ValidatorCore
     /// <param name="IsValid">Null while it is being judged.</param>
     private sealed record KnownBlock(Block? Block, bool? IsValid);
 
-    private sealed record WaitingProposal(Proposal Proposal, long ReceivedAt);
+    private sealed record WaitingProposal(Proposal Proposal, long ReceivedAtMs);
 
     private void Propose(ConsensusOutput.SendProposal send)
     {
@@ -107,10 +107,10 @@ public sealed partial class ValidatorCore
     {
         if (item.Proposal.ValidRound >= 0 || block is null || item.Proposal.Proposer == signer.PublicKey) return true;
         var header = block.Header;
-        var delay = MessageDelay + MessageDelayPerRound * header.Round;
-        var isNear = item.ReceivedAt >= header.Time - Precision && item.ReceivedAt <= header.Time + delay + Precision;
+        var delay = MessageDelayMs + MessageDelayPerRoundMs * header.Round;
+        var isNear = item.ReceivedAtMs >= header.TimeMs - PrecisionMs && item.ReceivedAtMs <= header.TimeMs + delay + PrecisionMs;
         // The chain's time is ahead of this clock: only the earliest time that may follow lets the clocks overtake it (decision 23).
-        var isEarliest = item.ReceivedAt <= Tip.Time && header.Time == Tip.Time + 1;
+        var isEarliest = item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1;
         return header.Round == item.Proposal.Round && (isNear || isEarliest);
     }
 

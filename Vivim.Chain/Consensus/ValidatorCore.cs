@@ -158,7 +158,7 @@ public sealed partial class ValidatorCore
         }
 
         ScheduleBlock();
-        foreach (var (from, message) in early.Take(Height)) OnReceived(from, message);
+        foreach (var (from, message) in early.Remove(Height)) OnReceived(from, message);
     }
 
     /// <summary>The signer's row says that this height was under way: goes on from there, with the stored blocks and messages.</summary>
@@ -187,7 +187,7 @@ public sealed partial class ValidatorCore
         var parameters = Tip.System.Parameters;
         long interval = hasWork ? parameters.BlockIntervalMs : parameters.EmptyBlockIntervalMs;
         // Never longer than the interval: the chain's time may be ahead of this clock, by any amount.
-        var wait = Tip.Height == 0 ? 0 : Math.Clamp(Tip.Time + interval - now, 0, interval);
+        var wait = Tip.Height == 0 ? 0 : Math.Clamp(Tip.TimeMs + interval - now, 0, interval);
         outputs.Add(new ValidatorOutput.Schedule(new ConsensusTimer.BlockDue(Height), TimeSpan.FromMilliseconds(wait)));
     }
 

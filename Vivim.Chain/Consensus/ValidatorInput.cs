@@ -72,8 +72,8 @@ public abstract record ValidatorOutput
     public sealed record Schedule(ConsensusTimer Timer, TimeSpan After) : ValidatorOutput;
 
     /// <summary>Make a block on the tip and store it; answered by <see cref="ValidatorInput.Built"/>.</summary>
-    /// <param name="Time">The proposer's clock in milliseconds since 1970 (UTC).</param>
-    public sealed record Build(ulong Height, uint Round, long Time, IReadOnlyList<Evidence> Evidence) : ValidatorOutput;
+    /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
+    public sealed record Build(ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence) : ValidatorOutput;
 
     /// <summary>Judge a proposed block against the tip, and store it where it is valid; answered by <see cref="ValidatorInput.Judged"/>.</summary>
     public sealed record Judge(Block Block) : ValidatorOutput;

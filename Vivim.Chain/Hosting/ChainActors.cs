@@ -34,7 +34,7 @@ internal sealed class ChainActors
 
         var verified = new VerifiedSignatures();
         var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers: !node.Cluster.IsAlone || node.Peers.HasOutsiders);
-        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.Every));
+        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.EveryHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
         var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
         var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());

@@ -5,7 +5,7 @@ using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
@@ -97,7 +97,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             BlockMakerRegion,
             id => Props.Create(() => new BlockMaker(KeyOf(id), making)),
             ShardRegions.Settings(system),
-            new ShardPerEntity(message => (message as IBlockMakingMessage)?.Validator.ToString()),
+            new ShardPerEntity(message => (message as IBlockMakerMessage)?.Validator.ToString()),
             new ObservedAllocation(BlockMakerRegion, homes, system),
             PoisonPill.Instance);
         var (own, peers) = (keys.Keys.ToHashSet(), ValidatorDelivery.ChannelOn(node.Peers));
@@ -149,7 +149,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
 
     private Func<WorkerConfig, ServiceWorker> Worker(string region, string kind, Func<int, string> entityOf) => config =>
     {
-        var number = WorkerId.Parse(config.WorkerId).Number ?? throw new BrokenInvariantException("the worker of an entity has a number");
+        var number = WorkerId.Parse(config.WorkerId, config.WorkerType).Number ?? throw new BrokenInvariantException("the worker of an entity has a number");
         return new ChainWorker(() => new ChainEntity(ShardRegions.WhileRunning(system, region), entityOf(number), $"{kind} {number}"));
     };
 

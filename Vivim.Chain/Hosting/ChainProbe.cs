@@ -13,7 +13,7 @@ internal sealed class ChainProbe(
     IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<ChainParameters> parameters, TimeProvider clock)
 {
     /// <summary>Heights by which a node may be behind that executes blocks as they come.</summary>
-    private const ulong Lag = 10;
+    private const ulong LagHeights = 10;
 
     /// <summary>For rounds in which nothing is decided.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -28,7 +28,7 @@ internal sealed class ChainProbe(
     {
         if (heights.Current != height) (height, since) = (heights.Current, clock.GetTimestamp());
         var progress = await sync.Ask<SyncProgress>(new ReadSyncProgress(), cancellation);
-        if (progress.IsCutOff || progress.NetworkHeight > progress.Height + Lag)
+        if (progress.IsCutOff || progress.NetworkHeight > progress.Height + LagHeights)
             return CatchUp.Describe(progress, await stateSync.Ask<StateSyncStatus>(new ReadStateSync(), cancellation));
         var due = TimeSpan.FromMilliseconds(parameters().EmptyBlockIntervalMs);
         var stands = clock.GetElapsedTime(since);

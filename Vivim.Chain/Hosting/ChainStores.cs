@@ -34,7 +34,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         SettingsRules.Check(settings, network.Genesis.Parameters, place);
         var chain = node.Own(new SqliteChainStore(folder.ChainDatabase));
         var state = node.Own(new SqliteStateStore(folder.StateDatabase));
-        var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryMemory, settings.NewestRules);
+        var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
         if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) folder.RequireJournals([.. Journals, WorkerActor.JournalGroup]);
         node.Databases.AddRange([folder.ChainDatabase, folder.StateDatabase]);
         return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());

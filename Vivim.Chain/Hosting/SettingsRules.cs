@@ -39,16 +39,16 @@ internal static class SettingsRules
             "a node that has lost its chain would get neither all blocks nor a snapshot: keep all blocks (0), or enable state sync");
         reader.RequireTogether(
             "ledger.keep-blocks",
-            "state-sync.every",
-            findsAll || (settings.StateSync.Every > 0 && settings.KeepBlocks >= 2 * settings.StateSync.Every),
+            "state-sync.every-heights",
+            findsAll || (settings.StateSync.EveryHeights > 0 && settings.KeepBlocks >= 2 * settings.StateSync.EveryHeights),
             "a node that comes up by a snapshot needs the blocks after it, and they would be gone: "
             + "keep at least twice as many blocks as lie between two snapshots, or all (0)");
         reader.RequireTogether(
             "ledger.keep-blocks",
-            "state-sync.least-ahead",
-            findsAll || settings.KeepBlocks >= settings.StateSync.Every + settings.StateSync.Least,
+            "state-sync.least-ahead-heights",
+            findsAll || settings.KeepBlocks >= settings.StateSync.EveryHeights + settings.StateSync.LeastAheadHeights,
             "a node that is too little behind for a snapshot needs blocks, and they would be gone: "
-            + "keep at least as many as state-sync.every and state-sync.least-ahead together, or all (0)");
+            + "keep at least as many as state-sync.every-heights and state-sync.least-ahead-heights together, or all (0)");
         reader.RequireTogether(
             "ledger.keep-blocks",
             "workers.backup.verify",

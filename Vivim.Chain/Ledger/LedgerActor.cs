@@ -22,7 +22,7 @@ public sealed class LedgerActor : ReceiveActor
     public const string Dispatcher = "vivim-dispatchers.ledger";
 
     /// <summary>How often old blocks are dropped, in heights, where the node does not keep all.</summary>
-    private const ulong RetentionInterval = 100;
+    private const ulong RetentionIntervalHeights = 100;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly NodeLedger ledger;
@@ -42,7 +42,7 @@ public sealed class LedgerActor : ReceiveActor
         Receive<ReadLedger>(Answer);
         Receive<JudgeBlock>(message =>
         {
-            if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Validate(message.Block, verified.Contains)));
+            if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Judge(message.Block, verified.Contains)));
         });
         Receive<CommitBlock>(Commit);
         Receive<FlushState>(_ => StartFlush());
@@ -89,7 +89,7 @@ public sealed class LedgerActor : ReceiveActor
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
         log.Info("committed height {Height}: {Transactions} transactions, state root {StateRoot}", ledger.Tip.Height, receipts.Count, ledger.Tip.StateRoot);
-        if (keepBlocks > 0 && ledger.Tip.Height % RetentionInterval == 0 && ledger.Tip.Height > keepBlocks) ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
+        if (keepBlocks > 0 && ledger.Tip.Height % RetentionIntervalHeights == 0 && ledger.Tip.Height > keepBlocks) ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
         if (ledger.FlushIsDue || (snapshotEvery > 0 && ledger.Tip.Height % snapshotEvery == 0)) StartFlush();
     }
 

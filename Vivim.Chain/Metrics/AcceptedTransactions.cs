@@ -24,7 +24,7 @@ public sealed class AcceptedTransactions(TimeProvider clock)
     }
 
     /// <summary>A transaction has come. Of one that comes again the first time counts.</summary>
-    public void Take(in Hash256 id)
+    public void StartTimer(in Hash256 id)
     {
         var now = clock.GetTimestamp();
         lock (gate)

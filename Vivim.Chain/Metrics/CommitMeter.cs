@@ -51,7 +51,7 @@ internal sealed class CommitMeter : ReceiveActor
             commits.Count(committed, accepted);
             consensus.Count(committed);
         });
-        Receive<ValidatorReport>(consensus.Take);
+        Receive<ValidatorReport>(consensus.Record);
     }
 
     protected override void PreStart()

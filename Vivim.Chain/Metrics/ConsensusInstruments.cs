@@ -38,7 +38,7 @@ internal sealed class ConsensusInstruments
         rounds.Clear();
     }
 
-    public void Take(ValidatorReport report) => rounds[report.Validator] = report.Round;
+    public void Record(ValidatorReport report) => rounds[report.Validator] = report.Round;
 
     private IEnumerable<Measurement<long>> Highest() => [new(rounds.Values.DefaultIfEmpty().Max())];
 }

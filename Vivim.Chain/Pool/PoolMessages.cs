@@ -54,12 +54,12 @@ public sealed record Reaped(IReadOnlyList<TransactionEnvelope> Transactions)
     public const int MaxTraces = 64;
 
     /// <summary>Those of them that are followed.</summary>
-    public IReadOnlyList<FollowedTransaction> Followed { get; init; } = [];
+    public IReadOnlyList<TracedTransaction> Traced { get; init; } = [];
 }
 
 /// <summary>A transaction whose way to its commit is traced, or told in the log.</summary>
 /// <param name="TraceParent">The W3C traceparent of what was done for it last.</param>
-public sealed record FollowedTransaction(Hash256 TransactionId, string TraceParent);
+public sealed record TracedTransaction(Hash256 TransactionId, string TraceParent);
 
 /// <summary>Are these transactions waiting? Answered by <see cref="TransactionsFound"/>. At most <see cref="MaxTransactions"/>.</summary>
 public sealed record FindTransactions(int Partition, IReadOnlyList<Hash256> TransactionIds) : IPoolMessage

@@ -33,10 +33,10 @@ public sealed partial class PoolPartition
     private readonly CallerTurns verifying = new(MaxVerifying);
     private int checking;
 
-    /// <param name="Life">The incarnation that has begun it: after a restart in place its answer comes to the next.</param>
+    /// <param name="Incarnation">The incarnation that has begun it: after a restart in place its answer comes to the next.</param>
     /// <param name="Number">Its place in the order of arrival.</param>
     private sealed record Checked(
-        string Life,
+        string Incarnation,
         long Number,
         IActorRef ReplyTo,
         SubmitTransactions Request,
@@ -45,7 +45,7 @@ public sealed partial class PoolPartition
         SenderView View,
         IReadOnlyDictionary<Hash256, Receipt> Committed) : INoSerializationVerificationNeeded;
 
-    private sealed record CheckFailed(string Life, long Number, IActorRef ReplyTo, string Origin, Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record CheckFailed(string Incarnation, long Number, IActorRef ReplyTo, string Origin, Exception Cause) : INoSerializationVerificationNeeded;
 
     /// <summary>What is to be told when it is durable.</summary>
     private sealed record Answer(IActorRef To, SubmitOutcomes Outcomes, string TraceParent, DateTimeOffset Begun);
@@ -97,8 +97,8 @@ public sealed partial class PoolPartition
 
     private void TellSelf(long number, SubmitTransactions request, IActorRef replyTo, Task<Checked> check)
     {
-        var life = Life;
-        check.PipeTo(Self, failure: e => new CheckFailed(life, number, replyTo, request.Origin, e));
+        var incarnation = Incarnation;
+        check.PipeTo(Self, failure: e => new CheckFailed(incarnation, number, replyTo, request.Origin, e));
     }
 
     private async Task<Checked> Verify(long number, SubmitTransactions request, IActorRef replyTo, DateTimeOffset begun)
@@ -115,7 +115,7 @@ public sealed partial class PoolPartition
     {
         var senders = transactions.Where(t => t.Transaction is not null).Select(t => t.Transaction!.Sender).Distinct().ToList();
         var view = await settings.Ledger.Read(ledger => View(ledger, senders));
-        return new Checked(Life, number, replyTo, request, begun, transactions, view, Committed(transactions, view));
+        return new Checked(Incarnation, number, replyTo, request, begun, transactions, view, Committed(transactions, view));
     }
 
     /// <summary>
@@ -140,7 +140,7 @@ public sealed partial class PoolPartition
     private void OnChecked(Checked message)
     {
         // What an incarnation before this one has begun has no number here.
-        var isOwn = message.Life == Life;
+        var isOwn = message.Incarnation == Incarnation;
         if (!isOwn) TakePlace(message.Request.Origin);
         if (message.View.Height >= core.Height)
         {
@@ -155,7 +155,7 @@ public sealed partial class PoolPartition
     private void OnCheckFailed(CheckFailed failed)
     {
         failed.ReplyTo.Tell(new Status.Failure(failed.Cause));
-        if (failed.Life == Life)
+        if (failed.Incarnation == Incarnation)
         {
             GivePlace(failed.Origin);
             AdmitAll(order.Answer(failed.Number, null));
@@ -253,19 +253,19 @@ public sealed partial class PoolPartition
         foreach (var answer in waiting)
         {
             answer.To.Tell(answer.Outcomes);
-            if (TransactionTrace.IsSampled(answer.TraceParent) || (answer.TraceParent.Length > 0 && log.IsDebugEnabled)) Follow(answer);
+            if (TransactionTrace.IsSampled(answer.TraceParent) || (answer.TraceParent.Length > 0 && log.IsDebugEnabled)) Trace(answer);
         }
     }
 
     /// <summary>Begins to follow what was admitted, after its acknowledgement: nobody waits for it.</summary>
-    private void Follow(Answer answer)
+    private void Trace(Answer answer)
     {
         var outcomes = answer.Outcomes.Outcomes;
         var admitted = outcomes.Where(outcome => outcome.Refusal is null && outcome.Receipt is null).Select(outcome => outcome.TransactionId).ToList();
         var span = TransactionTrace.Record(
             "pool admit", answer.TraceParent, answer.Begun,
             new("vivim.partition", partition), new("vivim.admitted", admitted.Count), new("vivim.submitted", outcomes.Count));
-        foreach (var id in admitted) followed.Add(id, span, core);
+        foreach (var id in admitted) traced.Add(id, span, core);
         log.Debug(
             "pool partition {Partition} has admitted {Admitted} of {Submitted} transactions, correlation {CorrelationId}",
             partition, admitted.Count, outcomes.Count, TransactionTrace.CorrelationOf(span));

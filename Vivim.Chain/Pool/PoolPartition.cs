@@ -25,12 +25,12 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
 /// </summary>
 public sealed partial class PoolPartition : JournaledActor, IWithTimers
 {
-    private const int TrimInterval = 64;
+    private const int TrimIntervalEvents = 64;
 
     /// <summary>
     /// When the oldest entry with a waiting transaction lies more than this many entries back, what waits there is written again.
     /// </summary>
-    private const int LongestTail = 4 * TrimInterval;
+    private const int LongestTail = 4 * TrimIntervalEvents;
 
     /// <summary>That limit is one entry more for each so many waiting transactions, so that writing them again costs little for each entry.</summary>
     private const int WaitingPerEntry = 16;
@@ -42,7 +42,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private readonly PoolSettings settings;
     private readonly int partition;
     private readonly List<(object Entry, long SequenceNr)> recovered = [];
-    private readonly FollowedTransactions followed = new();
+    private readonly TracedTransactions traced = new();
     private PoolCore core = null!;
     private string chainId = "";
     private bool isLeaving;
@@ -167,7 +167,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<BlockCommitted>(OnCommitted);
         Command<AccountsRead>(read => core.Refresh(read.Accounts));
         Command<ReadFailed>(failed => throw failed.Cause);
-        Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Followed = followed.Waiting(core) }));
+        Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
         Command<CountPending>(_ => Sender.Tell(new PendingCount(core.Count)));
         Command<ListSenders>(OnListSenders);
@@ -200,7 +200,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         dropped.AddRange(core.DropRuledOut());
         if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();
-        followed.RemoveGone(core);
+        traced.RemoveGone(core);
         CheckAgain();
         AnnounceWork();
         MoveOldest();
@@ -241,7 +241,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private void Trim()
     {
         var settled = core.SettledUpTo;
-        if (settled - trimmedTo < TrimInterval + (core.RememberedDrops / DropsPerEntry)) return;
+        if (settled - trimmedTo < TrimIntervalEvents + (core.RememberedDrops / DropsPerEntry)) return;
         trimmedTo = settled;
         var drops = core.DropsUpTo(settled);
         if (drops.Count == 0)

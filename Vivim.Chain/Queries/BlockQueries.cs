@@ -45,7 +45,7 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
 
     /// <summary>The committed heights from one on; without an end where it follows.</summary>
     /// <exception cref="CallRefusedException">HEIGHT_IN_FUTURE.</exception>
-    public async IAsyncEnumerable<ulong> Heights(ulong from, bool follow, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<ulong> Heights(ulong from, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var height = Math.Max(1, from);
         await known.Reach(height - 1, cancellation);
@@ -55,7 +55,7 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
             if (height > newest + 1)
                 throw (ErrorReason.HeightInFuture with { Code = StatusCode.OutOfRange }).Because(NoBlockYet(height, newest));
             for (; height <= newest; height++) yield return height;
-            if (!follow) yield break;
+            if (!watch) yield break;
             await heights.WaitAbove(newest, cancellation);
         }
     }

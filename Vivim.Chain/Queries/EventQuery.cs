@@ -20,7 +20,7 @@ public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progres
 public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
     /// <summary>Blocks without a wanted event after which a reader with a filter is told how far the scan is. It may be told later, never sooner.</summary>
-    public const ulong ProgressInterval = 100;
+    public const ulong ProgressIntervalHeights = 100;
 
     /// <summary>Work of one turn; the step that passes it ends the turn.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(10);
@@ -30,7 +30,7 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
     /// <param name="from">Inclusive.</param>
     /// <exception cref="EventsPrunedException">The events at the cursor, or where the scan has come to, are not kept.</exception>
     /// <exception cref="CursorInFutureException">There is nothing at the cursor yet.</exception>
-    public async IAsyncEnumerable<EventItem> Read(string caller, EventFilter filter, EventCursor from, bool follow, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<EventItem> Read(string caller, EventFilter filter, EventCursor from, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
     {
         // Where there is nothing yet at this height or in the next block, another node may have it already.
         if (from.Height > 0) await known.Reach(from.Index > 0 ? from.Height : from.Height - 1, cancellation);
@@ -44,13 +44,13 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
                 IReadOnlyList<LedgerEvent> found;
                 using (await turns.Next(caller, cancellation)) found = Work(scan, newest);
                 foreach (var e in found) yield return new EventItem(e, null);
-                if (found.Count == 0 && (filter.IsAll || scan.Next.Height < told.Height + ProgressInterval)) continue;
+                if (found.Count == 0 && (filter.IsAll || scan.Next.Height < told.Height + ProgressIntervalHeights)) continue;
                 if (found.Count == 0) yield return new EventItem(null, scan.Next);
                 told = scan.Next;
             }
 
             if (!filter.IsAll && scan.Next > told) yield return new EventItem(null, told = scan.Next);
-            if (!follow) yield break;
+            if (!watch) yield break;
             await heights.WaitAbove(newest, cancellation);
         }
     }

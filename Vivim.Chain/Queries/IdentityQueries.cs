@@ -11,9 +11,9 @@ namespace Vivim.Chain.Queries;
 public sealed record FoundIdentity(Did? Did, IdentityRecord? Record);
 
 /// <summary>An account, and the actions that the next block would allow it.</summary>
-/// <param name="QuotaRenewsAt">The first height of the next quota window.</param>
+/// <param name="QuotaRenewalHeight">The first height of the next quota window.</param>
 /// <param name="InvitedBy">Of a did:key, in the latest state; null where nobody has invited it.</param>
-public sealed record FoundAccount(AccountRecord Record, uint QuotaLeft, ulong QuotaRenewsAt, Did? InvitedBy);
+public sealed record FoundAccount(AccountRecord Record, uint QuotaLeft, ulong QuotaRenewalHeight, Did? InvitedBy);
 
 /// <summary>Reads identities and accounts. With a proof, each query may be refused with NOT_YET_CERTIFIED.</summary>
 public sealed class IdentityQueries(StateReads reads)

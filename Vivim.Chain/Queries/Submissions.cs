@@ -50,7 +50,7 @@ public sealed class Submissions(
 
         await Task.WhenAll(decoded.GroupBy(item => PoolPartitions.Of(item.Transaction.Sender)).Select(async group =>
         {
-            foreach (var item in group) accepted.Take(item.Transaction.Id);
+            foreach (var item in group) accepted.StartTimer(item.Transaction.Id);
             var message = new SubmitTransactions(group.Key, [.. group.Select(item => item.Transaction.Envelope)], heights.Current)
             {
                 TraceParent = trace,

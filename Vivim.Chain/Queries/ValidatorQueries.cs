@@ -12,8 +12,8 @@ using Vivim.Protocol.State;
 namespace Vivim.Chain.Queries;
 
 /// <summary>A validator of the next height or of the one after it, or a jailed one.</summary>
-/// <param name="JailedAt">The height of its jailing; 0 where it is free.</param>
-public sealed record ListedValidator(PublicKey Key, ulong Power, ulong NextPower, bool IsNextProposer, ulong JailedAt);
+/// <param name="JailHeight">The height of its jailing; 0 where it is free.</param>
+public sealed record ListedValidator(PublicKey Key, ulong Power, ulong NextPower, bool IsNextProposer, ulong JailHeight);
 
 /// <summary>An open proposal to change the validators, and the voting power that agrees to it.</summary>
 public sealed record ListedProposal(PublicKey Proposer, ValidatorProposal Proposal, ulong ApprovedPower, ulong NeededPower);

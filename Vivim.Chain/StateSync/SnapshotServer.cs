@@ -49,7 +49,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         this.chain = chain;
         this.peers = peers;
         folder = new SnapshotFolder(settings.SnapshotFolder, settings.Keep);
-        Receive<StateFlushed>(flushed => (isWanted || flushed.Height % settings.Every == 0) && !isMaking, Cut);
+        Receive<StateFlushed>(flushed => (isWanted || flushed.Height % settings.EveryHeights == 0) && !isMaking, Cut);
         Receive<BlockCommitted>(_ => Complete());
         Receive<Made>(OnMade);
         Receive<SyncReceived>(Serve);

@@ -14,12 +14,12 @@ namespace Vivim.Chain.StateSync;
 
 /// <summary>How a node gets and offers snapshots.</summary>
 /// <param name="Fetches">Whether it takes one at its start.</param>
-/// <param name="Least">Heights by which a snapshot must be ahead of the node's own chain to be taken, at least 1.</param>
-/// <param name="Every">It makes one at multiples of this height; 0 for none.</param>
+/// <param name="LeastAheadHeights">Heights by which a snapshot must be ahead of the node's own chain to be taken, at least 1.</param>
+/// <param name="EveryHeights">It makes one at multiples of this height; 0 for none.</param>
 /// <param name="Keep">How many it keeps.</param>
 /// <param name="SnapshotFolder">Where.</param>
 /// <param name="StagingFolder">Where chunks are that have come.</param>
-public sealed record StateSyncSettings(GenesisFile Genesis, bool Fetches, ulong Least, ulong Every, int Keep, string SnapshotFolder, string StagingFolder, string StateDatabase) : INoSerializationVerificationNeeded;
+public sealed record StateSyncSettings(GenesisFile Genesis, bool Fetches, ulong LeastAheadHeights, ulong EveryHeights, int Keep, string SnapshotFolder, string StagingFolder, string StateDatabase) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// The shell of a node's <see cref="StateSyncCore"/>: once at its start, and again where blocks cannot bring the node up. The node's
@@ -54,7 +54,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         this.peers = peers;
         this.clock = clock;
         staging = new ChunkStaging(settings.StagingFolder);
-        server = settings.Every == 0 ? ActorRefs.Nobody : Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers)), "server");
+        server = settings.EveryHeights == 0 ? ActorRefs.Nobody : Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers)), "server");
         Receive<BeginStateSync>(_ => ReadTip(isNeeded: false));
         Receive<NeedSnapshot>(_ => ended is not null && settings.Fetches, _ => ReadTip(isNeeded: true));
         Receive<NeedSnapshot>(_ => { });
@@ -91,7 +91,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
 
         if (tip.IsNeeded) log.Warning("no other node keeps block {0} any more: this node waits for a snapshot of the state", tip.Height + 1);
         ended = null;
-        core = new StateSyncCore(settings.Genesis, tip.Height, tip.Height + (tip.IsNeeded ? 1 : settings.Least), tip.IsNeeded);
+        core = new StateSyncCore(settings.Genesis, tip.Height, tip.Height + (tip.IsNeeded ? 1 : settings.LeastAheadHeights), tip.IsNeeded);
         Timers.StartPeriodicTimer(nameof(StateSyncInput.Tick), new StateSyncInput.Tick(), SyncCore.TickInterval);
         Feed(new StateSyncInput.Tick());
     }
@@ -174,7 +174,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     {
         var (phase, missing, newest) = (core?.Phase ?? StateSyncPhase.Asking, core?.Missing ?? 0, chain.Heights().Newest);
         if (ended is not null) phase = StateSyncPhase.Ended;
-        var own = new StateSyncStatus(settings.Fetches, phase, ended, missing, result, [.. refused], settings.Every, null, 0, 0, 0, null);
+        var own = new StateSyncStatus(settings.Fetches, phase, ended, missing, result, [.. refused], settings.EveryHeights, null, 0, 0, 0, null);
         if (server.IsNobody())
         {
             Sender.Tell(own);

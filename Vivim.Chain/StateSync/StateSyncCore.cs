@@ -67,7 +67,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
     private SnapshotManifest Manifest => Invariant.Present(manifest, "a manifest is verified before its chunks are asked for");
 
-    private sealed record Choice(SnapshotOffer Offer, string Peer, int Since);
+    private sealed record Choice(SnapshotOffer Offer, string Peer, int SinceTick);
 
     private sealed class Peer
     {
@@ -79,7 +79,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
         public int Missed { get; set; }
 
-        public int AskedAt { get; set; }
+        public int AskedAtTick { get; set; }
     }
 
     /// <summary>Takes one input and tells what must be done, in order.</summary>
@@ -117,7 +117,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 if ((ticks - askingSince) % AskTicks == 1) outputs.Add(new StateSyncOutput.Broadcast(new SyncMessage.GetSnapshots()));
                 Choose();
                 break;
-            case StateSyncPhase.Choosing when ticks - Chosen.Since >= AnswerTicks:
+            case StateSyncPhase.AwaitingManifest when ticks - Chosen.SinceTick >= AnswerTicks:
                 peers[Chosen.Peer].Offers = [];
                 StartAgain();
                 break;
@@ -139,7 +139,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 peer.Offers = [.. snapshots.Items.Take(SyncMessage.MaxOffers)];
                 firstAnswer ??= ticks;
                 break;
-            case SyncMessage.Manifest answer when Phase == StateSyncPhase.Choosing && chosen is { } choice && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
+            case SyncMessage.Manifest answer when Phase == StateSyncPhase.AwaitingManifest && chosen is { } choice && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
                 OnManifest(from, peer, answer.Bytes.Span);
                 break;
             case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == Chosen.Offer.Id
@@ -180,10 +180,10 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             return;
         }
 
-        var name = best.Select(offered => offered.Name).OrderBy(offered => peers[offered].AskedAt).First();
-        peers[name].AskedAt = ticks;
+        var name = best.Select(offered => offered.Name).OrderBy(offered => peers[offered].AskedAtTick).First();
+        peers[name].AskedAtTick = ticks;
         chosen = new Choice(best.Key, name, ticks);
-        Phase = StateSyncPhase.Choosing;
+        Phase = StateSyncPhase.AwaitingManifest;
         outputs.Add(new StateSyncOutput.Send(new PeerId(name), new SyncMessage.GetManifest(best.Key.Id)));
     }
 
@@ -262,13 +262,13 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             return;
         }
 
-        while (missing.Count > 0 && open.Count < MaxOpen && able.Where(peer => peer.Value.Open < MaxOpenOfPeer).OrderBy(peer => peer.Value.Open).ThenBy(peer => peer.Value.AskedAt).FirstOrDefault() is { Value: { } peer, Key: var name })
+        while (missing.Count > 0 && open.Count < MaxOpen && able.Where(peer => peer.Value.Open < MaxOpenOfPeer).OrderBy(peer => peer.Value.Open).ThenBy(peer => peer.Value.AskedAtTick).FirstOrDefault() is { Value: { } peer, Key: var name })
         {
             var index = missing.Min;
             missing.Remove(index);
             open[index] = (name, ticks);
             peer.Open++;
-            peer.AskedAt = ticks;
+            peer.AskedAtTick = ticks;
             outputs.Add(new StateSyncOutput.Send(new PeerId(name), new SyncMessage.GetChunk(id, (uint)index)));
         }
     }

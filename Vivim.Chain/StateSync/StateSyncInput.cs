@@ -15,7 +15,7 @@ public enum StateSyncPhase
     Asking,
 
     /// <summary>Waits for a manifest.</summary>
-    Choosing,
+    AwaitingManifest,
 
     /// <summary>Gets chunks.</summary>
     Fetching,

@@ -21,7 +21,7 @@ public sealed record StateSyncResult(ulong Height, int Chunks, int Reused, long 
 /// <param name="Missing">Chunks still to come.</param>
 /// <param name="Result">Null where the node came up by blocks.</param>
 /// <param name="Refused">The peers that sent what does not hold, each with what that was.</param>
-/// <param name="Every">Snapshots are made at multiples of this height; 0 for none.</param>
+/// <param name="EveryHeights">Snapshots are made at multiples of this height; 0 for none.</param>
 /// <param name="Newest">Height, chunks and bytes of the newest snapshot offered.</param>
 /// <param name="Behind">Heights since then.</param>
 /// <param name="ChunksServed">To other nodes, since the start.</param>
@@ -33,7 +33,7 @@ public sealed record StateSyncStatus(
     int Missing,
     StateSyncResult? Result,
     IReadOnlyList<RefusedPeer> Refused,
-    ulong Every,
+    ulong EveryHeights,
     (ulong Height, int Chunks, long Bytes)? Newest,
     ulong Behind,
     long ChunksServed,

@@ -76,7 +76,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         {
             if (tip is null) return false;
             var next = Tip.Height + 1;
-            var ahead = peers.Values.Where(peer => peer.Height > next && ticks - peer.HeardAt < SilentTicks).ToList();
+            var ahead = peers.Values.Where(peer => peer.Height > next && ticks - peer.HeardAtTick < SilentTicks).ToList();
             return ahead.Count > 0 && ahead.TrueForAll(peer => peer.Lacks == next);
         }
     }
@@ -90,16 +90,16 @@ public sealed class SyncCore(ISignatureScheme scheme)
         /// <summary>The block that it was asked for last and did not have.</summary>
         public ulong Lacks { get; set; }
 
-        public int HeardAt { get; set; }
+        public int HeardAtTick { get; set; }
 
-        public int AskedAt { get; set; }
+        public int AskedAtTick { get; set; }
 
-        public int BlamedUntil { get; set; }
+        public int BlamedUntilTick { get; set; }
 
         public int Served { get; set; }
     }
 
-    private sealed record Request(PeerId Peer, ulong From, int Since);
+    private sealed record Request(PeerId Peer, ulong From, int SinceTick);
 
     /// <summary>Takes one input and tells what must be done, in order.</summary>
     public IReadOnlyList<SyncOutput> Apply(SyncInput input)
@@ -136,7 +136,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private DropReason? OnPeerTip(PeerId from, ulong height)
     {
         if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
-        (peer.Height, peer.HeardAt) = (height, ticks);
+        (peer.Height, peer.HeardAtTick) = (height, ticks);
         // One block is about to come by consensus; more are missing.
         if (tip is not null && height > Tip.Height + 1) Ask();
         return null;
@@ -158,7 +158,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         heights.Enqueue(Tip.Height);
         if (heights.Count > PaceTicks) heights.Dequeue();
         outputs.Add(new SyncOutput.Broadcast(new SyncMessage.Tip(Tip.Height)));
-        if (request is { } open && ticks - open.Since >= AnswerTicks) request = null;
+        if (request is { } open && ticks - open.SinceTick >= AnswerTicks) request = null;
         // Behind at two ticks with no progress between: consensus alone does not bring the next block.
         if (behindAt == Tip.Height + 1 && peers.Values.Any(peer => peer.Height > Tip.Height)) Ask();
         behindAt = Tip.Height + 1;
@@ -168,16 +168,16 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private void Ask()
     {
         if (isHeld || request is not null || received.Count > 0 || committing > Tip.Height) return;
-        var able = peers.Where(peer => peer.Value.Height > Tip.Height && peer.Value.BlamedUntil <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
-            .OrderBy(peer => peer.Value.AskedAt).ToList();
+        var able = peers.Where(peer => peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
+            .OrderBy(peer => peer.Value.AskedAtTick).ToList();
         if (able.Count == 0) return;
         var (name, state) = able[0];
-        state.AskedAt = ticks;
+        state.AskedAtTick = ticks;
         request = new Request(new PeerId(name), Tip.Height + 1, ticks);
         outputs.Add(new SyncOutput.Send(request.Peer, new SyncMessage.GetBlocks(request.From)));
     }
 
-    private bool IsLacking(Peer peer, ulong next) => peer.Lacks == next && ticks - peer.AskedAt < LackTicks;
+    private bool IsLacking(Peer peer, ulong next) => peer.Lacks == next && ticks - peer.AskedAtTick < LackTicks;
 
     private DropReason? Serve(PeerId to, ulong from)
     {
@@ -209,7 +209,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         if (Problem(block, Tip) is { } problem)
         {
             received.Clear();
-            if (PeerOf(sender) is { } peer) peer.BlamedUntil = ticks + BlameTicks;
+            if (PeerOf(sender) is { } peer) peer.BlamedUntilTick = ticks + BlameTicks;
             outputs.Add(new SyncOutput.Blame(sender, problem));
             Ask();
             return;

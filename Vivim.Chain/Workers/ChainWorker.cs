@@ -19,10 +19,10 @@ internal sealed record ChainEntity(IActorRef Region, string Id, string Name);
 internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
 {
     /// <summary>The type of those for the pool's partitions.</summary>
-    public const string Pool = "txpool";
+    public const string Pool = "pool";
 
     /// <summary>The type of those for the validators' block makers.</summary>
-    public const string BlockMaker = "blockmaker";
+    public const string BlockMaker = "block-maker";
 
     /// <summary>The type of those for validators.</summary>
     public const string Validator = "validator";
@@ -49,7 +49,7 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
         // Of one that does not answer no life is known, and any in which it does will do.
         var former = await Check(renewed, cancellationToken);
         renewed.Region.Tell(new RestartEntity(renewed.Id, by));
-        await Answer(renewed, former?.Life, cancellationToken);
+        await Answer(renewed, former?.Incarnation, cancellationToken);
     });
 
     public override Task Crash(string by, CancellationToken cancellationToken)
@@ -78,7 +78,7 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     /// <summary>Waits until the entity answers in another life than the former, or at all.</summary>
     private async Task Answer(ChainEntity asked, string? former, CancellationToken cancellationToken)
     {
-        while (await Check(asked, cancellationToken) is not { } status || status.Life == former) await Task.Delay(Pause, cancellationToken);
+        while (await Check(asked, cancellationToken) is not { } status || status.Incarnation == former) await Task.Delay(Pause, cancellationToken);
     }
 
     /// <summary>How the entity is; null where it does not answer.</summary>

@@ -37,7 +37,7 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings)
     }
 
     public override Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
-        attempt.Kind == Scrub ? scrub.Read(cancellationToken) : Free(cancellationToken);
+        attempt.Job == Scrub ? scrub.Read(cancellationToken) : Free(cancellationToken);
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {

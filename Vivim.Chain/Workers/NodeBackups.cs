@@ -82,13 +82,13 @@ internal sealed class NodeBackups(BackupSettings settings, BackupSource source, 
             var chain = databases[BackupFolder.Chain] = new SqliteSnapshot(source.Chain);
             var state = databases[BackupFolder.State] = new SqliteSnapshot(source.State);
             // The journals first: what is settled leaves them only when it is in the chain, so that every transaction is in one of both.
-            foreach (var name in source.Journals.Keys) databases[name].Take();
+            foreach (var name in source.Journals.Keys) databases[name].Begin();
             // The chain and the state on the ledger's thread, where no commit and no end of a flush comes between: the change sets reach from the state to the tip.
             var tip = await ledger.Read(
                 l =>
                 {
-                    state.Take();
-                    chain.Take();
+                    state.Begin();
+                    chain.Begin();
                     return l.Tip;
                 },
                 cancellation);

@@ -12,7 +12,7 @@ namespace Vivim.Chain.Workers;
 internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
-    public const string TypeName = "statesync";
+    public const string TypeName = "state-sync";
 
     /// <summary>Its one job: a report of all that is known, peers that were refused included. Changes nothing.</summary>
     public const string Report = "report";
@@ -34,7 +34,7 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
         var status = await Read(cancellationToken);
         if (status.Problem is { } problem) return new WorkerHealth(HealthStatus.Degraded, problem);
         // One interval passes until the next, the other is for making it.
-        if (status.Every > 0 && status.Behind > 2 * status.Every) return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.Every}");
+        if (status.EveryHeights > 0 && status.Behind > 2 * status.EveryHeights) return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights}");
         return new WorkerHealth(HealthStatus.Healthy, $"{Offers(status)}; {Got(status)}");
     }
 
@@ -49,8 +49,8 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
     }
 
     private static string Offers(StateSyncStatus status) =>
-        status.Every == 0 ? "offers no snapshots: there are no other nodes, or state-sync.every is 0"
-        : status.Newest is not { } newest ? $"offers none yet: the first is made at a multiple of {status.Every}"
+        status.EveryHeights == 0 ? "offers no snapshots: there are no other nodes, or state-sync.every-heights is 0"
+        : status.Newest is not { } newest ? $"offers none yet: the first is made at a multiple of {status.EveryHeights}"
         : $"offers height {newest.Height} ({newest.Chunks} chunks, {newest.Bytes} bytes), {status.Behind} heights ago; served {status.ChunksServed} chunks, {status.BytesServed} bytes";
 
     private Task<StateSyncStatus> Read(CancellationToken cancellationToken) => stateSync.Ask<StateSyncStatus>(new ReadStateSync(), AnswerLimit, cancellationToken);

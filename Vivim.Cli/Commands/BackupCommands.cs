@@ -50,7 +50,7 @@ internal static class BackupCommands
             }
 
             if (task.Phase != V1.TaskPhase.Done) throw new CommandFailedException("BACKUP_FAILED", $"{worker}: {task.Outcome}");
-            context.Terminal.ShowLine(new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAt - task.IntendedAt) / 1_000.0 }, $"{task.Outcome}");
+            context.Terminal.ShowLine(new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAtMs - task.IntendedAtMs) / 1_000.0 }, $"{task.Outcome}");
             return ExitCodes.Success;
         });
     }
@@ -64,7 +64,7 @@ internal static class BackupCommands
 
     private static async Task<string> OnlyWorkerAsync(WorkerOperator operation, CancellationToken cancellationToken)
     {
-        var workers = (await operation.ListAsync(cancellationToken)).Workers.Where(worker => worker.Type == Worker).Select(worker => worker.Worker_).ToList();
+        var workers = (await operation.ListAsync(cancellationToken)).Workers.Where(worker => worker.Type == Worker).Select(worker => worker.WorkerId).ToList();
         return workers switch
         {
             [var only] => only,

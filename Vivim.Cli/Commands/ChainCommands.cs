@@ -12,7 +12,7 @@ namespace Vivim.Cli.Commands;
 internal static class ChainCommands
 {
     /// <summary>Milliseconds.</summary>
-    private const long MostClocksDiffer = 2_000;
+    private const long MostClocksDifferMs = 2_000;
 
     public static Command Status(CommandRunner vivim) =>
         vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
@@ -24,7 +24,7 @@ internal static class ChainCommands
             genesisHash = status.GenesisHash,
             height = status.Height,
             blockId = status.BlockId,
-            blockTime = status.BlockTime,
+            blockTimeMs = status.BlockTimeMs,
             stateRoot = status.StateRoot,
             certifiedHeight = status.CertifiedHeight,
             certifiedStateRoot = status.CertifiedStateRoot,
@@ -45,7 +45,7 @@ internal static class ChainCommands
         context.Terminal.Show(
             view,
             ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"), ("health", Health(status)), ("chain", status.ChainId), ("genesis", status.GenesisHash),
-            ("height", $"{status.Height} ({Time(status.BlockTime)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
+            ("height", $"{status.Height} ({Time(status.BlockTimeMs)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
             ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"), ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
             ("rules",
                 $"version {status.RulesVersion}{(status.NextRulesHeight > 0 ? $", the next from height {status.NextRulesHeight}" : "")}"),
@@ -55,7 +55,7 @@ internal static class ChainCommands
 
     /// <summary>Said only where clocks differ by more than they should.</summary>
     private static string? Clock(V1.GetStatusResponse status) =>
-        status.TimeAheadMs < MostClocksDiffer ? null : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; blocks go on, and it catches up in that time if it is right";
+        status.TimeAheadMs < MostClocksDifferMs ? null : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; blocks go on, and it catches up in that time if it is right";
 
     private static string Health(V1.GetStatusResponse status) =>
         status.Problems.Count == 0 ? "ready" : $"not ready: {string.Join("; ", status.Problems)}";
@@ -122,7 +122,7 @@ internal static class ChainCommands
         {
             height = header.Height,
             blockId = block.Id.ToString(),
-            time = header.Time,
+            timeMs = header.TimeMs,
             round = certificate.Round,
             proposer,
             parent = header.Parent.ToString(),
@@ -135,7 +135,7 @@ internal static class ChainCommands
         var results = string.Join(", ", receipts.CountBy(r => r.CodeName).Select(c => $"{c.Value} {c.Key}"));
         terminal.Show(
             view,
-            ("height", header.Height), ("block", block.Id), ("time", Time(header.Time)), ("round", certificate.Round), ("proposer", proposer), ("parent", header.Parent),
+            ("height", header.Height), ("block", block.Id), ("time", Time(header.TimeMs)), ("round", certificate.Round), ("proposer", proposer), ("parent", header.Parent),
             ("parent's state root", header.StateRoot), ("transactions", $"{block.Transactions.Count} in {answer.Block.Length} bytes"), ("results", results),
             ("signatures", certificate.Signatures.Count));
     }

@@ -39,7 +39,7 @@ internal static class ChainVerifyCommand
         {
             if (status.Height == verifier.Height) return new Verified(verifier, transactions, status.StateRoot);
             if (status.CertifiedHeight == verifier.Height && verifier.Height > 0) return new Verified(verifier, transactions, status.CertifiedStateRoot);
-            await foreach (var answer in context.Client.BlocksAsync(verifier.Height + 1, follow: false, cancellationToken))
+            await foreach (var answer in context.Client.BlocksAsync(verifier.Height + 1, watch: false, cancellationToken))
             {
                 transactions += Add(verifier, answer);
                 report("blocks", (long)verifier.Height, (long)Math.Max(status.Height, verifier.Height));

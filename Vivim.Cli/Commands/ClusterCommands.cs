@@ -79,7 +79,7 @@ internal static class ClusterCommands
 
     private static void ShowStatus(Terminal terminal, V1.ClusterStatusResponse answer)
     {
-        var upTime = TimeSpan.FromMilliseconds(answer.UpTime);
+        var upTime = TimeSpan.FromMilliseconds(answer.UpTimeMs);
         terminal.Show(
             new
             {

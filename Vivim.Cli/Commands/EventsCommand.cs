@@ -31,7 +31,7 @@ internal static class EventsCommand
                 }
             },
         };
-        var follow = new Option<bool>("--follow") { Description = "Go on with new events" };
+        var watch = new Option<bool>("--watch", "--follow") { Description = "Go on with new events" };
         var authors = new Option<string[]>("--author") { Description = "Only events of this person; may be repeated", HelpName = "WHO" };
         var types = new Option<string[]>("--type") { Description = $"Only events of this type: {string.Join(", ", TypeNames)}; may be repeated", HelpName = "TYPE" };
         types.Validators.Add(static result =>
@@ -39,12 +39,12 @@ internal static class EventsCommand
             foreach (var unknown in result.Tokens.Select(t => t.Value).Except(TypeNames, StringComparer.Ordinal))
                 result.AddError($"'{unknown}' is not an event type: it is one of {string.Join(", ", TypeNames)}");
         });
-        return vivim.Run(new Command("events", "List the chain's events") { from, follow, authors, types }, async (context, cancellationToken) =>
+        return vivim.Run(new Command("events", "List the chain's events") { from, watch, authors, types }, async (context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var dids = new List<Did>();
             foreach (var who in arguments.GetValue(authors) ?? []) dids.Add(await context.ResolveAsync(who, cancellationToken));
-            var isEndless = arguments.GetValue(follow);
+            var isEndless = arguments.GetValue(watch);
             await context.ShowAsync(
                 reading => context.Client.EventsAsync(arguments.GetValue(from), dids, arguments.GetValue(types), isEndless, reading),
                 item => Show(context.Terminal, item),

@@ -66,16 +66,16 @@ internal static class IdentityCommands
                 did = identity.Did,
                 signingKey = identity.SigningKey,
                 rotationKeys = identity.RotationKeys.ToArray(),
-                registeredAt = identity.RegisteredAt,
+                registrationHeight = identity.RegistrationHeight,
                 nonce = account.Nonce,
                 quotaLeft = account.QuotaLeft,
-                quotaRenewsAt = account.QuotaRenewsAt,
+                quotaRenewalHeight = account.QuotaRenewalHeight,
                 followers = account.Followers,
                 following = account.Following,
                 height = account.Height,
             },
             ("did", identity.Did), ("signing key", identity.SigningKey), ("rotation keys", identity.RotationKeys),
-            ("registered at", identity.RegisteredAt), ("nonce", account.Nonce), ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewsAt}"),
+            ("registered at", identity.RegistrationHeight), ("nonce", account.Nonce), ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewalHeight}"),
             ("followers", account.Followers), ("following", account.Following));
         return ExitCodes.Success;
     }

@@ -28,8 +28,8 @@ internal static class LogCommands
         var correlation = new Option<string?>("--correlation") { Description = "Only records of this request, by its vivim-correlation-id", HelpName = "ID" };
         var since = new Option<DateTimeOffset?>("--since") { Description = "Only records from then on: a time such as 2026-01-31T12:00:00Z, or how long ago: 90s, 5m, 2h", HelpName = "WHEN", CustomParser = ParseSince };
         var count = new Option<uint?>("--last", "-n") { Description = $"So many of the newest records, at most 1,000; by default {DefaultCount}, with --since 1,000", HelpName = "N" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Go on with what comes, until stopped" };
-        var tail = ClusterCommands.Operate(vivim, "tail", "Show the newest log records, and with --follow what comes", async (operation, context, cancellationToken) =>
+        var watch = new Option<bool>("--watch", "--follow", "-f") { Description = "Go on with what comes, until stopped" };
+        var tail = ClusterCommands.Operate(vivim, "tail", "Show the newest log records, and with --watch what comes", async (operation, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var begin = arguments.GetValue(since);
@@ -39,14 +39,14 @@ internal static class LogCommands
                 Level = (LogLevel)(Array.IndexOf(LevelNames, arguments.GetValue(level)) + 1),
                 SourcePrefix = arguments.GetValue(source) ?? "",
                 CorrelationId = arguments.GetValue(correlation) ?? "",
-                Since = begin?.ToUnixTimeMilliseconds() ?? 0,
+                SinceMs = begin?.ToUnixTimeMilliseconds() ?? 0,
                 Last = arguments.GetValue(count) ?? (begin is null ? DefaultCount : 1_000),
-                Follow = arguments.GetValue(follow),
+                Watch = arguments.GetValue(watch),
             };
             await context.ShowAsync(
-                reading => operation.TailLogAsync(request, reading), item => Show(context.Terminal, item), request.Follow, cancellationToken);
+                reading => operation.TailLogAsync(request, reading), item => Show(context.Terminal, item), request.Watch, cancellationToken);
         });
-        foreach (var option in (Option[])[node, level, source, correlation, since, count, follow]) tail.Options.Add(option);
+        foreach (var option in (Option[])[node, level, source, correlation, since, count, watch]) tail.Options.Add(option);
         return tail;
     }
 
@@ -75,7 +75,7 @@ internal static class LogCommands
             return;
         }
 
-        var at = DateTimeOffset.FromUnixTimeMilliseconds(record.At);
+        var at = DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs);
         var level = record.Level.ToString().ToLowerInvariant();
         var failure = record.FailureType.Length > 0 ? $" {record.FailureType}: {record.FailureMessage}" : "";
         terminal.Show(

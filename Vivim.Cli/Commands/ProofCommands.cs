@@ -95,7 +95,7 @@ internal static class ProofCommands
             chainId = genesis.ChainId,
             genesisHash = genesis.Hash.ToString(),
             height,
-            time = header.Time,
+            timeMs = header.TimeMs,
             stateRoot = header.StateRoot.ToString(),
             claims,
             file = file?.FullName,

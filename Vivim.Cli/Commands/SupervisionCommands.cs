@@ -22,6 +22,7 @@ internal static class SupervisionCommands
     private static Command Watch(CommandRunner vivim)
     {
         var kinds = new Option<string[]>("--kind") { Description = $"Only events of this kind: {string.Join(", ", KindNames)}; may be repeated", HelpName = "KIND" };
+        kinds.CompletionSources.Add([.. KindNames]);
         kinds.Validators.Add(static result =>
         {
             foreach (var unknown in result.Tokens.Select(t => t.Value).Except(KindNames, StringComparer.Ordinal))
@@ -62,7 +63,7 @@ internal static class SupervisionCommands
             return;
         }
 
-        var at = DateTimeOffset.FromUnixTimeMilliseconds(e.At);
+        var at = DateTimeOffset.FromUnixTimeMilliseconds(e.AtMs);
         var cause = e.CauseType.Length > 0 ? $" {e.CauseType}: {e.CauseMessage}" : "";
         var detail = e.Detail.Length > 0 ? $" ({e.Detail})" : "";
         terminal.Show(

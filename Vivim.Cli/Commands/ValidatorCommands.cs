@@ -83,14 +83,14 @@ internal static class ValidatorCommands
         var view = new
         {
             height = answer.Height,
-            validators = answer.Validators.Select(v => new { validator = v.Validator, power = v.Power, nextPower = v.NextPower, isNextProposer = v.IsNextProposer, jailedAt = v.JailedAt == 0 ? (ulong?)null : v.JailedAt }).ToList(),
+            validators = answer.Validators.Select(v => new { validator = v.Validator, power = v.Power, nextPower = v.NextPower, isNextProposer = v.IsNextProposer, jailedAt = v.JailHeight == 0 ? (ulong?)null : v.JailHeight }).ToList(),
             proposals = answer.Proposals.Select(p => new
             {
                 proposer = p.Proposer,
                 proposalId = p.ProposalId,
                 validator = p.Validator,
                 power = p.Power,
-                expiresAt = p.ExpiresAt,
+                expiryHeight = p.ExpiryHeight,
                 approvals = p.Approvals.ToArray(),
                 approvedPower = p.ApprovedPower,
                 neededPower = p.NeededPower,
@@ -100,10 +100,10 @@ internal static class ValidatorCommands
         {
             text.Table(
                 ["validator", $"power at {answer.Height}", $"at {answer.Height + 1}", ""],
-                answer.Validators.Select(v => (string[])[v.Validator, $"{v.Power}", $"{v.NextPower}", v.IsNextProposer ? "next proposer" : v.JailedAt > 0 ? $"jailed at {v.JailedAt}" : ""]));
+                answer.Validators.Select(v => (string[])[v.Validator, $"{v.Power}", $"{v.NextPower}", v.IsNextProposer ? "next proposer" : v.JailHeight > 0 ? $"jailed at {v.JailHeight}" : ""]));
             foreach (var p in answer.Proposals)
             {
-                text.Line($"{p.Proposer} proposes power {p.Power} for {p.Validator}: approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiresAt}");
+                text.Line($"{p.Proposer} proposes power {p.Power} for {p.Validator}: approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiryHeight}");
                 // Somebody will paste this into a shell: it holds nothing that the node has made up.
                 if (Did.TryParse(p.Proposer, out var proposer) && p.ProposalId.All(char.IsAsciiHexDigit))
                     text.Line($"  vivim validators approve {proposer} {p.ProposalId}");

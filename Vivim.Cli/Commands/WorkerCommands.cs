@@ -24,17 +24,17 @@ internal static class WorkerCommands
         Operate(vivim, new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker }, async (operation, context, cancellationToken) =>
         {
             var worker = (await operation.RestartAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-            context.Terminal.ShowLine(View(worker), $"{worker.Worker_} is {Word(worker.State)}");
+            context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} is {Word(worker.State)}");
         }),
         Operate(vivim, new Command("crash", "Make a worker fail on purpose, to see what supervision and durable tasks are worth") { Worker }, async (operation, context, cancellationToken) =>
         {
             var worker = (await operation.CrashAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-            context.Terminal.ShowLine(View(worker), $"{worker.Worker_} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
+            context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
         }),
         Operate(vivim, new Command("ping", "Ask a worker over the workers' bus whether it hears") { Worker }, async (operation, context, cancellationToken) =>
         {
             var worker = context.Arguments.GetRequiredValue(Worker);
-            var took = (await operation.PingAsync(worker, cancellationToken)).Took;
+            var took = (await operation.PingAsync(worker, cancellationToken)).TookUs;
             context.Terminal.ShowLine(new { worker, tookMicroseconds = took }, $"{worker} has answered in {took / 1_000.0:0.0} ms");
         }),
         Scale(vivim),
@@ -91,7 +91,7 @@ internal static class WorkerCommands
                 context.Terminal.Remark($"There are more than these {tasks.Count}: give a higher --limit, or --phase.");
             context.Terminal.Show(new { tasks = tasks.Select(View).ToList() }, text => text.Table(
                 ["task", "job", "phase", "attempts", "due", "ended", "outcome"],
-                tasks.Select(task => (string[])[task.Id, task.Kind, Word(task.Phase), $"{task.Attempts}", Time(task.DueAt), Time(task.EndedAt), task.Outcome])));
+                tasks.Select(task => (string[])[task.Id, task.Job, Word(task.Phase), $"{task.Attempts}", Time(task.DueAtMs), Time(task.EndedAtMs), task.Outcome])));
         });
     }
 
@@ -115,12 +115,12 @@ internal static class WorkerCommands
     private static void List(Terminal terminal, V1.ListWorkersResponse answer) => terminal.Show(
         new { workers = answer.Workers.Select(View).ToList() },
         text => text.Table(
-            ["worker", "node", "state", "health", "done", "failed", "in doubt", "waiting", "restarts", "note"],
+            ["worker", "node", "state", "health", "done", "failed", "in doubt", "waiting", "crashes", "note"],
             answer.Workers.Select(worker => worker.Answered
                 ? (string[])[
-                    worker.Worker_, worker.Node, Word(worker.State), Word(worker.Health), $"{worker.Metrics.Done}", $"{worker.Metrics.Failed}", $"{worker.Metrics.InDoubt}", $"{worker.Metrics.Waiting}",
-                    $"{worker.Metrics.Restarts}", worker.Note]
-                : [worker.Worker_, "", "no answer", "", "", "", "", "", "", worker.Note])));
+                    worker.WorkerId, worker.Node, Word(worker.State), Word(worker.Health), $"{worker.Metrics.Done}", $"{worker.Metrics.Failed}", $"{worker.Metrics.InDoubt}", $"{worker.Metrics.Waiting}",
+                    $"{worker.Metrics.Crashes}", worker.Note]
+                : [worker.WorkerId, "", "no answer", "", "", "", "", "", "", worker.Note])));
 
     private static void Show(Terminal terminal, V1.ShowWorkerResponse answer)
     {
@@ -131,45 +131,45 @@ internal static class WorkerCommands
             config = new
             {
                 priority = config.Priority,
-                maxMemory = config.MaxMemory,
-                maxCpu = config.MaxCpu,
-                timeoutMs = config.Timeout,
-                retryPolicy = new { attempts = config.Attempts, firstPauseMs = config.FirstPause, longestPauseMs = config.LongestPause, jitterPercent = config.JitterPercent },
+                maxMemoryBytes = config.MaxMemoryBytes,
+                maxCpuPercent = config.MaxCpuPercent,
+                timeoutMs = config.TimeoutMs,
+                retryPolicy = new { attempts = config.Attempts, firstPauseMs = config.FirstPauseMs, longestPauseMs = config.LongestPauseMs, jitterPercent = config.JitterPercent },
                 dependencies = config.Dependencies.ToArray(),
             },
-            schedules = answer.Schedules.Select(schedule => new { name = schedule.Name, job = schedule.Kind, when = schedule.When, missed = schedule.SkipsMissed ? "skip" : "run-once", next = schedule.Next }).ToList(),
-            changes = answer.Changes.Select(change => new { from = Word(change.From), to = Word(change.To), at = change.At, cause = change.Cause }).ToList(),
+            schedules = answer.Schedules.Select(schedule => new { name = schedule.Name, job = schedule.Job, when = schedule.When, missed = schedule.SkipsMissed ? "skip" : "run-once", nextMs = schedule.NextMs }).ToList(),
+            changes = answer.Changes.Select(change => new { from = Word(change.From), to = Word(change.To), atMs = change.AtMs, cause = change.Cause }).ToList(),
         };
         terminal.Show(view, text =>
         {
             text.Fields(Fields(worker, config));
             if (answer.Schedules.Count > 0)
-                text.Table(["schedule", "job", "when", "missed runs", "next"], answer.Schedules.Select(s => (string[])[s.Name, s.Kind, s.When, s.SkipsMissed ? "skip" : "run once", Time(s.Next)]));
-            text.Table(["at", "from", "to", "cause"], answer.Changes.Select(c => (string[])[Time(c.At), Word(c.From), Word(c.To), c.Cause]));
+                text.Table(["schedule", "job", "when", "missed runs", "next"], answer.Schedules.Select(s => (string[])[s.Name, s.Job, s.When, s.SkipsMissed ? "skip" : "run once", Time(s.NextMs)]));
+            text.Table(["at", "from", "to", "cause"], answer.Changes.Select(c => (string[])[Time(c.AtMs), Word(c.From), Word(c.To), c.Cause]));
         });
     }
 
     private static IEnumerable<(string Name, object? Value)> Fields(V1.Worker worker, V1.WorkerConfig config) =>
     [
-        ("worker", worker.Worker_), ("node", worker.Node), ("state", worker.Note.Length > 0 ? $"{Word(worker.State)}: {worker.Note}" : Word(worker.State)), ("since", Time(worker.Since)),
-        ("life", $"{worker.Epoch}, {worker.Metrics.Restarts} after a failure"), ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
+        ("worker", worker.WorkerId), ("node", worker.Node), ("state", worker.Note.Length > 0 ? $"{Word(worker.State)}: {worker.Note}" : Word(worker.State)), ("since", Time(worker.SinceMs)),
+        ("incarnation", $"{worker.Incarnation}, {worker.Metrics.Crashes} after a failure"), ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
         ("tasks", $"{worker.Metrics.Done} done, {worker.Metrics.Failed} failed, {worker.Metrics.InDoubt} in doubt, {worker.Metrics.Waiting} waiting"),
-        ("time", $"{Span(worker.Metrics.Processing)} at work, {Span(worker.Metrics.Throttled)} held back"),
-        ("priority", $"{config.Priority}"), ("limits", $"{config.MaxCpu} % of a processor, {config.MaxMemory} bytes of tasks, {Span(config.Timeout)} a task"),
-        ("retry", $"{config.Attempts} attempts, {Span(config.FirstPause)} to {Span(config.LongestPause)} apart, less up to {config.JitterPercent} %"),
+        ("time", $"{Span(worker.Metrics.ProcessingMs)} at work, {Span(worker.Metrics.ThrottledMs)} held back"),
+        ("priority", $"{config.Priority}"), ("limits", $"{config.MaxCpuPercent} % of a processor, {config.MaxMemoryBytes} bytes of tasks, {Span(config.TimeoutMs)} a task"),
+        ("retry", $"{config.Attempts} attempts, {Span(config.FirstPauseMs)} to {Span(config.LongestPauseMs)} apart, less up to {config.JitterPercent} %"),
         ("depends on", config.Dependencies.Count == 0 ? "nothing" : string.Join(", ", config.Dependencies)),
     ];
 
     private static object View(V1.Worker worker) => new
     {
-        worker = worker.Worker_,
+        workerId = worker.WorkerId,
         type = worker.Type,
         answered = worker.Answered,
         node = worker.Node,
         state = worker.Answered ? Word(worker.State) : null,
-        since = worker.Since,
+        sinceMs = worker.SinceMs,
         note = worker.Note,
-        epoch = worker.Epoch,
+        incarnation = worker.Incarnation,
         health = worker.Answered ? Word(worker.Health) : null,
         healthMessage = worker.HealthMessage,
         metrics = worker.Metrics is { } metrics
@@ -179,9 +179,9 @@ internal static class WorkerCommands
                 failed = metrics.Failed,
                 inDoubt = metrics.InDoubt,
                 waiting = metrics.Waiting,
-                processingMs = metrics.Processing,
-                throttledMs = metrics.Throttled,
-                restarts = metrics.Restarts,
+                processingMs = metrics.ProcessingMs,
+                throttledMs = metrics.ThrottledMs,
+                crashes = metrics.Crashes,
             }
             : null,
     };
@@ -189,13 +189,13 @@ internal static class WorkerCommands
     private static object View(V1.WorkerTask task) => new
     {
         id = task.Id,
-        job = task.Kind,
+        job = task.Job,
         phase = Word(task.Phase),
         idempotent = task.Idempotent,
         attempts = task.Attempts,
-        intendedAt = task.IntendedAt,
-        dueAt = task.DueAt,
-        endedAt = task.EndedAt,
+        intendedAtMs = task.IntendedAtMs,
+        dueAtMs = task.DueAtMs,
+        endedAtMs = task.EndedAtMs,
         outcome = task.Outcome,
     };
 

@@ -59,7 +59,7 @@ internal sealed class PlanRunner
         height = startHeight;
         lastProgress = time.GetTimestamp();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] parts = [SubmitAsync(stop.Token), FollowBlocksAsync(stop.Token), WatchAsync(report, stop.Token)];
+        Task[] parts = [SubmitAsync(stop.Token), WatchBlocksAsync(stop.Token), WatchAsync(report, stop.Token)];
         var first = await Task.WhenAny(parts);
         await stop.CancelAsync();
         await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -121,9 +121,9 @@ internal sealed class PlanRunner
         }
     }
 
-    private async Task FollowBlocksAsync(CancellationToken cancellationToken)
+    private async Task WatchBlocksAsync(CancellationToken cancellationToken)
     {
-        await foreach (var block in client.BlocksAsync(height + 1, follow: true, cancellationToken))
+        await foreach (var block in client.BlocksAsync(height + 1, watch: true, cancellationToken))
         {
             lock (gate)
             {

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Vivim.Cli.Output;
 
 /// <summary>
-/// Notices when nobody reads the standard output any more, as after <c>vivim events --follow | head -n 1</c>. The runtime says nothing of
+/// Notices when nobody reads the standard output any more, as after <c>vivim events --watch | head -n 1</c>. The runtime says nothing of
 /// that: it drops what is written to such a pipe, and a command that waits for the next event would wait for ever.
 /// </summary>
 internal static partial class OutputReader

@@ -20,7 +20,7 @@ internal sealed record NodeChain(string Node, IReadOnlyList<CertifiedBlock> Bloc
     {
         var status = await node.GetStatusAsync(cancellationToken);
         var blocks = new List<CertifiedBlock>();
-        await foreach (var answer in node.BlocksAsync(1, follow: false, cancellationToken)) blocks.Add(Read(answer));
+        await foreach (var answer in node.BlocksAsync(1, watch: false, cancellationToken)) blocks.Add(Read(answer));
         return new NodeChain(name, blocks, status.Height, status.StateRoot);
     }
 

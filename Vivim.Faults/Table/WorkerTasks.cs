@@ -17,7 +17,7 @@ internal static class WorkerTasks
     public static async Task SurviveAsync(FaultRun run)
     {
         var node = run.Cluster[Killed];
-        var worker = $"statesync-{node.Name}";
+        var worker = $"state-sync-{node.Name}";
         using var key = run.Cluster.OperatorKey();
         var workers = run.Cluster[1].Client.OperateWorkers(key);
         var acknowledged = new List<string>();

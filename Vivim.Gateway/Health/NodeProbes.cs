@@ -11,7 +11,7 @@ internal static class NodeProbes
     /// Bytes for which the data folder must have room: more than any block that is committed. With less, the next write of a journal may
     /// fail, or the one after.
     /// </summary>
-    private const int LeastSpace = 4 << 20;
+    private const int LeastSpaceBytes = 4 << 20;
 
     /// <summary>The data folder has room and takes a write that reaches the disk.</summary>
     public static Probe Disk(string folder) => new("disk", "the data folder cannot be written, or its disk is full", cancellation =>
@@ -21,7 +21,7 @@ internal static class NodeProbes
             Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
             Options = FileOptions.DeleteOnClose,
-            PreallocationSize = LeastSpace,
+            PreallocationSize = LeastSpaceBytes,
             BufferSize = 0,
         };
         var path = Path.Combine(folder, "health-check");

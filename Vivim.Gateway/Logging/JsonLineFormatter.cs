@@ -35,7 +35,7 @@ internal sealed class JsonLineFormatter(NodeSettings settings, TimeProvider cloc
     private void Write(Utf8JsonWriter json, LogRecord record, Exception? exception)
     {
         json.WriteStartObject();
-        json.WriteString("time", DateTimeOffset.FromUnixTimeMilliseconds(record.At).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+        json.WriteString("time", DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
         json.WriteString("level", record.Severity.ToString().ToLowerInvariant());
         json.WriteString("node", node);
         json.WriteString("source", record.Source);

@@ -16,14 +16,14 @@ internal sealed class WorkerInstruments
         meter.CreateObservableCounter("vivim.worker.tasks", Ended, description: "Tasks of workers on this node that are over, in all lives of the worker, by how they ended");
         meter.CreateObservableGauge("vivim.worker.in.doubt", () => Each(report => (long)report.Metrics.InDoubt), "tasks", "Tasks that wait for an operator's decision");
         meter.CreateObservableGauge("vivim.worker.waiting", () => Each(report => (long)report.Metrics.Waiting), "tasks", "Tasks that are to be done or under way");
-        meter.CreateObservableCounter("vivim.worker.processing", () => Each(report => report.Metrics.Processing.TotalSeconds), "s", "Time spent on tasks in this life of the worker");
-        meter.CreateObservableCounter("vivim.worker.throttled", () => Each(report => report.Metrics.Throttled.TotalSeconds), "s", "Time that tasks waited in this life of the worker, to keep it within its share of the processor");
-        meter.CreateObservableCounter("vivim.worker.restarts", () => Each(report => (long)report.Metrics.Restarts), description: "Failures that the worker came back from, in all its lives");
+        meter.CreateObservableCounter("vivim.worker.processing", () => Each(report => report.Metrics.Processing.TotalSeconds), "s", "Time spent on tasks in this incarnation of the worker");
+        meter.CreateObservableCounter("vivim.worker.throttled", () => Each(report => report.Metrics.Throttled.TotalSeconds), "s", "Time that tasks waited in this incarnation of the worker, to keep it within its share of the processor");
+        meter.CreateObservableCounter("vivim.worker.crashes", () => Each(report => (long)report.Metrics.Crashes), description: "Failures that the worker came back from, in all its incarnations");
         meter.CreateObservableGauge("vivim.worker.state", States, description: "1 for the state that the worker is in");
         meter.CreateObservableGauge("vivim.worker.health", Health, description: "1 for what the last probe of the worker found");
     }
 
-    public void Take(WorkerReport report) => reports[report.Config.WorkerId] = report;
+    public void Record(WorkerReport report) => reports[report.Config.WorkerId] = report;
 
     public void Drop(string worker) => reports.TryRemove(worker, out _);
 
@@ -50,7 +50,7 @@ internal sealed class WorkerMeter : ReceiveActor
 {
     public WorkerMeter(WorkerInstruments instruments)
     {
-        Receive<WorkerReport>(instruments.Take);
+        Receive<WorkerReport>(instruments.Record);
         Receive<WorkerGone>(gone => instruments.Drop(gone.Worker));
     }
 

@@ -57,7 +57,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         StreamBlocksRequest request, IServerStreamWriter<GetBlockResponse> responseStream, ServerCallContext context)
     {
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
-        await foreach (var height in blocks.Heights(request.FromHeight, request.Follow, cancellation))
+        await foreach (var height in blocks.Heights(request.FromHeight, request.Watch, cancellation))
         {
             using var held = await context.TakeBytes(blocks.SizeOf(height));
             var block = await blocks.Scan(context.Caller().Origin, height, cancellation);

@@ -33,7 +33,7 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
             Self = cluster.Describe(cluster.SelfMember),
             Leader = state.Leader?.ToString() ?? "",
             Members = (uint)state.Members.Count,
-            UpTime = (ulong)cluster.System.Uptime.TotalMilliseconds,
+            UpTimeMs = (ulong)cluster.System.Uptime.TotalMilliseconds,
         };
         response.Unreachable.AddRange(state.Unreachable.Select(member => member.Address.ToString()).Order(StringComparer.Ordinal));
         return Task.FromResult(response);
@@ -83,7 +83,7 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
     public override async Task<V1.ListNodesResponse> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
     {
         var response = new V1.ListNodesResponse();
-        response.Nodes.AddRange(await NodeList.Of(nodes.Value, chain.Value, context.CancellationToken));
+        response.Nodes.AddRange(await NodeList.Gather(nodes.Value, chain.Value, context.CancellationToken));
         return response;
     }
 

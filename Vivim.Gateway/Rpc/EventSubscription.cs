@@ -18,7 +18,7 @@ internal sealed class EventSubscription
 
     private readonly EventFilter filter;
     private readonly EventCursor from;
-    private readonly bool follow;
+    private readonly bool watch;
 
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT: a filter or the cursor is not possible.</exception>
     public EventSubscription(SubscribeEventsRequest request)
@@ -29,7 +29,7 @@ internal sealed class EventSubscription
             throw ErrorReason.InvalidArgument.Because($"{request.Types_.Count} event types, and there are {Types.Count}");
         filter = new EventFilter(request.Authors.Select(RequestValues.Did), request.Types_.Select(ParseType));
         from = RequestValues.Cursor(request.From);
-        follow = request.Follow;
+        watch = request.Watch;
         // The request lives as long as the stream; the text of 1,024 authors is three times what the filter keeps of them.
         request.Authors.Clear();
     }
@@ -38,7 +38,7 @@ internal sealed class EventSubscription
     /// <exception cref="CallRefusedException">CURSOR_TOO_OLD, CURSOR_IN_FUTURE.</exception>
     public async IAsyncEnumerable<SubscribeEventsResponse> Read(EventQuery events, string caller, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var items = events.Read(caller, filter, from, follow, cancellation).GetAsyncEnumerator(cancellation);
+        await using var items = events.Read(caller, filter, from, watch, cancellation).GetAsyncEnumerator(cancellation);
         while (await MoveNext(items))
             yield return items.Current.Event is { } e ? new SubscribeEventsResponse { Event = e.ToMessage() } : new SubscribeEventsResponse { Progress = items.Current.Progress.ToString() };
     }

@@ -20,7 +20,7 @@ internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Ident
         response.Found = true;
         response.SigningKey = Messages.DidOf(record.SigningKey);
         response.RotationKeys.AddRange(record.RotationKeys.Select(Messages.DidOf));
-        response.RegisteredAt = record.RegisteredAt;
+        response.RegistrationHeight = record.RegistrationHeight;
         return response;
     }
 
@@ -34,7 +34,7 @@ internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Ident
         {
             Nonce = account.Record.Nonce,
             QuotaLeft = account.QuotaLeft,
-            QuotaRenewsAt = account.QuotaRenewsAt,
+            QuotaRenewalHeight = account.QuotaRenewalHeight,
             InvitedBy = account.InvitedBy?.ToString() ?? "",
             Followers = account.Record.Followers,
             Following = account.Record.Following,

@@ -19,13 +19,13 @@ internal sealed class LogsService(Offered<ClusterNodes> nodes, OperatorStreams s
             throw ErrorReason.InvalidArgument.Because($"{request.Last} records from before, at most {ReadLogTail.MaxCount} are allowed");
         if (!Enum.IsDefined(request.Level)) throw ErrorReason.InvalidArgument.Because($"{(int)request.Level} is not a level");
         var least = request.Level == V1.LogLevel.Unspecified ? LogSeverity.Debug : (LogSeverity)request.Level;
-        var filter = new LogFilter(least, request.SourcePrefix, request.Since, RequestValues.CorrelationId(request.CorrelationId));
+        var filter = new LogFilter(least, request.SourcePrefix, request.SinceMs, RequestValues.CorrelationId(request.CorrelationId));
         var feed = new LogFeed(nodes.Value.System);
         using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);
         var only = request.Node.Length == 0 ? null : request.Node;
         await responseStream.Send(
-            end => feed.Tail(filter, (int)request.Last, only, request.Follow, end),
+            end => feed.Tail(filter, (int)request.Last, only, request.Watch, end),
             Message, context.CancellationToken, lifetime.ApplicationStopping);
     }
 
@@ -41,7 +41,7 @@ internal sealed class LogsService(Offered<ClusterNodes> nodes, OperatorStreams s
         message.Record = new V1.LogRecord
         {
             Sequence = record.Sequence,
-            At = record.At,
+            AtMs = record.AtMs,
             Level = (V1.LogLevel)record.Severity,
             Source = record.Source,
             Message = record.Message,

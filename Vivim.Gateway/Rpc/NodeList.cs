@@ -12,7 +12,7 @@ namespace Vivim.Gateway.Rpc;
 internal static class NodeList
 {
     /// <summary>What is known of each; of one that does not answer soon, all but its validators.</summary>
-    public static async Task<IReadOnlyList<V1.ClusterNode>> Of(ClusterNodes nodes, IChain chain, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<V1.ClusterNode>> Gather(ClusterNodes nodes, IChain chain, CancellationToken cancellation)
     {
         var cluster = Cluster.Get(nodes.System);
         var members = cluster.State.Members;

@@ -92,7 +92,7 @@ internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorSt
         {
             Sequence = e.Sequence,
             Kind = (V1.SupervisionKind)e.Kind,
-            At = e.At,
+            AtMs = e.AtMs,
             Path = e.Path,
             Region = e.Region,
             Entity = e.Entity,

@@ -13,21 +13,21 @@ internal static class WorkerMessageForms
         Count = (uint)report.State.Count,
         Least = (uint)report.Least,
         Most = (uint)report.Most,
-        Fixed = report.State.IsPinned,
+        Fixed = report.State.IsFixed,
         Load = report.Load,
         Draining = { report.State.Draining.Select(partition => new WorkerId(type, partition).ToString()) },
     };
 
     public static V1.Worker Of(WorkerReport report) => new()
     {
-        Worker_ = report.Config.WorkerId,
+        WorkerId = report.Config.WorkerId,
         Type = report.Config.WorkerType,
         Answered = true,
         Node = report.Node,
         State = (V1.WorkerState)report.State,
-        Since = (ulong)report.Since,
+        SinceMs = (ulong)report.SinceMs,
         Note = report.Note,
-        Epoch = report.Epoch,
+        Incarnation = report.Incarnation,
         Health = (V1.WorkerHealth)report.Health.Status,
         HealthMessage = report.Health.Message,
         Metrics = new V1.WorkerMetrics
@@ -36,21 +36,21 @@ internal static class WorkerMessageForms
             Failed = report.Metrics.Failed,
             InDoubt = (uint)report.Metrics.InDoubt,
             Waiting = (uint)report.Metrics.Waiting,
-            Processing = Milliseconds(report.Metrics.Processing),
-            Throttled = Milliseconds(report.Metrics.Throttled),
-            Restarts = report.Metrics.Restarts,
+            ProcessingMs = Milliseconds(report.Metrics.Processing),
+            ThrottledMs = Milliseconds(report.Metrics.Throttled),
+            Crashes = report.Metrics.Crashes,
         },
     };
 
     public static V1.WorkerConfig Of(WorkerConfig config) => new()
     {
         Priority = (uint)config.Priority,
-        MaxMemory = (ulong)config.MaxMemory,
-        MaxCpu = (uint)config.MaxCpu,
-        Timeout = Milliseconds(config.Timeout),
+        MaxMemoryBytes = (ulong)config.MaxMemoryBytes,
+        MaxCpuPercent = (uint)config.MaxCpuPercent,
+        TimeoutMs = Milliseconds(config.Timeout),
         Attempts = (uint)config.RetryPolicy.Attempts,
-        FirstPause = Milliseconds(config.RetryPolicy.First),
-        LongestPause = Milliseconds(config.RetryPolicy.Longest),
+        FirstPauseMs = Milliseconds(config.RetryPolicy.First),
+        LongestPauseMs = Milliseconds(config.RetryPolicy.Longest),
         JitterPercent = (uint)config.RetryPolicy.JitterPercent,
         Dependencies = { config.Dependencies },
     };
@@ -58,24 +58,24 @@ internal static class WorkerMessageForms
     public static V1.WorkerSchedule Of(ScheduleState state) => new()
     {
         Name = state.Schedule.Name,
-        Kind = state.Schedule.Kind,
+        Job = state.Schedule.Job,
         When = state.Schedule.When.Text,
         SkipsMissed = state.Schedule.Missed == MissedRuns.Skip,
-        Next = (ulong)(state.Schedule.When.NextAfter(state.Last) ?? 0),
+        NextMs = (ulong)(state.Schedule.When.NextAfter(state.LastMs) ?? 0),
     };
 
-    public static V1.WorkerChange Of(WorkerChange change) => new() { From = (V1.WorkerState)change.From, To = (V1.WorkerState)change.To, At = (ulong)change.At, Cause = change.Cause };
+    public static V1.WorkerChange Of(WorkerChange change) => new() { From = (V1.WorkerState)change.From, To = (V1.WorkerState)change.To, AtMs = (ulong)change.AtMs, Cause = change.Cause };
 
     public static V1.WorkerTask Of(WorkerTask task) => new()
     {
         Id = task.Id,
-        Kind = task.Kind,
+        Job = task.Job,
         Phase = (V1.TaskPhase)task.Phase,
         Idempotent = task.IsIdempotent,
         Attempts = (uint)task.Attempts,
-        IntendedAt = (ulong)task.IntendedAt,
-        DueAt = (ulong)task.DueAt,
-        EndedAt = (ulong)task.EndedAt,
+        IntendedAtMs = (ulong)task.IntendedAtMs,
+        DueAtMs = (ulong)task.DueAtMs,
+        EndedAtMs = (ulong)task.EndedAtMs,
         Outcome = task.Outcome,
     };
 

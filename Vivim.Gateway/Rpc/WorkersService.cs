@@ -30,7 +30,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
 
     public override async Task<V1.ShowWorkerResponse> Show(V1.ShowWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new ReadWorker(request.Worker), context.CancellationToken);
+        var report = await Ask<WorkerReport>(new ReadWorker(request.WorkerId), context.CancellationToken);
         var response = new V1.ShowWorkerResponse { Worker = WorkerMessageForms.Of(report), Config = WorkerMessageForms.Of(report.Config) };
         response.Schedules.AddRange(report.Schedules.Select(WorkerMessageForms.Of));
         response.Changes.AddRange(report.Changes.Select(WorkerMessageForms.Of));
@@ -39,21 +39,21 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
 
     public override async Task<V1.RestartWorkerResponse> Restart(V1.RestartWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new RestartWorker(request.Worker, context.Caller().Name), context.CancellationToken);
+        var report = await Ask<WorkerReport>(new RestartWorker(request.WorkerId, context.Caller().Name), context.CancellationToken);
         return new V1.RestartWorkerResponse { Worker = WorkerMessageForms.Of(report) };
     }
 
     public override async Task<V1.CrashWorkerResponse> Crash(V1.CrashWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new CrashWorker(request.Worker, context.Caller().Name), context.CancellationToken);
+        var report = await Ask<WorkerReport>(new CrashWorker(request.WorkerId, context.Caller().Name), context.CancellationToken);
         return new V1.CrashWorkerResponse { Worker = WorkerMessageForms.Of(report) };
     }
 
     public override async Task<V1.PingWorkerResponse> Ping(V1.PingWorkerRequest request, ServerCallContext context)
     {
-        await RequireKnown(request.Worker, context.CancellationToken);
+        await RequireKnown(request.WorkerId, context.CancellationToken);
         var start = clock.GetTimestamp();
-        var ping = new WorkerMessage(Guid.NewGuid().ToString("n"), "gateway", request.Worker, ServiceWorker.Ping, default, MessagePriority.Normal, PingLimit, null, clock.GetUtcNow());
+        var ping = new WorkerMessage(Guid.NewGuid().ToString("n"), "gateway", request.WorkerId, ServiceWorker.Ping, default, MessagePriority.Normal, PingLimit, null, clock.GetUtcNow());
         try
         {
             await workers.Value.Bus.Request(ping).WaitAsync(context.CancellationToken);
@@ -67,7 +67,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
             throw ErrorReason.WorkerAway.Because(e.Message);
         }
 
-        return new V1.PingWorkerResponse { Took = (ulong)clock.GetElapsedTime(start).TotalMicroseconds };
+        return new V1.PingWorkerResponse { TookUs = (ulong)clock.GetElapsedTime(start).TotalMicroseconds };
     }
 
     public override async Task<V1.ScaleWorkersResponse> Scale(V1.ScaleWorkersRequest request, ServerCallContext context)
@@ -90,7 +90,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         if (!Enum.IsDefined(request.Phase)) throw ErrorReason.InvalidArgument.Because("phase is not known");
         var phase = request.Phase == V1.TaskPhase.Unspecified ? (TaskPhase?)null : (TaskPhase)request.Phase;
         var size = request.PageSize == 0 ? DefaultPage : (int)request.PageSize;
-        var list = await Ask<TaskList>(new ListTasks(request.Worker, phase, request.PageToken, size), context.CancellationToken);
+        var list = await Ask<TaskList>(new ListTasks(request.WorkerId, phase, request.PageToken, size), context.CancellationToken);
         var response = new V1.ListTasksResponse { NextPageToken = list.More ? list.Tasks[^1].Id : "" };
         response.Tasks.AddRange(list.Tasks.Select(WorkerMessageForms.Of));
         return response;
@@ -99,8 +99,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     public override async Task<V1.SubmitTaskResponse> SubmitTask(V1.SubmitTaskRequest request, ServerCallContext context)
     {
         var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
-        var id = RequestValues.Name(request.Task, "task", WorkerTask.MaxName);
-        var answer = await Ask<TaskAnswer>(new SubmitTask(request.Worker, id, request.Kind, request.Argument, now), context.CancellationToken);
+        var id = RequestValues.Name(request.TaskId, "task", WorkerTask.MaxName);
+        var answer = await Ask<TaskAnswer>(new SubmitTask(request.WorkerId, id, request.Job, request.Argument, now), context.CancellationToken);
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.SubmitTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
@@ -116,7 +116,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again))
             throw ErrorReason.InvalidArgument.Because("decision is DONE or AGAIN");
         var by = context.Caller().Name;
-        var answer = await Ask<TaskAnswer>(new ResolveTask(request.Worker, request.Task, (TaskDecision)request.Decision, by), context.CancellationToken);
+        var answer = await Ask<TaskAnswer>(new ResolveTask(request.WorkerId, request.TaskId, (TaskDecision)request.Decision, by), context.CancellationToken);
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.ResolveTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
@@ -127,7 +127,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         };
     }
 
-    private static V1.Worker Silent(string id, string note) => new() { Worker_ = id, Type = WorkerId.Parse(id).Type, Note = note };
+    private V1.Worker Silent(string id, string note) => new() { WorkerId = id, Type = workers.Value.Registry.TypeOf(id)?.Name ?? "", Note = note };
 
     private async Task<V1.Worker?> Describe(string id, CancellationToken cancellation)
     {

@@ -121,7 +121,7 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain)
             // The states of a worker's life; of other kinds the words may hold an address.
             var change = e.Kind == SupervisionKind.WorkerChanged ? e.Detail : "";
             var kind = KebabCase.Of(e.Kind.ToString());
-            await Send("supervision", new { e.At, Node = name, Kind = kind, e.Region, Change = change }, cancellation);
+            await Send("supervision", new { e.AtMs, Node = name, Kind = kind, e.Region, Change = change }, cancellation);
         }
     }
 
@@ -132,7 +132,7 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain)
         {
             var list = await chain.Validators.List(cancellation);
             var shown = list.Validators.Select(entry =>
-                new { Did = Did.OfKey(entry.Key).ToString(), entry.Power, entry.IsNextProposer, IsJailed = entry.JailedAt > 0 });
+                new { Did = Did.OfKey(entry.Key).ToString(), entry.Power, entry.IsNextProposer, IsJailed = entry.JailHeight > 0 });
             validators = [.. shown];
             validatorsAt = height;
         }

@@ -75,7 +75,7 @@ function showEvent(event) {
   const newest = byId("events").rows[0];
   const times = newest?.dataset.what === what ? Number(newest.dataset.times) + 1 : 1;
   if (times > 1) newest.remove();
-  const line = row([event.lost ? "" : timeOf(event.at), "faint"], [event.node], [times > 1 ? `${words}, ${times} times` : words, tone]);
+  const line = row([event.lost ? "" : timeOf(event.atMs), "faint"], [event.node], [times > 1 ? `${words}, ${times} times` : words, tone]);
   Object.assign(line.dataset, { what, times });
   byId("events").prepend(line);
   while (byId("events").rows.length > shownEvents) byId("events").deleteRow(-1);

@@ -33,7 +33,7 @@ public sealed class BlockEffects
     public ExecutionRules Rules { get; }
 
     /// <summary>The block's time, in milliseconds since 1970 (UTC).</summary>
-    public long Time => block.Header.Time;
+    public long TimeMs => block.Header.TimeMs;
 
     /// <summary>Who has signed the parent, by the certificate in this block. The certificates that nodes hold themselves differ.</summary>
     public IEnumerable<Validator> ParentSigners =>

@@ -38,11 +38,11 @@ public static class BlockValidity
         var header = block.Header;
         if (block.Transactions.Count > parameters.MaxBlockTransactions) throw new InvalidBlockException($"it has {block.Transactions.Count} transactions, at most {parameters.MaxBlockTransactions} are allowed");
         if (BlockSize(block) > parameters.MaxBlockBytes) throw new InvalidBlockException($"it has {BlockSize(block)} bytes of transactions, at most {parameters.MaxBlockBytes} are allowed");
-        if (header.Time <= tip.Time) throw new InvalidBlockException($"its time {header.Time} is not later than its parent's {tip.Time}");
+        if (header.TimeMs <= tip.TimeMs) throw new InvalidBlockException($"its time {header.TimeMs} is not later than its parent's {tip.TimeMs}");
         if (header.Round > ProposerRotation.MaxRound) throw new InvalidBlockException($"its round {header.Round} is above {ProposerRotation.MaxRound}");
         if (header.Proposer != tip.Proposers.Proposer(header.Round)) throw new InvalidBlockException($"its proposer {header.Proposer} is not that of round {header.Round}");
 
-        var expected = tip.NextHeader(header.Round, header.Time, header.Proposer, block.Transactions, block.Evidence, block.ParentCertificate);
+        var expected = tip.NextHeader(header.Round, header.TimeMs, header.Proposer, block.Transactions, block.Evidence, block.ParentCertificate);
         if (header != expected) throw new InvalidBlockException($"its header differs from what follows height {tip.Height}: {Difference(header, expected)}");
     }
 

@@ -18,7 +18,7 @@ namespace Vivim.Ledger.Execution;
 /// <param name="System">Rules, parameters and validators.</param>
 /// <param name="Proposers">Whose turn it is at the next height.</param>
 public sealed record ChainTip(
-    string ChainId, ulong Height, Hash256 BlockId, long Time, CommitCertificate? Certificate, Hash256 StateRoot, Hash256 ReceiptRoot, Hash256 EventRoot, SystemState System, ProposerRotation Proposers)
+    string ChainId, ulong Height, Hash256 BlockId, long TimeMs, CommitCertificate? Certificate, Hash256 StateRoot, Hash256 ReceiptRoot, Hash256 EventRoot, SystemState System, ProposerRotation Proposers)
 {
     /// <summary>The validators of the next height, <see cref="Height"/> + 1.</summary>
     public ValidatorSet Validators => Proposers.Validators;
@@ -56,7 +56,7 @@ public sealed record ChainTip(
 
     /// <summary>How far the chain's time, that of its last block, is ahead of a clock; zero where it is not.</summary>
     /// <param name="clock">Milliseconds since 1970 (UTC).</param>
-    public TimeSpan AheadOf(long clock) => TimeSpan.FromMilliseconds(Math.Max(0, Time - clock));
+    public TimeSpan AheadOf(long clock) => TimeSpan.FromMilliseconds(Math.Max(0, TimeMs - clock));
 
     /// <summary>The header of a block on this tip.</summary>
     /// <param name="time">Raised to one millisecond after the parent where it is not later.</param>
@@ -67,7 +67,7 @@ public sealed record ChainTip(
         ChainId = ChainId,
         Height = Height + 1,
         Round = round,
-        Time = Math.Max(time, Time + 1),
+        TimeMs = Math.Max(time, TimeMs + 1),
         Parent = BlockId,
         TransactionRoot = Block.TransactionRootOf(transactions),
         ValidatorSetHash = Validators.Hash,
@@ -81,7 +81,7 @@ public sealed record ChainTip(
     };
 
     private static ChainTip With(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, SystemState system, ProposerRotation proposers) =>
-        new(block.Header.ChainId, block.Header.Height, block.Id, block.Header.Time, certificate, stateRoot, result.ReceiptRoot, result.EventRoot, system, proposers);
+        new(block.Header.ChainId, block.Header.Height, block.Id, block.Header.TimeMs, certificate, stateRoot, result.ReceiptRoot, result.EventRoot, system, proposers);
 
     private ValidatorSet ValidatorsAt(ulong height) =>
         Invariant.Present(System.Schedule.At(height), "the schedule has the validators from the tip on");

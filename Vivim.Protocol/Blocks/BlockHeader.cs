@@ -24,7 +24,7 @@ public sealed record BlockHeader
     public required uint Round { get; init; }
 
     /// <summary>The proposer's clock, in milliseconds since 1970 (UTC); later than the parent's.</summary>
-    public required long Time { get; init; }
+    public required long TimeMs { get; init; }
 
     /// <summary>The parent's id; the genesis hash at height 1.</summary>
     public required Hash256 Parent { get; init; }
@@ -65,7 +65,7 @@ public sealed record BlockHeader
     }
 
     public void Encode(CanonicalWriter writer) => writer
-        .U16(Version).U32(RulesVersion).Text(ChainId).U64(Height).U32(Round).I64(Time)
+        .U16(Version).U32(RulesVersion).Text(ChainId).U64(Height).U32(Round).I64(TimeMs)
         .Hash(Parent).Hash(TransactionRoot).Hash(ValidatorSetHash).Hash(NextValidatorSetHash).Raw(Proposer.Bytes)
         .Hash(EvidenceRoot).Hash(ParentCertificateHash).Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot);
 
@@ -81,7 +81,7 @@ public sealed record BlockHeader
             ChainId = reader.Text(Transaction.MaxChainIdLength),
             Height = reader.U64(),
             Round = reader.U32(),
-            Time = reader.I64(),
+            TimeMs = reader.I64(),
             Parent = reader.Hash(),
             TransactionRoot = reader.Hash(),
             ValidatorSetHash = reader.Hash(),

@@ -30,7 +30,7 @@ public sealed record GenesisFile
     public const int MaxSize = 1 << 20;
 
     /// <summary>The last millisecond of the year 9999.</summary>
-    private const long MaxTime = 253_402_300_799_999;
+    private const long MaxTimeMs = 253_402_300_799_999;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -104,7 +104,7 @@ public sealed record GenesisFile
         if (Engine != BftEngine) return $"engine must be '{BftEngine}'";
         if (VotingPower != ProofOfAuthority) return $"votingPower must be '{ProofOfAuthority}'";
         if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
-        if (Time is < 0 or > MaxTime) return $"time must be 0 to {MaxTime} milliseconds since 1970";
+        if (Time is < 0 or > MaxTimeMs) return $"time must be 0 to {MaxTimeMs} milliseconds since 1970";
         foreach (GenesisValidator? validator in Validators)
         {
             if (validator is null) return "a validator is null";

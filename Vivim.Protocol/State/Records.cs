@@ -38,12 +38,12 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
 /// <summary>A registered identity.</summary>
 /// <param name="SigningKey">Signs its transactions.</param>
 /// <param name="RotationKeys">May replace the signing key, strongest first.</param>
-/// <param name="RegisteredAt">The height of its registration.</param>
-public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys, ulong RegisteredAt)
+/// <param name="RegistrationHeight">The height of its registration.</param>
+public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys, ulong RegistrationHeight)
 {
     public byte[] ToBytes()
     {
-        var writer = new CanonicalWriter(128).Raw(SigningKey.Bytes).U64(RegisteredAt).U8((byte)RotationKeys.Count);
+        var writer = new CanonicalWriter(128).Raw(SigningKey.Bytes).U64(RegistrationHeight).U8((byte)RotationKeys.Count);
         foreach (var key in RotationKeys) writer.Raw(key.Bytes);
         return writer.ToArray();
     }
@@ -53,13 +53,13 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
     {
         var reader = new CanonicalReader(bytes);
         var signing = new PublicKey(reader.Raw(PublicKey.Size));
-        var registeredAt = reader.U64();
+        var registrationHeight = reader.U64();
         var count = reader.U8();
         if (count is 0 or > RegisterIdentity.MaxRotationKeys) throw new MalformedException($"{count} rotation keys");
         var rotation = new PublicKey[count];
         for (var i = 0; i < count; i++) rotation[i] = new PublicKey(reader.Raw(PublicKey.Size));
         reader.End();
-        return new IdentityRecord(signing, rotation, registeredAt);
+        return new IdentityRecord(signing, rotation, registrationHeight);
     }
 }
 
@@ -81,19 +81,19 @@ public sealed record EdgeRecord(EventCursor Since)
 /// <summary>An authority's open proposal to change the validator set.</summary>
 /// <param name="Id">The id of the transaction that made it.</param>
 /// <param name="Power">The validator's power to be; 0 removes it.</param>
-/// <param name="ProposedAt">The height it was made at.</param>
+/// <param name="ProposalHeight">The height it was made at.</param>
 /// <param name="Approvals">Who has agreed, in the order of their keys, the proposer among them.</param>
-public sealed record ValidatorProposal(Hash256 Id, PublicKey Validator, ulong Power, ulong ProposedAt, IReadOnlyList<PublicKey> Approvals)
+public sealed record ValidatorProposal(Hash256 Id, PublicKey Validator, ulong Power, ulong ProposalHeight, IReadOnlyList<PublicKey> Approvals)
 {
     /// <summary>A proposal can be approved for this many heights.</summary>
-    public const ulong Lifetime = 10_000;
+    public const ulong LifetimeHeights = 10_000;
 
     /// <summary>Whether it can be approved at a height no longer.</summary>
-    public bool IsExpired(ulong height) => height - ProposedAt > Lifetime;
+    public bool IsExpired(ulong height) => height - ProposalHeight > LifetimeHeights;
 
     public byte[] ToBytes()
     {
-        var writer = new CanonicalWriter(256).Hash(Id).Raw(Validator.Bytes).U64(Power).U64(ProposedAt).U32((uint)Approvals.Count);
+        var writer = new CanonicalWriter(256).Hash(Id).Raw(Validator.Bytes).U64(Power).U64(ProposalHeight).U32((uint)Approvals.Count);
         foreach (var key in Approvals) writer.Raw(key.Bytes);
         return writer.ToArray();
     }

@@ -17,10 +17,10 @@ namespace Vivim.Protocol.Tokens;
 /// a node cannot use the tokens that it gets to call other nodes.
 /// </param>
 /// <param name="Caller">The owner's did:key.</param>
-/// <param name="IssuedAt">Milliseconds since 1970 (UTC).</param>
-/// <param name="ExpiresAt">The same; the first moment at which it is no longer valid.</param>
+/// <param name="IssuedAtMs">Milliseconds since 1970 (UTC).</param>
+/// <param name="ExpiresAtMs">The same; the first moment at which it is no longer valid.</param>
 /// <param name="Signature">The caller's, over all of it.</param>
-public sealed record CallerToken(string ChainId, string Node, Did Caller, long IssuedAt, long ExpiresAt, Signature Signature)
+public sealed record CallerToken(string ChainId, string Node, Did Caller, long IssuedAtMs, long ExpiresAtMs, Signature Signature)
 {
     /// <summary>No token is valid for longer.</summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromMinutes(5);
@@ -55,7 +55,7 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     public string ToText()
     {
         var writer = new CanonicalWriter().Text(ChainId);
-        EncodeBody(writer, Node, Caller, IssuedAt, ExpiresAt);
+        EncodeBody(writer, Node, Caller, IssuedAtMs, ExpiresAtMs);
         return Base64Url.EncodeToString(writer.Raw(Signature.Bytes).Written);
     }
 
@@ -92,15 +92,15 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     }
 
     /// <summary>Without the signature: the whole text would let its reader call.</summary>
-    public override string ToString() => $"caller token of {Caller} for {Node} on {ChainId}, {IssuedAt} to {ExpiresAt}";
+    public override string ToString() => $"caller token of {Caller} for {Node} on {ChainId}, {IssuedAtMs} to {ExpiresAtMs}";
 
     private TokenRefusal? Check(string chainId, long now)
     {
         if (ChainId != chainId) return new TokenRefusal(TokenRefusalReason.WrongChain, $"the token is for another chain than {chainId}: sign one for this chain");
-        if (IssuedAt - now > ClockDifference.Ticks / TimeSpan.TicksPerMillisecond) return new TokenRefusal(TokenRefusalReason.NotYetValid, $"the token is valid only in {(IssuedAt - now) / 1_000} s: set the clocks of both machines");
-        if (now >= ExpiresAt) return new TokenRefusal(TokenRefusalReason.Expired, $"the token expired {(now - ExpiresAt) / 1_000} s ago: sign another, and set the clocks of both machines if it is new");
+        if (IssuedAtMs - now > ClockDifference.Ticks / TimeSpan.TicksPerMillisecond) return new TokenRefusal(TokenRefusalReason.NotYetValid, $"the token is valid only in {(IssuedAtMs - now) / 1_000} s: set the clocks of both machines");
+        if (now >= ExpiresAtMs) return new TokenRefusal(TokenRefusalReason.Expired, $"the token expired {(now - ExpiresAtMs) / 1_000} s ago: sign another, and set the clocks of both machines if it is new");
         // The last, as it costs more than all else together.
-        if (!Caller.Key.Verifies(SignedBytes(ChainId, Node, Caller, IssuedAt, ExpiresAt), Signature)) return new TokenRefusal(TokenRefusalReason.BadSignature, "the token's signature is not its owner's: sign it again");
+        if (!Caller.Key.Verifies(SignedBytes(ChainId, Node, Caller, IssuedAtMs, ExpiresAtMs), Signature)) return new TokenRefusal(TokenRefusalReason.BadSignature, "the token's signature is not its owner's: sign it again");
         return null;
     }
 

@@ -21,7 +21,7 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
 
     /// <summary>Another block that is as good.</summary>
     public ConsensusMessage.Proposed Sibling(Proposal proposal, Block block) =>
-        Proposed(proposal.Height, proposal.Round, proposal.ValidRound, block with { Header = block.Header with { Time = block.Header.Time + 1 } });
+        Proposed(proposal.Height, proposal.Round, proposal.ValidRound, block with { Header = block.Header with { TimeMs = block.Header.TimeMs + 1 } });
 
     /// <summary>A block that nobody may accept.</summary>
     public ConsensusMessage.Proposed Invalid(Proposal proposal, Block block)
@@ -31,7 +31,7 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
         var bad = kind switch
         {
             0 => block with { Header = header with { StateRoot = RandomHash() } },
-            1 => block with { Header = header with { Time = header.Time + 60_000 } },
+            1 => block with { Header = header with { TimeMs = header.TimeMs + 60_000 } },
             2 => block with { Header = header with { Round = header.Round + 1 } },
             3 => block with { Header = header with { Parent = RandomHash() } },
             4 => block with { Header = header with { ReceiptRoot = RandomHash() } },
@@ -91,7 +91,7 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
     private CertifiedBlock Falsify(CertifiedBlock item)
     {
         var (block, certificate) = item;
-        var other = block with { Header = block.Header with { Time = block.Header.Time + 1 } };
+        var other = block with { Header = block.Header with { TimeMs = block.Header.TimeMs + 1 } };
         var own = Vote(VoteType.Precommit, block.Header.Height, certificate.Round, other.Id).Signature;
         return random.Below(5) switch
         {

@@ -38,7 +38,7 @@ internal sealed class LedgerShell
     /// <summary>The evidence of the last block.</summary>
     public IReadOnlyList<Evidence> LastEvidence { get; private set; }
 
-    public string? Validate(Block block) => ledger.Validate(block, IsKnown);
+    public string? Judge(Block block) => ledger.Judge(block, IsKnown);
 
     public SenderState Sender(in Did sender) => SenderState.Read(ledger.State, sender, ledger.Tip.Validators);
 

@@ -20,7 +20,7 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
     private ValidatorCore? core;
     private bool isWriting;
     private bool isPumping;
-    private int life;
+    private int incarnation;
 
     /// <summary>Where it is, in words.</summary>
     public string Position => core?.Describe() ?? "stopped";
@@ -33,12 +33,12 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
     {
         core = new ValidatorCore(world.Genesis.ChainId, node.Key, node.SignerFile.Load(node.Key.PublicKey)!, world.Scheme, world.Timeouts);
         OnTip();
-        Tick(life);
+        Tick(incarnation);
     }
 
     public void Stop()
     {
-        life++;
+        incarnation++;
         core = null;
         inputs.Clear();
         outputs.Clear();
@@ -53,7 +53,7 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
 
     private void Tick(int of)
     {
-        if (of != life) return;
+        if (of != incarnation) return;
         Feed(new ValidatorInput.Tick());
         node.After(ValidatorCore.TickInterval, () => Tick(of));
     }
@@ -63,10 +63,10 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
     {
         world.Note(node.Index, "validator stops:", why);
         Stop();
-        var next = life;
+        var next = incarnation;
         world.Agenda.After(random.Between(100, 800), () =>
         {
-            if (next == life && node.IsUp && node.Validators.Contains(this)) Start();
+            if (next == incarnation && node.IsUp && node.Validators.Contains(this)) Start();
         });
     }
 
@@ -111,7 +111,7 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
                 if (world.NumberOf(send.To) is var to && to != node.Index) node.Say(to, send.Message);
                 break;
             case ValidatorOutput.Schedule schedule:
-                node.After(schedule.After, InThisLife(() => Feed(new ValidatorInput.Elapsed(schedule.Timer))));
+                node.After(schedule.After, InThisIncarnation(() => Feed(new ValidatorInput.Elapsed(schedule.Timer))));
                 break;
             case ValidatorOutput.Build build:
                 Build(build);
@@ -120,7 +120,7 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
                 Judge(judge.Block);
                 break;
             case ValidatorOutput.Recover recover:
-                world.Agenda.After(1, InThisLife(() => Feed(new ValidatorInput.Recovered(recover.Height, node.BlockFile.Of(recover.Height)))));
+                world.Agenda.After(1, InThisIncarnation(() => Feed(new ValidatorInput.Recovered(recover.Height, node.BlockFile.Of(recover.Height)))));
                 break;
             case ValidatorOutput.Commit commit:
                 node.Ledger.Commit(commit.Block, commit.Certificate);
@@ -138,10 +138,10 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
     {
         isWriting = true;
         var isSet = false;
-        var of = life;
+        var of = incarnation;
         node.Disk.Begin(StoreKind.Signer, () => isSet = node.SignerFile.CompareAndSet(node.Key.PublicKey, row.Version - 1, row), isAcknowledged =>
         {
-            if (of != life) return;
+            if (of != incarnation) return;
             isWriting = false;
             if (!isAcknowledged) Fail("the row's write failed");
             else if (!isSet) Fail("another incarnation has written the row");
@@ -151,35 +151,35 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
 
     private void Build(ValidatorOutput.Build build)
     {
-        var answer = InThisLife(() => Feed(new ValidatorInput.Built(build.Round, node.BlockFile.Own(build.Height, build.Round)!)));
+        var answer = InThisIncarnation(() => Feed(new ValidatorInput.Built(build.Round, node.BlockFile.Own(build.Height, build.Round)!)));
         if (node.BlockFile.Own(build.Height, build.Round) is not null) world.Agenda.After(1, answer);
-        else if (node.Ledger.Tip.Height + 1 == build.Height) Store(node.Ledger.Assemble(build.Round, build.Time, build.Evidence), isOwn: true, answer);
+        else if (node.Ledger.Tip.Height + 1 == build.Height) Store(node.Ledger.Assemble(build.Round, build.TimeMs, build.Evidence), isOwn: true, answer);
     }
 
     private void Judge(Block block)
     {
-        var problem = node.Ledger.Validate(block);
-        var answer = InThisLife(() => Feed(new ValidatorInput.Judged(block.Header.Height, block.Id, problem)));
+        var problem = node.Ledger.Judge(block);
+        var answer = InThisIncarnation(() => Feed(new ValidatorInput.Judged(block.Header.Height, block.Id, problem)));
         if (problem is null) Store(block, isOwn: false, answer);
         else world.Agenda.After(1, answer);
     }
 
     private void Store(Block block, bool isOwn, Action answer)
     {
-        var of = life;
+        var of = incarnation;
         node.Disk.Begin(StoreKind.Blocks, () => node.BlockFile.Store(block, isOwn), isAcknowledged =>
         {
             if (isAcknowledged) answer();
-            else if (of == life) Fail("a block's write failed");
+            else if (of == incarnation) Fail("a block's write failed");
         });
     }
 
-    private Action InThisLife(Action happen)
+    private Action InThisIncarnation(Action happen)
     {
-        var of = life;
+        var of = incarnation;
         return () =>
         {
-            if (of == life) happen();
+            if (of == incarnation) happen();
         };
     }
 }

@@ -14,7 +14,7 @@ public sealed class SqliteSnapshot : IDisposable
 
     private readonly SqliteConnection connection;
 
-    /// <summary>Opens the file; the moment comes with <see cref="Take"/>.</summary>
+    /// <summary>Opens the file; the moment comes with <see cref="Begin"/>.</summary>
     /// <exception cref="SqliteException">The file cannot be read as a database.</exception>
     public SqliteSnapshot(string path)
     {
@@ -26,7 +26,7 @@ public sealed class SqliteSnapshot : IDisposable
     public string Path { get; }
 
     /// <summary>From now on the file is seen as it is at this moment. Takes no time and waits for nobody.</summary>
-    public void Take() => connection.Execute("BEGIN; SELECT count(*) FROM sqlite_master;");
+    public void Begin() => connection.Execute("BEGIN; SELECT count(*) FROM sqlite_master;");
 
     /// <summary>Writes what was taken to a new file of its own, without a log beside it, and syncs it.</summary>
     /// <exception cref="SqliteException">The copy cannot be written, or the file not be read.</exception>

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Protocol.Keys;

@@ -58,7 +58,7 @@ public sealed class LogBookTests : IDisposable
 
         Assert.Equal(["2", "3"], Messages(LogFilter.All with { Least = LogSeverity.Warning }));
         Assert.Equal(["1", "2"], Messages(LogFilter.All with { SourcePrefix = "/user/l" }));
-        Assert.Equal(["3"], Messages(LogFilter.All with { Since = 2_001 }));
+        Assert.Equal(["3"], Messages(LogFilter.All with { SinceMs = 2_001 }));
         Assert.Equal(["3"], Messages(LogFilter.All with { CorrelationId = call }));
         Assert.Equal(["2", "3"], book.Tail(2, LogFilter.All).Entries.Select(record => record.Message));
 

@@ -317,7 +317,7 @@ public sealed class PoolPartitionTests : ActorTests
         var partition = await Start();
         var before = await partition.Ask<EntityStatus>(new CheckEntity("0"), Patience);
         partition.Tell(new Status.Failure(new IOException("not the partition's")));
-        Assert.Equal(before.Life, (await partition.Ask<EntityStatus>(new CheckEntity("0"), Patience)).Life);
+        Assert.Equal(before.Incarnation, (await partition.Ask<EntityStatus>(new CheckEntity("0"), Patience)).Incarnation);
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class SupervisionWatchTests : TestKit
             events.Select(e => (e.Kind, e.Entity, e.Cause)));
         Assert.All(events, e => Assert.Equal("throwing", e.Region));
         Assert.Equal("/system/sharding/throwing/e1/e1", events[^1].Path);
-        Assert.InRange(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - events[^1].At, 0, 60_000);
+        Assert.InRange(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - events[^1].AtMs, 0, 60_000);
         Assert.Equal(1, tally.Read().Single(t => t.Kind == SupervisionKind.Restarted).Count);
     }
 

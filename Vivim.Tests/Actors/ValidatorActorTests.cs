@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger.Storage;
@@ -113,7 +113,7 @@ public sealed class ValidatorActorTests : ActorTests
         var validator = Start(Ledger);
         var before = await validator.Ask<EntityStatus>(new CheckEntity("0"), Patience);
         validator.Tell(new Status.Failure(new IOException("not the validator's")));
-        Assert.Equal(before.Life, (await validator.Ask<EntityStatus>(new CheckEntity("0"), Patience)).Life);
+        Assert.Equal(before.Incarnation, (await validator.Ask<EntityStatus>(new CheckEntity("0"), Patience)).Incarnation);
     }
 
     protected override void AfterAll()

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Microsoft.Data.Sqlite;
 using Vivim.Actors.Sharding;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger.Storage;
@@ -50,7 +50,7 @@ internal sealed class ValidatorFleet
 
         var witness = system.ActorOf(Props.Create(() => new LedgerWitness(ledger, Decided)));
         var pool = system.ActorOf<EmptyPool>();
-        makers = Region("makers", message => ((IBlockMakingMessage)message).Validator, key => Props.Create(() => new BlockMaker(key.PublicKey, new BlockMakerSettings(ledger, pool, ReapDeadline))));
+        makers = Region("makers", message => ((IBlockMakerMessage)message).Validator, key => Props.Create(() => new BlockMaker(key.PublicKey, new BlockMakerSettings(ledger, pool, ReapDeadline))));
         var network = Network.Open(system, Deliver);
         var settings = new ValidatorSettings(witness, makers, network, Signers, Timeouts, TimeProvider.System);
         validators = Validators("validators", settings);

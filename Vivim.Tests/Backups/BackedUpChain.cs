@@ -69,9 +69,9 @@ internal sealed class BackedUpChain : IDisposable
         using var pool = new SqliteSnapshot(PathOf("journal-pool.db"));
         using var chainSnapshot = new SqliteSnapshot(PathOf("chain.db"));
         using var stateSnapshot = new SqliteSnapshot(PathOf("state.db"));
-        pool.Take();
-        stateSnapshot.Take();
-        chainSnapshot.Take();
+        pool.Begin();
+        stateSnapshot.Begin();
+        chainSnapshot.Begin();
         var tip = Chain.Ledger.Tip;
         meanwhile?.Invoke();
         var manifest = new BackupManifest

@@ -9,7 +9,7 @@ using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Chain;
-using Vivim.Chain.BlockMaking;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Chain.StateSync;
@@ -64,7 +64,7 @@ public sealed class ChainSerializerTests : SerializerTests
     [
         typeof(MessageForm), typeof(PoolLimits), typeof(PoolSettings), typeof(BlockMakerSettings), typeof(ValidatorSettings), typeof(ConsensusTimeouts),
         typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing), typeof(ConsensusTimer),
-        typeof(FollowedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord), typeof(LogFilter),
+        typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord), typeof(LogFilter),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
     ];
 
@@ -131,7 +131,7 @@ public sealed class ChainSerializerTests : SerializerTests
         [
             new SubmitTransactions(Int(), List(Envelope), U64()) { TraceParent = Maybe(TraceParent) ?? "", Origin = Maybe(() => $"192.0.2.{random.Next(256)}") ?? "" },
             new TransactionsAdmitted(List(Envelope)),
-            new Reaped(List(Envelope)) { Followed = List(() => new FollowedTransaction(Hash(), TraceParent())) },
+            new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
             new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)))),
             new Reap(Int(), Int(), (long)U64()),
             new FindTransactions(Int(), List(Hash)),
@@ -220,7 +220,7 @@ public sealed class ChainSerializerTests : SerializerTests
             ChainId = "vivim-test",
             Height = U64(),
             Round = U32(),
-            Time = (long)U64(),
+            TimeMs = (long)U64(),
             Parent = Hash(),
             TransactionRoot = Hash(),
             ValidatorSetHash = Hash(),

@@ -70,7 +70,7 @@ public sealed class HostileInputTests
             Assert.InRange(all.Count, 0, 200);
             foreach (var judge in all.OfType<ValidatorOutput.Judge>().ToList())
             {
-                var problem = ledger.Validate(judge.Block, static _ => false);
+                var problem = ledger.Judge(judge.Block, static _ => false);
                 all.AddRange(core.Apply(new ValidatorInput.Judged(judge.Block.Header.Height, judge.Block.Id, problem), now));
             }
 
@@ -120,7 +120,7 @@ public sealed class HostileInputTests
         {
             0 => new CertifiedBlock(block, certificate with { Signatures = [.. certificate.Signatures.Take(2)] }),
             1 => new CertifiedBlock(block, certificate with { Round = 1 }),
-            2 => new CertifiedBlock(block with { Header = block.Header with { Time = block.Header.Time + random.Next(1, 100) } }, certificate),
+            2 => new CertifiedBlock(block with { Header = block.Header with { TimeMs = block.Header.TimeMs + random.Next(1, 100) } }, certificate),
             3 => new CertifiedBlock(block with { Transactions = [new Person("nobody").Register()] }, certificate),
             _ => new CertifiedBlock(block with { ParentCertificate = certificate }, certificate),
         };

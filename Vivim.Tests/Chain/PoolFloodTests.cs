@@ -253,6 +253,6 @@ public sealed class PoolFloodTests
     {
         var first = Enumerable.Range(0, 3).Select(nonce => FloodedPool.Follow(1, (ulong)nonce).Envelope).ToList();
         var second = Enumerable.Range(0, 2).Select(nonce => FloodedPool.Follow(2, (ulong)nonce).Envelope).ToList();
-        Assert.Equal([first[0], second[0], first[1], second[1], first[2]], Vivim.Chain.BlockMaking.BlockMaker.InTurns([new Reaped(first), new Reaped([]), new Reaped(second)]));
+        Assert.Equal([first[0], second[0], first[1], second[1], first[2]], Vivim.Chain.BlockMakers.BlockMaker.InTurns([new Reaped(first), new Reaped([]), new Reaped(second)]));
     }
 }

@@ -60,7 +60,7 @@ public sealed class FourValidatorsTests : IDisposable
         using var stop = new CancellationTokenSource();
         var load = RunAsync(node, Load, stop.Token);
         var height = 0UL;
-        await foreach (var block in node.Client.BlocksAsync(1, follow: true))
+        await foreach (var block in node.Client.BlocksAsync(1, watch: true))
         {
             height = block.Height;
             if (block.Receipts.Length > 0) break;

@@ -208,7 +208,7 @@ public sealed class StreamTests
     {
         using var client = VivimClient.Connect(new Uri("http://127.0.0.1:1"));
 
-        var failure = await Assert.ThrowsAsync<VivimException>(async () => await client.EventsAsync(follow: true).GetAsyncEnumerator().MoveNextAsync());
+        var failure = await Assert.ThrowsAsync<VivimException>(async () => await client.EventsAsync(watch: true).GetAsyncEnumerator().MoveNextAsync());
 
         Assert.Equal(VivimException.Unreachable, failure.Reason);
     }

@@ -12,10 +12,10 @@ public sealed class AcceptedTransactionsTests
     public void The_first_time_counts_and_each_commit_is_measured_once()
     {
         var accepted = new AcceptedTransactions(clock);
-        accepted.Take(Id(1));
+        accepted.StartTimer(Id(1));
         clock.Now += TimeSpan.FromSeconds(2);
-        accepted.Take(Id(1));
-        accepted.Take(Id(2));
+        accepted.StartTimer(Id(1));
+        accepted.StartTimer(Id(2));
         clock.Now += TimeSpan.FromSeconds(3);
         accepted.Forget(Id(2));
 
@@ -29,7 +29,7 @@ public sealed class AcceptedTransactionsTests
     public void What_is_never_committed_makes_room_for_what_is_new()
     {
         var accepted = new AcceptedTransactions(clock);
-        for (var i = 0; i < AcceptedTransactions.Capacity + 10; i++) accepted.Take(Id(i));
+        for (var i = 0; i < AcceptedTransactions.Capacity + 10; i++) accepted.StartTimer(Id(i));
 
         Assert.Equal(AcceptedTransactions.Capacity, accepted.Count);
         Assert.Null(accepted.Commit(Id(9)));

@@ -86,7 +86,7 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         // What is committed after the stream has begun.
         using var operatorKey = SigningKey.ReadFrom(KeyFile);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var items = node.Client.Operate(operatorKey).TailLogAsync(new V1.TailLogRequest { SourcePrefix = "/user/ledger", Follow = true, Last = 1 }, limit.Token).GetAsyncEnumerator(limit.Token);
+        await using var items = node.Client.Operate(operatorKey).TailLogAsync(new V1.TailLogRequest { SourcePrefix = "/user/ledger", Watch = true, Last = 1 }, limit.Token).GetAsyncEnumerator(limit.Token);
         Assert.True(await items.MoveNextAsync());
         var registering = TestPerson.RegisteredAsync(node, 1);
         var last = items.Current.Record.Sequence;

@@ -14,7 +14,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>One running node on which Alice follows Bob, and Carol nobody.</summary>
-public sealed class FollowedNode : IAsyncLifetime, IDisposable
+public sealed class NodeWithGraph : IAsyncLifetime, IDisposable
 {
     private readonly NodeFiles files = new();
 
@@ -48,7 +48,7 @@ public sealed class FollowedNode : IAsyncLifetime, IDisposable
 
 /// <summary>What a client gets from a node at work.</summary>
 [Collection(NodeCollection.Name)]
-public sealed class NodeTests(FollowedNode world) : IClassFixture<FollowedNode>
+public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph>
 {
     private V1.Chain.ChainClient Chain => new(world.Node.Channel);
 
@@ -102,7 +102,7 @@ public sealed class NodeTests(FollowedNode world) : IClassFixture<FollowedNode>
         Assert.Equal((answer.Nonce, answer.Followers, answer.Following), (account.Nonce, account.Followers, account.Following));
         Assert.Equal((1UL, 0U, 1U), (answer.Nonce, answer.Followers, answer.Following));
         Assert.Equal(world.Genesis.Parameters.QuotaActions - 1, answer.QuotaLeft);
-        Assert.Equal(100UL, answer.QuotaRenewsAt);
+        Assert.Equal(100UL, answer.QuotaRenewalHeight);
     }
 
     [Fact]
@@ -255,7 +255,7 @@ public sealed class NodeTests(FollowedNode world) : IClassFixture<FollowedNode>
         // Somebody of her own: what other tests prove of the people they share must not depend on which test runs first.
         var emil = await TestPerson.RegisteredAsync(world.Node);
         var next = (await world.Node.Client.GetStatusAsync()).Height + 1;
-        using var call = Chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = $"{next}:0", Authors = { dora.Did.ToString() }, Follow = true });
+        using var call = Chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = $"{next}:0", Authors = { dora.Did.ToString() }, Watch = true });
 
         var receipt = await world.Node.Client.As(dora.Key).FollowAsync(emil.Did);
 

@@ -162,13 +162,13 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
             ["MEMBER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await cluster.DownAsync(new V1.ClusterDownRequest { Address = "akka.tcp://vivim@nowhere:1" }, own)),
             ["ACTOR_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Start = "/user/nobody" }, own)),
             ["REGION_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await supervision.RegionStatsAsync(new V1.RegionStatsRequest { Type = "nothing" }, own)),
-            ["WORKER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ShowAsync(new V1.ShowWorkerRequest { Worker = "nobody-1" }, own)),
+            ["WORKER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ShowAsync(new V1.ShowWorkerRequest { WorkerId = "nobody-1" }, own)),
             ["WORKERS_NOT_SCALABLE"] = () => SeenRefusal.OfAsync(async () => await workers.ScaleAsync(new V1.ScaleWorkersRequest { Type = "gc", Count = 2 }, own)),
-            ["TASK_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(new V1.ResolveTaskRequest { Worker = "gc-local", Task = "none", Decision = V1.TaskDecision.Done }, own)),
+            ["TASK_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(new V1.ResolveTaskRequest { WorkerId = "gc-local", TaskId = "none", Decision = V1.TaskDecision.Done }, own)),
             ["TASK_ID_TAKEN"] = () => SeenRefusal.OfAsync(async () =>
             {
-                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { Worker = "gc-local", Task = "twice", Kind = "free-space" }, own);
-                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { Worker = "gc-local", Task = "twice", Kind = "free-space", Argument = "x" }, own);
+                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space" }, own);
+                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space", Argument = "x" }, own);
             }),
         };
     }

@@ -90,8 +90,8 @@ public sealed class RestartTests
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files);
         var chain = new V1.Chain.ChainClient(node.Channel);
-        using var events = chain.SubscribeEvents(new V1.SubscribeEventsRequest { Follow = true });
-        using var blocks = chain.StreamBlocks(new V1.StreamBlocksRequest { Follow = true });
+        using var events = chain.SubscribeEvents(new V1.SubscribeEventsRequest { Watch = true });
+        using var blocks = chain.StreamBlocks(new V1.StreamBlocksRequest { Watch = true });
         using var waiting = chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = new string('0', 64), Wait = true });
         Assert.True(await blocks.ResponseStream.MoveNext(CancellationToken.None));
 

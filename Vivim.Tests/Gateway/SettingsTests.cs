@@ -47,7 +47,7 @@ public sealed class SettingsTests : IDisposable
         ["consensus.timeout-vote"] = "3s",
         ["consensus.timeout-per-round"] = "4s",
         ["consensus.stall-limit"] = "50s",
-        ["ledger.history-memory"] = "0",
+        ["ledger.history-bytes"] = "0",
         ["ledger.keep-blocks"] = "5",
         ["genesis.chain-id"] = "vivim-else",
         ["genesis.validators"] = "4",
@@ -82,8 +82,8 @@ public sealed class SettingsTests : IDisposable
         ["telemetry.otlp.protocol"] = "http",
         ["telemetry.trace-one-in"] = "7",
         ["state-sync.enabled"] = "false",
-        ["state-sync.least-ahead"] = "77",
-        ["state-sync.every"] = "77",
+        ["state-sync.least-ahead-heights"] = "77",
+        ["state-sync.every-heights"] = "77",
         ["state-sync.keep"] = "3",
         ["workers.backup.directory"] = "backups",
         ["workers.backup.keep"] = "3",
@@ -91,11 +91,11 @@ public sealed class SettingsTests : IDisposable
         ["workers.backup.old-after"] = "77s",
         ["workers.backup.schedule"] = "every 5m",
         ["workers.gc.priority"] = "7",
-        ["workers.gc.max-cpu"] = "7",
-        ["workers.statesync.priority"] = "7",
-        ["workers.statesync.max-cpu"] = "7",
-        ["workers.txpool.timeout"] = "77s",
-        ["workers.blockmaker.timeout"] = "77s",
+        ["workers.gc.max-cpu-percent"] = "7",
+        ["workers.state-sync.priority"] = "7",
+        ["workers.state-sync.max-cpu-percent"] = "7",
+        ["workers.pool.timeout"] = "77s",
+        ["workers.block-maker.timeout"] = "77s",
         ["workers.validator.timeout"] = "77s",
         ["workers.backup.priority"] = "7",
         ["workers.backup.timeout"] = "77s",
@@ -106,13 +106,13 @@ public sealed class SettingsTests : IDisposable
         ["workers.gc.scrub-bytes"] = "77000",
         ["workers.defaults.missed"] = "skip",
         ["workers.defaults.priority"] = "7",
-        ["workers.defaults.max-memory"] = "2000000",
-        ["workers.defaults.max-cpu"] = "77",
+        ["workers.defaults.max-memory-bytes"] = "2000000",
+        ["workers.defaults.max-cpu-percent"] = "77",
         ["workers.defaults.timeout"] = "77s",
         ["workers.defaults.retry.attempts"] = "7",
         ["workers.defaults.retry.first-pause"] = "7s",
         ["workers.defaults.retry.longest-pause"] = "77s",
-        ["workers.defaults.retry.jitter"] = "7",
+        ["workers.defaults.retry.jitter-percent"] = "7",
     };
 
     /// <summary>What a setting needs beside it to be possible, or to count.</summary>
@@ -157,10 +157,30 @@ public sealed class SettingsTests : IDisposable
     public void A_type_of_worker_has_the_defaults_where_it_says_nothing_else()
     {
         environment["VIVIM_WORKERS_VALIDATOR_RETRY_ATTEMPTS"] = "9";
-        var workers = ChainSettings.From(Read("workers { defaults.retry.attempts = 7, txpool.retry.attempts = 8 }").Reader).ChainWorkers;
+        var workers = ChainSettings.From(Read("workers { defaults.retry.attempts = 7, pool.retry.attempts = 8 }").Reader).ChainWorkers;
 
         Assert.Equal(
             [7, 8, 9], new[] { workers.BlockMaker, workers.Pool, workers.Validator }.Select(worker => worker.RetryPolicy.Attempts));
+    }
+
+    [Theory]
+    [InlineData("workers.txpool.timeout", "workers.pool.timeout")]
+    [InlineData("workers.blockmaker.retry.jitter", "workers.block-maker.retry.jitter-percent")]
+    [InlineData("workers.statesync.max-cpu-percent", "workers.state-sync.max-cpu-percent")]
+    [InlineData("workers.gc.max-cpu", "workers.gc.max-cpu-percent")]
+    [InlineData("workers.defaults.max-memory", "workers.defaults.max-memory-bytes")]
+    [InlineData("ledger.history-memory", "ledger.history-bytes")]
+    [InlineData("state-sync.every", "state-sync.every-heights")]
+    [InlineData("state-sync.least-ahead", "state-sync.least-ahead-heights")]
+    public void A_former_name_is_refused_with_the_present_one(string former, string present)
+    {
+        Assert.EndsWith($"vivim.{former} is now called vivim.{present}: rename it", Refusal($"{former} = 1"), StringComparison.Ordinal);
+
+        environment[Variable(former)] = "1";
+        Assert.EndsWith($"{Variable(former)} is now called {Variable(present)}: rename it", Refusal(null), StringComparison.Ordinal);
+
+        string Refusal(string? file) => Assert.Throws<SettingsException>(() => Read(file)).Message;
+        static string Variable(string key) => $"VIVIM_{key.ToUpperInvariant().Replace('.', '_').Replace('-', '_')}";
     }
 
     [Fact]

@@ -18,7 +18,7 @@ namespace Vivim.Tests.Gateway;
 public sealed class StateSyncNodesTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly (string, string)[] Settings = [("state-sync.every", "5"), ("state-sync.least-ahead", "2")];
+    private static readonly (string, string)[] Settings = [("state-sync.every-heights", "5"), ("state-sync.least-ahead-heights", "2")];
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-state-sync-");
     private readonly SigningKey[] keys = [.. Enumerable.Range(0, 4).Select(i => Person.KeyOf($"operator {i}"))];
@@ -92,7 +92,7 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         // Once more on its own data: it goes on where it was, and needs no snapshot.
         await nodes[2].Start(Settings);
         await nodes[3].Stop();
-        await nodes[3].Start(("state-sync.every", "5"), ("state-sync.least-ahead", "1000"));
+        await nodes[3].Start(("state-sync.every-heights", "5"), ("state-sync.least-ahead-heights", "1000"));
         Assert.Null((await StatusOf(nodes[3])).Result);
         await nodes[3].Reaches(common + 1);
     }

@@ -37,7 +37,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
     public async Task It_is_sent_public_facts_and_nothing_that_only_operators_may_see()
     {
         // A node on which nothing has gone wrong has little to tell.
-        Assert.Equal(0, (await fixture.RunAsync("workers", "restart", "txpool-3", "--key", fixture.OwnKeyFile)).ExitCode);
+        Assert.Equal(0, (await fixture.RunAsync("workers", "restart", "pool-3", "--key", fixture.OwnKeyFile)).ExitCode);
         var text = "";
         var status = new List<JsonElement>();
         var kinds = new HashSet<string?>();

@@ -14,11 +14,11 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
     private string Folder => Path.GetFullPath(Path.Combine(fixture.OwnKeyFile, "..", "..", ".."));
 
     [LinuxTheory]
-    [InlineData("events --follow")]
-    [InlineData("events --follow --json")]
+    [InlineData("events --watch")]
+    [InlineData("events --watch --json")]
     [InlineData("supervision watch --all")]
     [InlineData("supervision watch --kind started")]
-    [InlineData("log tail --follow")]
+    [InlineData("log tail --watch")]
     public async Task A_stream_ends_at_once_and_quietly_when_its_reader_has_ended(string command)
     {
         await fixture.RunAsync("key", "new", "reader");

@@ -24,15 +24,15 @@ public sealed class WorkersTests : IDisposable
     {
         await using var node = await StartAsync();
         await Eventually.Async(async () => await DoneAsync(node) >= 2);
-        var worker = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().Single(w => Text(w, "worker") == Gc);
-        Assert.Equal((Gc, "local", "running", "healthy"), (Text(worker, "worker"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
+        var worker = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().Single(w => Text(w, "workerId") == Gc);
+        Assert.Equal((Gc, "local", "running", "healthy"), (Text(worker, "workerId"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
 
         // The chain's own actors are workers too, which say what they are at.
-        string[] all = ["blockmaker-1", Gc, "statesync-local", .. Enumerable.Range(0, 8).Select(partition => $"txpool-{partition}"), "validator-1"];
+        string[] all = ["block-maker-1", Gc, .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"), "state-sync-local", "validator-1"];
         await Eventually.Async(async () =>
         {
             var workers = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().ToList();
-            Assert.Equal(all, workers.Select(w => Text(w, "worker")).Order(StringComparer.Ordinal));
+            Assert.Equal(all, workers.Select(w => Text(w, "workerId")).Order(StringComparer.Ordinal));
             return workers.All(w => Text(w, "state") == "running" && Text(w, "health") == "healthy");
         });
         Assert.Matches("^did:key:z6Mk[^:]+: height [0-9]+, round 0, ", Text((await JsonAsync(node, "show", "validator-1")).GetProperty("worker"), "healthMessage"));
@@ -41,14 +41,14 @@ public sealed class WorkersTests : IDisposable
         await Eventually.Async(async () => (await JsonAsync(node, "ping", Gc)).GetProperty("tookMicroseconds").GetInt64() is > 0 and < 10_000_000);
         var shown = await JsonAsync(node, "show", Gc);
         Assert.Equal("every 500ms", Text(shown.GetProperty("schedules")[0], "when"));
-        Assert.Equal(25, shown.GetProperty("config").GetProperty("maxCpu").GetInt32());
+        Assert.Equal(25, shown.GetProperty("config").GetProperty("maxCpuPercent").GetInt32());
         var tasks = (await JsonAsync(node, "tasks", Gc, "--phase", "done")).GetProperty("tasks").EnumerateArray().ToList();
         Assert.All(tasks, task => Assert.StartsWith("free-space@", Text(task, "id"), StringComparison.Ordinal));
         Assert.Contains("files", Text(tasks[0], "outcome"), StringComparison.Ordinal);
 
         await JsonAsync(node, "restart", Gc);
         await Eventually.Async(async () => await ChangesAsync(node) is [.., "stopping", "stopped", "starting", "running"]);
-        Assert.Equal(2, (await JsonAsync(node, "show", Gc)).GetProperty("worker").GetProperty("epoch").GetInt32());
+        Assert.Equal(2, (await JsonAsync(node, "show", Gc)).GetProperty("worker").GetProperty("incarnation").GetInt32());
 
         using var http = new HttpClient();
         var metrics = await http.GetStringAsync(new Uri(node.Http, "metrics"));
@@ -68,7 +68,7 @@ public sealed class WorkersTests : IDisposable
         // Until the watch has begun nothing can be told to it: a crash more than one does no harm.
         await Eventually.Async(async () =>
         {
-            Assert.Equal(Gc, Text(await JsonAsync(node, "crash", Gc), "worker"));
+            Assert.Equal(Gc, Text(await JsonAsync(node, "crash", Gc), "workerId"));
             await Eventually.Async(async () => await ChangesAsync(node) is ["failed", "restarting", "running"]);
             return Crash().Length == 4;
         });
@@ -103,13 +103,13 @@ public sealed class WorkersTests : IDisposable
         await Eventually.Async(async () => await DoneAsync(again) > done);
         Assert.Equal(["failed", "restarting", "running"], await ChangesAsync(again));
         var worker = (await JsonAsync(again, "show", Gc)).GetProperty("worker");
-        Assert.Equal((2, 1), (worker.GetProperty("epoch").GetInt32(), worker.GetProperty("metrics").GetProperty("restarts").GetInt32()));
+        Assert.Equal((2, 1), (worker.GetProperty("incarnation").GetInt32(), worker.GetProperty("metrics").GetProperty("crashes").GetInt32()));
         await again.StopAsync();
 
         // A stop that was asked for is no failure.
         await using var third = await StartAsync();
         await Eventually.Async(async () => await ChangesAsync(third) is ["starting", "running"]);
-        Assert.Equal(1, (await JsonAsync(third, "show", Gc)).GetProperty("worker").GetProperty("metrics").GetProperty("restarts").GetInt32());
+        Assert.Equal(1, (await JsonAsync(third, "show", Gc)).GetProperty("worker").GetProperty("metrics").GetProperty("crashes").GetInt32());
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class WorkersTests : IDisposable
         }
 
         Assert.Contains("WORKER_UNKNOWN", await FailAsync(node, "show", "gc-elsewhere"), StringComparison.Ordinal);
-        Assert.Contains("WORKER_UNKNOWN", await FailAsync(node, "show", "blockmaker-0"), StringComparison.Ordinal);
+        Assert.Contains("WORKER_UNKNOWN", await FailAsync(node, "show", "block-maker-0"), StringComparison.Ordinal);
         Assert.Contains("WORKERS_NOT_SCALABLE", await FailAsync(node, "scale", "gc", "2"), StringComparison.Ordinal);
         Assert.Contains("TASK_UNKNOWN", await FailAsync(node, "resolve", Gc, "nothing", "done"), StringComparison.Ordinal);
         var task = Text((await JsonAsync(node, "tasks", Gc, "--phase", "done")).GetProperty("tasks")[0], "id");
@@ -195,7 +195,7 @@ public sealed class WorkersTests : IDisposable
 
     private async Task<long> DoneAsync(NodeProcess node)
     {
-        var worker = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().Single(w => Text(w, "worker") == Gc);
+        var worker = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().Single(w => Text(w, "workerId") == Gc);
         return worker.GetProperty("answered").GetBoolean() ? worker.GetProperty("metrics").GetProperty("done").GetInt64() : 0;
     }
 

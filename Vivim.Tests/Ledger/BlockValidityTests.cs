@@ -22,7 +22,7 @@ public sealed class BlockValidityTests
         { nameof(BlockHeader.RulesVersion), h => h with { RulesVersion = 2 }, "rules-version 2" },
         { nameof(BlockHeader.ChainId), h => h with { ChainId = "another" }, "chain id 'another'" },
         { nameof(BlockHeader.Height), h => h with { Height = h.Height + 1 }, "height 4" },
-        { nameof(BlockHeader.Time), h => h with { Time = h.Time - 1_000 }, "is not later than its parent's" },
+        { nameof(BlockHeader.TimeMs), h => h with { TimeMs = h.TimeMs - 1_000 }, "is not later than its parent's" },
         { nameof(BlockHeader.Parent), h => h with { Parent = Hash256.Zero }, "parent" },
         { nameof(BlockHeader.TransactionRoot), h => h with { TransactionRoot = Hash256.Zero }, "transaction root" },
         { nameof(BlockHeader.ValidatorSetHash), h => h with { ValidatorSetHash = Hash256.Zero }, "validator sets" },
@@ -42,9 +42,9 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make(Alice.Follow(Bob.Did, 0));
-        Assert.Null(chain.Ledger.Validate(block, static _ => false));
+        Assert.Null(chain.Ledger.Judge(block, static _ => false));
         var changed = block with { Header = change(block.Header) };
-        Assert.Contains(sentence, chain.Ledger.Validate(changed, static _ => false) ?? $"{field} is not looked at", StringComparison.Ordinal);
+        Assert.Contains(sentence, chain.Ledger.Judge(changed, static _ => false) ?? $"{field} is not looked at", StringComparison.Ordinal);
 
         var refused = Assert.Throws<InvalidBlockException>(() => chain.Ledger.Commit(changed, TestChain.Certify(changed), static _ => false));
         Assert.Contains(sentence, refused.Message, StringComparison.Ordinal);
@@ -63,7 +63,7 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make();
-        Assert.Null(chain.Ledger.Validate(block with { Header = block.Header with { Round = 7 } }, static _ => false));
+        Assert.Null(chain.Ledger.Judge(block with { Header = block.Header with { Round = 7 } }, static _ => false));
     }
 
     [Theory]
@@ -77,12 +77,12 @@ public sealed class BlockValidityTests
         var good = chain.Make(transactions);
         transactions[at] = transactions[at] with { Signature = transactions[(at + 1) % 40].Signature };
         var block = chain.Make(transactions);
-        Assert.Null(chain.Ledger.Validate(good, static _ => false));
-        Assert.Equal($"transaction {at} has a signature that does not verify", chain.Ledger.Validate(block, static _ => false));
+        Assert.Null(chain.Ledger.Judge(good, static _ => false));
+        Assert.Equal($"transaction {at} has a signature that does not verify", chain.Ledger.Judge(block, static _ => false));
 
         // What has been verified before is not verified again, all else is.
-        Assert.NotNull(chain.Ledger.Validate(block, envelope => envelope != transactions[at]));
-        Assert.Null(chain.Ledger.Validate(block, envelope => envelope == transactions[at]));
+        Assert.NotNull(chain.Ledger.Judge(block, envelope => envelope != transactions[at]));
+        Assert.Null(chain.Ledger.Judge(block, envelope => envelope == transactions[at]));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var envelope = Alice.Register(nonce: 1) with { Signer = new PublicKey(new byte[32]) };
-        Assert.Contains("SIGNER_NOT_AUTHORIZED", chain.Ledger.Validate(chain.Make(envelope), static _ => false), StringComparison.Ordinal);
+        Assert.Contains("SIGNER_NOT_AUTHORIZED", chain.Ledger.Judge(chain.Make(envelope), static _ => false), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,13 +98,13 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make();
-        Assert.Contains("parent certificate hash", chain.Ledger.Validate(block with { ParentCertificate = null }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("parent certificate hash", chain.Ledger.Validate(block with { ParentCertificate = block.ParentCertificate! with { Round = 1 } }, static _ => false), StringComparison.Ordinal);
+        Assert.Contains("parent certificate hash", chain.Ledger.Judge(block with { ParentCertificate = null }, static _ => false), StringComparison.Ordinal);
+        Assert.Contains("parent certificate hash", chain.Ledger.Judge(block with { ParentCertificate = block.ParentCertificate! with { Round = 1 } }, static _ => false), StringComparison.Ordinal);
 
-        Assert.Equal("it lacks its parent's certificate", chain.Ledger.Validate(With(chain, null), static _ => false));
-        Assert.Equal("its parent's certificate is for another block", chain.Ledger.Validate(With(chain, chain.Stored().First().Certificate), static _ => false));
+        Assert.Equal("it lacks its parent's certificate", chain.Ledger.Judge(With(chain, null), static _ => false));
+        Assert.Equal("its parent's certificate is for another block", chain.Ledger.Judge(With(chain, chain.Stored().First().Certificate), static _ => false));
         var first = new TestChain();
-        Assert.Equal("the first block has no parent to certify", first.Ledger.Validate(With(first, block.ParentCertificate), static _ => false));
+        Assert.Equal("the first block has no parent to certify", first.Ledger.Judge(With(first, block.ParentCertificate), static _ => false));
     }
 
     [Fact]
@@ -113,10 +113,10 @@ public sealed class BlockValidityTests
         var chain = new TestChain(validators: TestChain.Validators(4));
         var parent = chain.Make();
         chain.Ledger.Commit(parent, chain.CertificateOf(parent, 0), static _ => false);
-        foreach (var missing in new[] { 1, 2, 3 }) Assert.Null(chain.Ledger.Validate(With(chain, chain.CertificateOf(parent, missing)), static _ => false));
-        Assert.Null(chain.Ledger.Validate(With(chain, chain.CertificateOf(parent)), static _ => false));
-        Assert.Contains("has power 2 of 4, not more than two thirds", chain.Ledger.Validate(With(chain, chain.CertificateOf(parent, 0, 1)), static _ => false), StringComparison.Ordinal);
-        Assert.Contains("a wrong signature by validator 0", chain.Ledger.Validate(With(chain, chain.CertificateOf(parent) with { Round = 1 }), static _ => false), StringComparison.Ordinal);
+        foreach (var missing in new[] { 1, 2, 3 }) Assert.Null(chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, missing)), static _ => false));
+        Assert.Null(chain.Ledger.Judge(With(chain, chain.CertificateOf(parent)), static _ => false));
+        Assert.Contains("has power 2 of 4, not more than two thirds", chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, 0, 1)), static _ => false), StringComparison.Ordinal);
+        Assert.Contains("a wrong signature by validator 0", chain.Ledger.Judge(With(chain, chain.CertificateOf(parent) with { Round = 1 }), static _ => false), StringComparison.Ordinal);
 
         var other = With(chain, chain.CertificateOf(parent, 2));
         chain.Commit(other);
@@ -130,9 +130,9 @@ public sealed class BlockValidityTests
         for (var round = 0U; round < 8; round++)
         {
             var proposer = chain.Ledger.Tip.Proposers.Proposer(round);
-            Assert.Null(chain.Ledger.Validate(chain.Ledger.Assemble([], [], round, 0, proposer), static _ => false));
+            Assert.Null(chain.Ledger.Judge(chain.Ledger.Assemble([], [], round, 0, proposer), static _ => false));
             var outOfTurn = chain.Ledger.Assemble([], [], round + 1, 0, proposer);
-            Assert.Equal($"its proposer {proposer} is not that of round {round + 1}", chain.Ledger.Validate(outOfTurn, static _ => false));
+            Assert.Equal($"its proposer {proposer} is not that of round {round + 1}", chain.Ledger.Judge(outOfTurn, static _ => false));
         }
     }
 
@@ -142,19 +142,19 @@ public sealed class BlockValidityTests
         var chain = ChainOfTwo();
         var block = chain.Make(Alice.Follow(Bob.Did, 0), Bob.Follow(Alice.Did, 0));
         var verified = 0;
-        Assert.Null(chain.Ledger.Validate(block, Count));
+        Assert.Null(chain.Ledger.Judge(block, Count));
         Assert.Equal(2, verified);
-        Assert.Null(chain.Ledger.Validate(block, Count));
-        Assert.Null(chain.Ledger.Validate(Block.FromBytes(block.ToBytes()), Count));
+        Assert.Null(chain.Ledger.Judge(block, Count));
+        Assert.Null(chain.Ledger.Judge(Block.FromBytes(block.ToBytes()), Count));
         Assert.Equal(2, verified);
 
         TransactionEnvelope[] forged = [block.Transactions[0], block.Transactions[1] with { Signature = block.Transactions[0].Signature }];
-        Assert.Contains("transaction root", chain.Ledger.Validate(block with { Transactions = forged }, Count), StringComparison.Ordinal);
-        Assert.Contains("evidence root", chain.Ledger.Validate(block with { Evidence = [Examples.Evidence] }, Count), StringComparison.Ordinal);
-        Assert.NotNull(chain.Ledger.Validate(block with { ParentCertificate = null }, Count));
+        Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = forged }, Count), StringComparison.Ordinal);
+        Assert.Contains("evidence root", chain.Ledger.Judge(block with { Evidence = [Examples.Evidence] }, Count), StringComparison.Ordinal);
+        Assert.NotNull(chain.Ledger.Judge(block with { ParentCertificate = null }, Count));
         chain.Ledger.Commit(block, TestChain.Certify(block), Count);
         Assert.Equal(2, verified);
-        Assert.NotNull(chain.Ledger.Validate(block, Count));
+        Assert.NotNull(chain.Ledger.Judge(block, Count));
 
         bool Count(TransactionEnvelope envelope)
         {
@@ -178,8 +178,8 @@ public sealed class BlockValidityTests
     {
         var chain = new TestChain(new ChainParameters { MaxBlockTransactions = 2 });
         TransactionEnvelope[] three = [.. Enumerable.Range(0, 3).Select(i => new Person($"{i}").Register())];
-        Assert.Null(chain.Ledger.Validate(chain.Make(three[..2]), static _ => false));
-        Assert.Equal("it has 3 transactions, at most 2 are allowed", chain.Ledger.Validate(chain.Make(three), static _ => false));
+        Assert.Null(chain.Ledger.Judge(chain.Make(three[..2]), static _ => false));
+        Assert.Equal("it has 3 transactions, at most 2 are allowed", chain.Ledger.Judge(chain.Make(three), static _ => false));
     }
 
     [Fact]
@@ -187,9 +187,9 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make(Alice.Follow(Bob.Did, 0), Alice.Follow(Bob.Did, 1));
-        Assert.Contains("transaction root", chain.Ledger.Validate(block with { Transactions = [block.Transactions[1], block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("transaction root", chain.Ledger.Validate(block with { Transactions = [block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("NONCE_GAP", chain.Ledger.Validate(chain.Make(block.Transactions[1], block.Transactions[0]), static _ => false), StringComparison.Ordinal);
+        Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = [block.Transactions[1], block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
+        Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = [block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
+        Assert.Contains("NONCE_GAP", chain.Ledger.Judge(chain.Make(block.Transactions[1], block.Transactions[0]), static _ => false), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -162,7 +162,7 @@ public sealed class EventScanTests : IDisposable
             ChainId = "scanned",
             Height = height,
             Round = 0,
-            Time = 1,
+            TimeMs = 1,
             Proposer = default,
             Parent = default,
             TransactionRoot = default,

@@ -143,7 +143,7 @@ public sealed class EvidenceTests
         var chain = Chain(4);
         Evidence[] many = [.. Enumerable.Range(0, 65).Select(round => V[0].Equivocate(1, (uint)round))];
         Assert.Equal(64, chain.Assemble([], many).Evidence.Count);
-        Assert.Null(chain.Ledger.Validate(chain.Assemble([], many), static _ => false));
+        Assert.Null(chain.Ledger.Judge(chain.Assemble([], many), static _ => false));
         Assert.Contains("at most 64 are allowed", Problem(chain, many), StringComparison.Ordinal);
         Assert.Contains("not in order", Problem(chain, many[1], many[0]), StringComparison.Ordinal);
     }
@@ -155,5 +155,5 @@ public sealed class EvidenceTests
         return chain;
     }
 
-    private static string Problem(TestChain chain, params Evidence[] evidence) => chain.Ledger.Validate(chain.Make(evidence), static _ => false)!;
+    private static string Problem(TestChain chain, params Evidence[] evidence) => chain.Ledger.Judge(chain.Make(evidence), static _ => false)!;
 }

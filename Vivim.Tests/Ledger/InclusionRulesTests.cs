@@ -53,7 +53,7 @@ public sealed class InclusionRulesTests
         Assert.Contains(sentence, refusal?.Message ?? "", StringComparison.Ordinal);
 
         // What may not be included makes a block invalid and is left out of one that is made.
-        var problem = chain.Ledger.Validate(chain.Make(envelope), static _ => true);
+        var problem = chain.Ledger.Judge(chain.Make(envelope), static _ => true);
         Assert.Equal(refusal is null ? null : $"transaction 0 may not be included: {refusal.Code}: {refusal.Message}", problem);
         Assert.Equal(refusal is null ? 1 : 0, chain.Assemble([envelope]).Transactions.Count);
     }
@@ -122,7 +122,7 @@ public sealed class InclusionRulesTests
             var candidates = traffic.Next(chain.NextHeight, most: 30);
             var block = chain.Ledger.Assemble(candidates.Select(TestChain.Decode), traffic.NextEvidence(chain.NextHeight), round: (uint)i, time: time * 1_000_000L, chain.Ledger.Tip.Proposers.Proposer((uint)i));
             traffic.Included(block.Transactions.Select(TestChain.Decode));
-            Assert.Null(chain.Ledger.Validate(block, static _ => false));
+            Assert.Null(chain.Ledger.Judge(block, static _ => false));
             Assert.InRange(block.Transactions.Count, 0, (int)chain.Genesis.Parameters.MaxBlockTransactions);
             chain.Commit(block);
         }
@@ -135,9 +135,9 @@ public sealed class InclusionRulesTests
         chain.Commit(Alice.Register());
         var block = chain.Assemble(Enumerable.Range(0, 500).Select(nonce => Alice.Follow(Alice.Did, (ulong)nonce)));
         Assert.InRange(block.Transactions.Sum(t => t.Size), 65_000, 65_536);
-        Assert.Null(chain.Ledger.Validate(block, static _ => false));
+        Assert.Null(chain.Ledger.Judge(block, static _ => false));
         var over = chain.Make([.. block.Transactions, Alice.Follow(Alice.Did, (ulong)block.Transactions.Count)]);
-        Assert.Contains("at most 65536 are allowed", chain.Ledger.Validate(over, static _ => false), StringComparison.Ordinal);
+        Assert.Contains("at most 65536 are allowed", chain.Ledger.Judge(over, static _ => false), StringComparison.Ordinal);
     }
 
     /// <summary>As many self-follows as may be included at the next height.</summary>

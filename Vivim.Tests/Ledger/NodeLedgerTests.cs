@@ -277,7 +277,7 @@ public sealed class NodeLedgerTests
 
     private static void AssertSame(ChainTip expected, ChainTip actual)
     {
-        Assert.Equal((expected.Height, expected.BlockId, expected.Time, expected.StateRoot, expected.ReceiptRoot, expected.EventRoot), (actual.Height, actual.BlockId, actual.Time, actual.StateRoot, actual.ReceiptRoot, actual.EventRoot));
+        Assert.Equal((expected.Height, expected.BlockId, expected.TimeMs, expected.StateRoot, expected.ReceiptRoot, expected.EventRoot), (actual.Height, actual.BlockId, actual.TimeMs, actual.StateRoot, actual.ReceiptRoot, actual.EventRoot));
         Assert.Equal((expected.ChainId, expected.Certificate?.Hash), (actual.ChainId, actual.Certificate?.Hash));
         Assert.Equal((expected.System.RulesVersion, expected.System.Parameters), (actual.System.RulesVersion, actual.System.Parameters));
         Assert.Equal((expected.LastValidators.Hash, expected.Validators.Hash, expected.NextValidators.Hash), (actual.LastValidators.Hash, actual.Validators.Hash, actual.NextValidators.Hash));

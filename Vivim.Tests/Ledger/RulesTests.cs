@@ -27,7 +27,7 @@ public sealed class RulesTests
             var block = chain.Assemble(candidates, evidence);
             Assert.Equal(expected.Included.Select(t => t.Envelope), block.Transactions);
             Assert.Equal(expected.Proven, block.Evidence);
-            Assert.Null(chain.Ledger.Validate(block, static _ => false));
+            Assert.Null(chain.Ledger.Judge(block, static _ => false));
             var result = chain.Commit(block);
 
             var height = block.Header.Height;
@@ -114,7 +114,7 @@ public sealed class RulesTests
         var result = chain.Commit(alice.Register());
         Assert.Equal(ReceiptCode.Ok, result.Receipts.Single().Code);
         var identity = IdentityRecord.FromBytes(chain.Ledger.State.Get(StateKey.Identity(alice.Did))!);
-        Assert.Equal((alice.Key.PublicKey, 1UL), (identity.SigningKey, identity.RegisteredAt));
+        Assert.Equal((alice.Key.PublicKey, 1UL), (identity.SigningKey, identity.RegistrationHeight));
         Assert.Equal([Person.RotationKeyOf(0).Key], identity.RotationKeys);
         Assert.Equal(alice.Did.Identifier.ToArray(), chain.Ledger.State.Get(StateKey.SigningKey(alice.Key.PublicKey)));
     }

@@ -25,7 +25,7 @@ public sealed class RulesVersionTests
             Assert.Equal(RefusalReason.UnknownAction, pool.Admit(later, sender).Refusal?.Reason);
             Assert.Empty(chain.Assemble([later.Envelope]).Transactions);
             Assert.Contains(
-                "UNKNOWN_ACTION", chain.Ledger.Validate(chain.Make(later.Envelope), static _ => false), StringComparison.Ordinal);
+                "UNKNOWN_ACTION", chain.Ledger.Judge(chain.Make(later.Envelope), static _ => false), StringComparison.Ordinal);
         }
     }
 
@@ -55,7 +55,7 @@ public sealed class RulesVersionTests
         var (next, certificate) = chain.Stored().ElementAt(5);
 
         Assert.Throws<RulesVersionUnknownException>(() => old.Assemble([], [], 0, 0, next.Header.Proposer));
-        Assert.Throws<RulesVersionUnknownException>(() => old.Validate(next, static _ => false));
+        Assert.Throws<RulesVersionUnknownException>(() => old.Judge(next, static _ => false));
         Assert.Throws<RulesVersionUnknownException>(() => old.Commit(next, certificate, static _ => false));
         new NodeLedger(chain.Genesis, blocks, values, Ed25519Scheme.Instance).Commit(next, certificate, static _ => false);
     }
@@ -66,7 +66,7 @@ public sealed class RulesVersionTests
         var chain = Crossing();
         var next = chain.Make() with { ParentCertificate = chain.CertificateOf(chain.Stored().Last().Block, missing: 0) };
         var block = new BlockEffects(chain.Ledger.State, chain.Ledger.Tip, next);
-        Assert.Equal(next.Header.Time, block.Time);
+        Assert.Equal(next.Header.TimeMs, block.TimeMs);
         Assert.Equal(Enumerable.Range(1, 3).Select(i => block.Authorities[i]), block.ParentSigners);
 
         block.Attempt(() =>

@@ -35,19 +35,19 @@ public sealed class LimitsTests
     {
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files, Quick);
-        using var waiting = new V1.Chain.ChainClient(node.Channel).SubscribeEvents(new V1.SubscribeEventsRequest { Follow = true });
+        using var waiting = new V1.Chain.ChainClient(node.Channel).SubscribeEvents(new V1.SubscribeEventsRequest { Watch = true });
         using var submitting = new V1.Chain.ChainClient(node.Channel).SubmitMany();
         // Enough that a stream of them fills what the server takes of an answer.
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).Height > 20);
 
         using var caller = await RawCaller.ConnectAsync(node.Grpc, window: 0);
-        for (var i = 0; i < 50; i++) caller.Call(StreamBlocks, new V1.StreamBlocksRequest { Follow = true });
+        for (var i = 0; i < 50; i++) caller.Call(StreamBlocks, new V1.StreamBlocksRequest { Watch = true });
         await Eventually.Async(async () => await FigureAsync(node, "vivim_calls") >= 50);
         await Eventually.Async(() => Task.FromResult(caller.Resets == 50));
 
         // Answers that fit into what the server takes are over for the service; what nobody takes ends its connection, which has another stream as well.
         using var other = await RawCaller.ConnectAsync(node.Grpc, window: 0);
-        other.Call(SubscribeEvents, new V1.SubscribeEventsRequest { From = "0:0", Types_ = { "UNFOLLOWED" }, Follow = true });
+        other.Call(SubscribeEvents, new V1.SubscribeEventsRequest { From = "0:0", Types_ = { "UNFOLLOWED" }, Watch = true });
         for (var i = 0; i < 50; i++) other.Call(GetStatus, new V1.GetStatusRequest());
         await Eventually.Async(() => Task.FromResult(other.IsClosed));
 
@@ -283,7 +283,7 @@ public sealed class LimitsTests
         await using var node = await NodeProcess.StartAsync(files, $"{Patient}\n limits.max-calls = 64");
         var greedy = Callers.Stranger(1);
         using var streams = await RawCaller.ConnectAsync(node.Grpc, window: 65_535, greedy);
-        for (var i = 0; i < 64; i++) streams.Call(SubscribeEvents, new V1.SubscribeEventsRequest { Follow = true });
+        for (var i = 0; i < 64; i++) streams.Call(SubscribeEvents, new V1.SubscribeEventsRequest { Watch = true });
         await Eventually.Async(() => Task.FromResult(streams.Ended > 0));
 
         using var limited = new HttpClient(Callers.From(greedy)) { BaseAddress = node.Http };

@@ -66,7 +66,7 @@ public sealed class CallerTokenTests
         Assert.Equal("TOKEN_WRONG_CHAIN", refusal.Code);
         Assert.Equal("TOKEN_BAD_SIGNATURE", RefusalOf((Token with { Node = "another" }).ToText(), Now)?.Code);
         Assert.Equal("TOKEN_BAD_SIGNATURE", RefusalOf((Token with { Caller = Examples.Bob.KeyDid }).ToText(), Now)?.Code);
-        Assert.Equal("TOKEN_BAD_SIGNATURE", RefusalOf((Token with { ExpiresAt = Token.ExpiresAt + 1 }).ToText(), Now)?.Code);
+        Assert.Equal("TOKEN_BAD_SIGNATURE", RefusalOf((Token with { ExpiresAtMs = Token.ExpiresAtMs + 1 }).ToText(), Now)?.Code);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class CallerTokenTests
         Assert.Throws<ArgumentOutOfRangeException>(() => CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, CallerToken.MaxLifetime + TimeSpan.FromMilliseconds(1)));
         Assert.Throws<ArgumentOutOfRangeException>(() => CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.Zero));
         foreach (var (issuedAt, expiresAt) in ((long, long)[])[(Now, Now + 300_001), (Now, Now), (Now, Now - 1), (-1, 1), (0, long.MaxValue), (long.MinValue, long.MaxValue), (long.MaxValue, long.MinValue)])
-            Assert.Equal(TokenRefusalReason.Malformed, RefusalOf((Token with { IssuedAt = issuedAt, ExpiresAt = expiresAt }).ToText(), Now)?.Reason);
+            Assert.Equal(TokenRefusalReason.Malformed, RefusalOf((Token with { IssuedAtMs = issuedAt, ExpiresAtMs = expiresAt }).ToText(), Now)?.Reason);
     }
 
     [Fact]

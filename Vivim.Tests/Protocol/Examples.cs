@@ -53,7 +53,7 @@ internal static class Examples
         ChainId = TestChain.ChainId,
         Height = 5,
         Round = 1,
-        Time = TestChain.GenesisTime,
+        TimeMs = TestChain.GenesisTime,
         Parent = Hash256.Of("parent"u8),
         TransactionRoot = Block.TransactionRootOf([Registration, Follow]),
         ValidatorSetHash = Validators.Hash,

@@ -210,7 +210,7 @@ public sealed class SafetyOracleTests
             ChainId = ChainId,
             Height = height,
             Round = 0,
-            Time = time,
+            TimeMs = time,
             Parent = parent,
             TransactionRoot = MerkleRoot.Of([.. transactions.Select(t => Encoded(t.Encode))]),
             ValidatorSetHash = members,

@@ -44,7 +44,7 @@ public sealed class ChainWorkerTests : ActorTests
         await HostPool();
         await HostWorkers([]);
         var partition = PoolPartitions.Of(Did.OfKey(person.PublicKey));
-        var worker = $"txpool-{partition}";
+        var worker = $"pool-{partition}";
         await Running(worker);
         var (former, other) = (await Life(pool, $"{partition}"), await Life(pool, $"{(partition + 1) % 8}"));
         Sys.EventStream.Subscribe(TestActor, typeof(SupervisionRecorded));
@@ -77,7 +77,7 @@ public sealed class ChainWorkerTests : ActorTests
         await HostWorkers(keys);
         await Running("validator-1");
         var key = keys[0].PublicKey.ToString();
-        var entities = new (string Worker, string Region, string Entity)[] { ("txpool-7", "pool", "7"), ("blockmaker-1", "block-makers", key), ("validator-1", "validators", key) };
+        var entities = new (string Worker, string Region, string Entity)[] { ("pool-7", "pool", "7"), ("block-maker-1", "block-makers", key), ("validator-1", "validators", key) };
         var former = await Task.WhenAll(entities.Select(entity => Life(RegionOf(entity.Region), entity.Entity)));
         Assert.Equal(3, former.Distinct().Count());
         Sys.EventStream.Subscribe(TestActor, typeof(SupervisionRecorded));
@@ -87,7 +87,7 @@ public sealed class ChainWorkerTests : ActorTests
         {
             var told = await Told(SupervisionKind.Restarted, $"/system/sharding/{region}/{entity}/{entity}");
             Assert.Equal(("CrashedOnPurposeException", "crashed on purpose by op"), (told.Cause.Type, told.Cause.Message));
-            await Eventually.Async(async () => await Report(worker) is { State: WorkerState.Running, Metrics.Restarts: 1, Health.Status: HealthStatus.Healthy });
+            await Eventually.Async(async () => await Report(worker) is { State: WorkerState.Running, Metrics.Crashes: 1, Health.Status: HealthStatus.Healthy });
         }
 
         var height = await Ledger.Read(ledger => ledger.Tip.Height);
@@ -95,7 +95,7 @@ public sealed class ChainWorkerTests : ActorTests
         var lives = await Task.WhenAll(entities.Select(entity => Life(RegionOf(entity.Region), entity.Entity)));
         Assert.Empty(lives.Intersect(former));
         Assert.Matches("^did:key:z6Mk[^:]+: height [0-9]+, round [0-9]+, ", (await Report("validator-1")).Health.Message);
-        Assert.Matches("^proposed height [0-9]+, round 0, with 0 transactions$", (await Report("blockmaker-1")).Health.Message);
+        Assert.Matches("^proposed height [0-9]+, round 0, with 0 transactions$", (await Report("block-maker-1")).Health.Message);
     }
 
     [Fact]
@@ -106,11 +106,11 @@ public sealed class ChainWorkerTests : ActorTests
         await HostWorkers(keys);
         await Running("validator-1");
         var key = keys[0].PublicKey.ToString();
-        foreach (var (worker, region) in new[] { ("blockmaker-1", "block-makers"), ("validator-1", "validators") })
+        foreach (var (worker, region) in new[] { ("block-maker-1", "block-makers"), ("validator-1", "validators") })
         {
             var former = await Life(RegionOf(region), key);
             await workers.Ask<WorkerReport>(new RestartWorker(worker, "op"), Patience);
-            await Eventually.Async(async () => await Report(worker) is { Epoch: 2, State: WorkerState.Running });
+            await Eventually.Async(async () => await Report(worker) is { Incarnation: 2, State: WorkerState.Running });
             Assert.NotEqual(former, await Life(RegionOf(region), key));
         }
 
@@ -179,7 +179,7 @@ public sealed class ChainWorkerTests : ActorTests
 
     private IActorRef RegionOf(string name) => ClusterSharding.Get(Sys).ShardRegion(name);
 
-    private static async Task<string> Life(IActorRef region, string entity) => (await region.Ask<EntityStatus>(new CheckEntity(entity), Patience)).Life;
+    private static async Task<string> Life(IActorRef region, string entity) => (await region.Ask<EntityStatus>(new CheckEntity(entity), Patience)).Incarnation;
 
     private async Task<SupervisionEvent> Told(SupervisionKind kind, string path)
     {

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Workers;
 /// <summary>How many workers a type has, and which takes a task.</summary>
 public sealed class ScaleCoreTests
 {
-    private static readonly ScaleLimits Limits = new(2, 5) { GrowAfter = 3, ShrinkAfter = 4 };
+    private static readonly ScaleLimits Limits = new(2, 5) { GrowAfterSamples = 3, ShrinkAfterSamples = 4 };
 
     /// <summary>The values of an independent implementation, github.com/dgryski/go-jump.</summary>
     [Theory]
@@ -67,7 +67,7 @@ public sealed class ScaleCoreTests
                 var load = Math.Clamp(tendency + ((random.NextDouble() - 0.5) / 2), 0, 1);
                 (above, below) = (load > 0.8 ? above + 1 : 0, load < 0.2 ? below + 1 : 0);
                 next = core.Judge(load, now);
-                var expected = before.IsPinned ? 0 : above >= 3 && before.Count < 5 ? 1 : below >= 4 && before.Count > 2 ? -1 : 0;
+                var expected = before.IsFixed ? 0 : above >= 3 && before.Count < 5 ? 1 : below >= 4 && before.Count > 2 ? -1 : 0;
                 Assert.Equal(expected, next is null ? 0 : next.Count - before.Count);
             }
 

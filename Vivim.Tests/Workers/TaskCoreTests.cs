@@ -14,39 +14,39 @@ public sealed class TaskCoreTests
     [Fact]
     public void A_task_is_intended_started_and_done_and_taken_once()
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
-        Assert.Equal(TaskRefusal.None, life.Submit("t", "charge", 0).Refusal);
-        Assert.Empty(life.Core.Submit("t", "charge", "", 0, 1).Events);
-        Assert.Equal(TaskRefusal.IdTaken, life.Core.Submit("t", "store", "", 0, 1).Refusal);
-        var started = life.Next(5)!;
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
+        Assert.Equal(TaskRefusal.None, worker.Submit("t", "charge", 0).Refusal);
+        Assert.Empty(worker.Core.Submit("t", "charge", "", 0, 1).Events);
+        Assert.Equal(TaskRefusal.IdTaken, worker.Core.Submit("t", "store", "", 0, 1).Refusal);
+        var started = worker.Next(5)!;
         Assert.Equal(new TaskLease("node-1", 1, 10_005), started.Lease);
-        Assert.Null(life.Next(6));
-        life.Finish(started, AttemptEnd.Succeeded, 7);
-        Assert.Equal((TaskPhase.Done, 7L, 1), (life.Task("t").Phase, life.Task("t").EndedAt, life.Task("t").Attempts));
-        Assert.Empty(life.Core.Submit("t", "charge", "", 0, 8).Events);
-        Assert.Equal("w/t", life.Core.KeyOf(life.Task("t")));
+        Assert.Null(worker.Next(6));
+        worker.Finish(started, AttemptEnd.Succeeded, 7);
+        Assert.Equal((TaskPhase.Done, 7L, 1), (worker.Task("t").Phase, worker.Task("t").EndedAtMs, worker.Task("t").Attempts));
+        Assert.Empty(worker.Core.Submit("t", "charge", "", 0, 8).Events);
+        Assert.Equal("w/t", worker.Core.KeyOf(worker.Task("t")));
     }
 
     [Fact]
     public void What_has_failed_without_effect_is_tried_again_after_a_pause_and_given_up_in_the_end()
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
-        life.Submit("t", "charge", 0);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
+        worker.Submit("t", "charge", 0);
         foreach (var (at, due) in new[] { (0L, 1_000L), (1_000L, 3_000L) })
         {
-            life.Finish(life.Next(at)!, AttemptEnd.NothingDone, at);
-            Assert.Equal((TaskPhase.Intended, due), (life.Task("t").Phase, life.Core.WakeAt()));
-            Assert.Null(life.Next(due - 1));
+            worker.Finish(worker.Next(at)!, AttemptEnd.NothingDone, at);
+            Assert.Equal((TaskPhase.Intended, due), (worker.Task("t").Phase, worker.Core.WakeAt()));
+            Assert.Null(worker.Next(due - 1));
         }
 
-        life.Finish(life.Next(3_000)!, AttemptEnd.NothingDone, 3_000);
-        Assert.Equal((TaskPhase.Failed, 3), (life.Task("t").Phase, life.Task("t").Attempts));
-        Assert.Equal(1UL, life.Core.Book.Failed);
-        life.Keep(life.Core.Resolve("t", TaskDecision.Again, "op", 4_000).Events);
-        life.Finish(life.Next(4_000)!, AttemptEnd.Succeeded, 4_000);
-        Assert.Equal(TaskPhase.Done, life.Task("t").Phase);
+        worker.Finish(worker.Next(3_000)!, AttemptEnd.NothingDone, 3_000);
+        Assert.Equal((TaskPhase.Failed, 3), (worker.Task("t").Phase, worker.Task("t").Attempts));
+        Assert.Equal(1UL, worker.Core.Book.Failed);
+        worker.Keep(worker.Core.Resolve("t", TaskDecision.Again, "op", 4_000).Events);
+        worker.Finish(worker.Next(4_000)!, AttemptEnd.Succeeded, 4_000);
+        Assert.Equal(TaskPhase.Done, worker.Task("t").Phase);
     }
 
     [Theory]
@@ -54,35 +54,35 @@ public sealed class TaskCoreTests
     [InlineData(TaskDecision.Again, TaskPhase.Intended)]
     public void What_may_have_had_its_effect_waits_for_a_decision_unless_it_can_be_done_again(TaskDecision decision, TaskPhase then)
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
-        life.Submit("a", "store", 0);
-        life.Finish(life.Next(0)!, AttemptEnd.Unknown, 0);
-        Assert.Equal(TaskPhase.Intended, life.Task("a").Phase);
-        life.Submit("b", "charge", 0);
-        life.Finish(life.Next(0)!, AttemptEnd.Unknown, 0);
-        Assert.Equal(TaskPhase.InDoubt, life.Task("b").Phase);
-        for (long now = 0; now < 100 * Minute; now += Minute) Assert.NotEqual("b", life.Next(now)?.Id);
-        Assert.Equal(TaskRefusal.NotInDoubt, life.Core.Resolve("a", decision, "op", 1).Refusal);
-        Assert.Equal(TaskRefusal.UnknownTask, life.Core.Resolve("x", decision, "op", 1).Refusal);
-        life.Keep(life.Core.Resolve("b", decision, "op", 1).Events);
-        Assert.Equal(then, life.Task("b").Phase);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
+        worker.Submit("a", "store", 0);
+        worker.Finish(worker.Next(0)!, AttemptEnd.Unknown, 0);
+        Assert.Equal(TaskPhase.Intended, worker.Task("a").Phase);
+        worker.Submit("b", "charge", 0);
+        worker.Finish(worker.Next(0)!, AttemptEnd.Unknown, 0);
+        Assert.Equal(TaskPhase.InDoubt, worker.Task("b").Phase);
+        for (long now = 0; now < 100 * Minute; now += Minute) Assert.NotEqual("b", worker.Next(now)?.Id);
+        Assert.Equal(TaskRefusal.NotInDoubt, worker.Core.Resolve("a", decision, "op", 1).Refusal);
+        Assert.Equal(TaskRefusal.UnknownTask, worker.Core.Resolve("x", decision, "op", 1).Refusal);
+        worker.Keep(worker.Core.Resolve("b", decision, "op", 1).Events);
+        Assert.Equal(then, worker.Task("b").Phase);
     }
 
     [Fact]
     public void The_next_life_takes_over_what_can_be_done_again_at_once_on_the_same_node_and_after_the_lease_on_another()
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
-        life.Submit("t", "store", 0);
-        var first = life.Next(0)!;
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
+        worker.Submit("t", "store", 0);
+        var first = worker.Next(0)!;
 
-        var same = life.Crash();
+        var same = worker.Crash();
         same.Begin("node-1", 1);
         var second = same.Next(1)!;
-        Assert.Equal((2, 2UL), (second.Attempts, second.Lease!.Epoch));
+        Assert.Equal((2, 2UL), (second.Attempts, second.Lease!.Incarnation));
         // The first life's answer comes late: it changes nothing.
-        Assert.Null(same.Core.Finish("t", first.Lease!.Epoch, AttemptEnd.Succeeded, "", 2, 0));
+        Assert.Null(same.Core.Finish("t", first.Lease!.Incarnation, AttemptEnd.Succeeded, "", 2, 0));
 
         var other = same.Crash();
         other.Begin("node-2", 2);
@@ -100,16 +100,16 @@ public sealed class TaskCoreTests
     [Fact]
     public void The_queue_is_bounded_in_number_and_bytes_and_says_so()
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
-        for (var i = 0; i < 5; i++) Assert.Equal(TaskRefusal.None, life.Submit($"t{i}", "store", 0).Refusal);
-        var full = life.Submit("t5", "store", 0);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
+        for (var i = 0; i < 5; i++) Assert.Equal(TaskRefusal.None, worker.Submit($"t{i}", "store", 0).Refusal);
+        var full = worker.Submit("t5", "store", 0);
         Assert.Equal(TaskRefusal.QueueFull, full.Refusal);
         Assert.Contains("5 open tasks", full.Message, StringComparison.Ordinal);
-        life.Finish(life.Next(0)!, AttemptEnd.Succeeded, 0);
-        Assert.Equal(TaskRefusal.None, life.Submit("t5", "store", 0).Refusal);
+        worker.Finish(worker.Next(0)!, AttemptEnd.Succeeded, 0);
+        Assert.Equal(TaskRefusal.None, worker.Submit("t5", "store", 0).Refusal);
 
-        var small = new Life(Limits with { MaxBytes = 20_000 });
+        var small = new JournaledCore(Limits with { MaxBytes = 20_000 });
         small.Begin("node-1", 0);
         small.Keep(small.Core.Submit("a", "store", new string('x', 10_000), 0, 0).Events);
         Assert.Equal(TaskRefusal.QueueFull, small.Core.Submit("b", "store", new string('x', 10_000), 0, 0).Refusal);
@@ -121,19 +121,19 @@ public sealed class TaskCoreTests
     [Fact]
     public void What_is_over_is_kept_up_to_a_number()
     {
-        var life = new Life();
-        life.Begin("node-1", 0);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0);
         for (var i = 0; i < TaskBook.History + 50; i++)
         {
-            life.Submit($"t{i}", "store", i);
-            life.Finish(life.Next(i)!, AttemptEnd.Succeeded, i);
+            worker.Submit($"t{i}", "store", i);
+            worker.Finish(worker.Next(i)!, AttemptEnd.Succeeded, i);
         }
 
-        Assert.Equal(TaskBook.History, life.Core.Book.Over.Count);
-        Assert.Equal((ulong)TaskBook.History + 50, life.Core.Book.Done);
+        Assert.Equal(TaskBook.History, worker.Core.Book.Over.Count);
+        Assert.Equal((ulong)TaskBook.History + 50, worker.Core.Book.Done);
         // As journals of earlier versions have it.
-        life.Keep([new TasksForgotten(100)]);
-        Assert.Equal(TaskBook.History - 50, life.Core.Book.Over.Count);
+        worker.Keep([new TasksForgotten(100)]);
+        Assert.Equal(TaskBook.History - 50, worker.Core.Book.Over.Count);
     }
 
     [Fact]
@@ -141,24 +141,24 @@ public sealed class TaskCoreTests
     {
         const long day = 24 * 60 * Minute;
         var schedule = new Schedule("tidy", "store", "", new IntervalTimes(10 * Minute), MissedRuns.RunOnce);
-        var life = new Life();
-        life.Begin("node-1", 0, schedule);
-        life.Due(day);
-        life.Finish(life.Next(day)!, AttemptEnd.Succeeded, day);
-        life.Keep(life.Core.Submit("submitted", "store", "", day, day).Events);
-        life.Keep(life.Core.Submit("later", "store", "", 2 * day, day).Events);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0, schedule);
+        worker.Due(day);
+        worker.Finish(worker.Next(day)!, AttemptEnd.Succeeded, day);
+        worker.Keep(worker.Core.Submit("submitted", "store", "", day, day).Events);
+        worker.Keep(worker.Core.Submit("later", "store", "", 2 * day, day).Events);
 
         // Set right, to a quarter past.
         var now = 15 * Minute;
-        life.Due(now);
-        var failed = life.Next(now)!;
+        worker.Due(now);
+        var failed = worker.Next(now)!;
         Assert.Equal("submitted", failed.Id);
-        life.Finish(failed, AttemptEnd.NothingDone, day);
-        Assert.Equal("submitted", life.Next(now)!.Id);
-        life.Due(now + 10 * Minute);
-        Assert.Contains(life.Core.Book.Open, task => task.Id == $"tidy@{25 * Minute}");
+        worker.Finish(failed, AttemptEnd.NothingDone, day);
+        Assert.Equal("submitted", worker.Next(now)!.Id);
+        worker.Due(now + 10 * Minute);
+        Assert.Contains(worker.Core.Book.Open, task => task.Id == $"tidy@{25 * Minute}");
 
-        var other = life.Crash();
+        var other = worker.Crash();
         other.Begin("node-2", day, schedule);
         var taken = other.Next(day)!;
         var next = other.Crash();
@@ -172,17 +172,17 @@ public sealed class TaskCoreTests
     {
         var schedule = new Schedule("nightly", "charge", "", new CronTimes("0 4 * * *"), MissedRuns.RunOnce);
         var (three, four) = (3 * 60 * Minute, 4 * 60 * Minute);
-        var life = new Life();
-        life.Begin("node-1", 0, schedule);
-        life.Due(four);
-        life.Finish(life.Next(four)!, AttemptEnd.Succeeded, four);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0, schedule);
+        worker.Due(four);
+        worker.Finish(worker.Next(four)!, AttemptEnd.Succeeded, four);
 
-        life.Due(three);
-        life.Due(four);
+        worker.Due(three);
+        worker.Due(four);
 
-        Assert.Empty(life.Core.Book.Open);
-        Assert.Equal(four, Assert.Single(life.Core.Book.Schedules).Last);
-        Assert.Equal(1UL, life.Core.Book.Done);
+        Assert.Empty(worker.Core.Book.Open);
+        Assert.Equal(four, Assert.Single(worker.Core.Book.Schedules).LastMs);
+        Assert.Equal(1UL, worker.Core.Book.Done);
     }
 
     [Theory]
@@ -191,14 +191,14 @@ public sealed class TaskCoreTests
     public void Runs_that_nobody_was_there_for_are_done_once_or_left_out(MissedRuns missed, int late)
     {
         var schedule = new Schedule("tidy", "store", "", new IntervalTimes(10 * Minute), missed);
-        var life = new Life();
-        life.Begin("node-1", 0, schedule);
-        Assert.Empty(life.Core.Due(10 * Minute - 1));
-        life.Due(10 * Minute + 5);
-        Assert.Equal("tidy@600000", Assert.Single(life.Core.Book.Open).Id);
-        life.Finish(life.Next(10 * Minute + 5)!, AttemptEnd.Succeeded, 10 * Minute + 6);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0, schedule);
+        Assert.Empty(worker.Core.Due(10 * Minute - 1));
+        worker.Due(10 * Minute + 5);
+        Assert.Equal("tidy@600000", Assert.Single(worker.Core.Book.Open).Id);
+        worker.Finish(worker.Next(10 * Minute + 5)!, AttemptEnd.Succeeded, 10 * Minute + 6);
 
-        var next = life.Crash();
+        var next = worker.Crash();
         var now = 55 * Minute;
         next.Begin("node-1", now, schedule);
         next.Due(now);
@@ -216,22 +216,22 @@ public sealed class TaskCoreTests
     public void A_run_waits_for_the_one_before_and_a_changed_or_dropped_schedule_is_journalled()
     {
         var schedule = new Schedule("tidy", "charge", "", new IntervalTimes(Minute), MissedRuns.RunOnce);
-        var life = new Life();
-        life.Begin("node-1", 0, schedule);
-        life.Due(Minute);
-        var first = life.Next(Minute)!;
-        life.Due(5 * Minute);
-        Assert.Single(life.Core.Book.Open);
-        life.Finish(first, AttemptEnd.Unknown, 5 * Minute);
+        var worker = new JournaledCore();
+        worker.Begin("node-1", 0, schedule);
+        worker.Due(Minute);
+        var first = worker.Next(Minute)!;
+        worker.Due(5 * Minute);
+        Assert.Single(worker.Core.Book.Open);
+        worker.Finish(first, AttemptEnd.Unknown, 5 * Minute);
         // In doubt: its schedule waits for the operator too.
-        Assert.Empty(life.Core.Due(6 * Minute));
-        life.Keep(life.Core.Resolve(first.Id, TaskDecision.Done, "op", 6 * Minute).Events);
-        life.Due(6 * Minute);
-        Assert.Equal("tidy@360000", Assert.Single(life.Core.Book.Open).Id);
+        Assert.Empty(worker.Core.Due(6 * Minute));
+        worker.Keep(worker.Core.Resolve(first.Id, TaskDecision.Done, "op", 6 * Minute).Events);
+        worker.Due(6 * Minute);
+        Assert.Equal("tidy@360000", Assert.Single(worker.Core.Book.Open).Id);
 
-        var changed = life.Crash();
+        var changed = worker.Crash();
         changed.Begin("node-1", 7 * Minute, schedule with { When = new CronTimes("0 4 * * *") });
-        Assert.Equal(("cron 0 4 * * *", 7 * Minute), (Assert.Single(changed.Core.Book.Schedules).Schedule.When.Text, Assert.Single(changed.Core.Book.Schedules).Last));
+        Assert.Equal(("cron 0 4 * * *", 7 * Minute), (Assert.Single(changed.Core.Book.Schedules).Schedule.When.Text, Assert.Single(changed.Core.Book.Schedules).LastMs));
         var dropped = changed.Crash();
         dropped.Begin("node-1", 8 * Minute);
         Assert.Empty(dropped.Core.Book.Schedules);
@@ -263,7 +263,7 @@ public sealed class TaskCoreTests
     }
 
     /// <summary>One life over a journal that outlasts it.</summary>
-    private sealed class Life(TaskLimits? limits = null, List<ITaskEvent>? journal = null)
+    private sealed class JournaledCore(TaskLimits? limits = null, List<ITaskEvent>? journal = null)
     {
         private readonly List<ITaskEvent> journal = journal ?? [];
 
@@ -289,7 +289,7 @@ public sealed class TaskCoreTests
 
         public void Finish(WorkerTask started, AttemptEnd end, long now)
         {
-            if (Core.Finish(started.Id, started.Lease!.Epoch, end, "", now, 0) is { } ended) Keep([ended]);
+            if (Core.Finish(started.Id, started.Lease!.Incarnation, end, "", now, 0) is { } ended) Keep([ended]);
         }
 
         public WorkerTask Task(string id) => Core.Book.Find(id)!;
@@ -304,7 +304,7 @@ public sealed class TaskCoreTests
         }
 
         /// <summary>What is left after a crash; sometimes the journal has been compacted before.</summary>
-        public Life Crash(bool compacted = false) => new(limits, compacted ? [new TaskBookSaved(Core.Book.State)] : [.. journal]);
+        public JournaledCore Crash(bool compacted = false) => new(limits, compacted ? [new TaskBookSaved(Core.Book.State)] : [.. journal]);
 
         private static TaskCore Recovered(TaskLimits limits, List<ITaskEvent> journal)
         {
@@ -320,12 +320,12 @@ public sealed class TaskCoreTests
         private readonly Dictionary<string, int> effects = new(StringComparer.Ordinal);
         private readonly Dictionary<string, int> allowed = new(StringComparer.Ordinal);
         private readonly HashSet<string> taken = new(StringComparer.Ordinal);
-        private Life life = new();
+        private JournaledCore worker = new();
         private long now;
 
         public void Run()
         {
-            life.Begin(Node(), now);
+            worker.Begin(Node(), now);
             for (var i = 0; i < 60; i++)
             {
                 now += random.Next(15_000);
@@ -347,10 +347,10 @@ public sealed class TaskCoreTests
             }
 
             for (var i = 0; i < 200; i++, now += 30_000) Work(canDie: false);
-            Assert.All(life.Core.Book.Open, task => Assert.Equal(TaskPhase.InDoubt, task.Phase));
-            Assert.All(taken, id => Assert.NotNull(life.Core.Book.Find(id)));
-            Assert.All(life.Core.Book.Over.Where(task => task.Phase == TaskPhase.Done && !task.Outcome.StartsWith("done, says", StringComparison.Ordinal)), task => Assert.True(effects.GetValueOrDefault(task.Id) > 0));
-            Assert.All(effects.Where(effect => !life.Task(effect.Key).IsIdempotent), effect => Assert.InRange(effect.Value, 1, 1 + allowed.GetValueOrDefault(effect.Key)));
+            Assert.All(worker.Core.Book.Open, task => Assert.Equal(TaskPhase.InDoubt, task.Phase));
+            Assert.All(taken, id => Assert.NotNull(worker.Core.Book.Find(id)));
+            Assert.All(worker.Core.Book.Over.Where(task => task.Phase == TaskPhase.Done && !task.Outcome.StartsWith("done, says", StringComparison.Ordinal)), task => Assert.True(effects.GetValueOrDefault(task.Id) > 0));
+            Assert.All(effects.Where(effect => !worker.Task(effect.Key).IsIdempotent), effect => Assert.InRange(effect.Value, 1, 1 + allowed.GetValueOrDefault(effect.Key)));
         }
 
         private string Node() => $"node-{random.Next(2)}";
@@ -358,28 +358,28 @@ public sealed class TaskCoreTests
         private void Submit()
         {
             var id = $"t{random.Next(12)}";
-            if (life.Submit(id, random.Next(2) == 0 ? "store" : "charge", now).Refusal == TaskRefusal.None) taken.Add(id);
+            if (worker.Submit(id, random.Next(2) == 0 ? "store" : "charge", now).Refusal == TaskRefusal.None) taken.Add(id);
         }
 
         private void Crash()
         {
-            life = life.Crash(compacted: random.Next(3) == 0);
-            life.Begin(Node(), now);
+            worker = worker.Crash(compacted: random.Next(3) == 0);
+            worker.Begin(Node(), now);
         }
 
         private void Decide()
         {
-            foreach (var task in life.Core.Book.Open.Where(task => task.Phase == TaskPhase.InDoubt).ToList())
+            foreach (var task in worker.Core.Book.Open.Where(task => task.Phase == TaskPhase.InDoubt).ToList())
             {
                 var again = random.Next(2) == 0;
                 if (again) allowed[task.Id] = allowed.GetValueOrDefault(task.Id) + 1;
-                life.Keep(life.Core.Resolve(task.Id, again ? TaskDecision.Again : TaskDecision.Done, "op", now).Events);
+                worker.Keep(worker.Core.Resolve(task.Id, again ? TaskDecision.Again : TaskDecision.Done, "op", now).Events);
             }
         }
 
         private void Work(bool canDie)
         {
-            if (life.Next(now) is not { Phase: TaskPhase.Started } started) return;
+            if (worker.Next(now) is not { Phase: TaskPhase.Started } started) return;
             if (canDie && random.Next(6) == 0)
             {
                 Crash();
@@ -389,7 +389,7 @@ public sealed class TaskCoreTests
             var end = canDie ? (AttemptEnd)random.Next(3) : AttemptEnd.Succeeded;
             if (end == AttemptEnd.Succeeded || (end == AttemptEnd.Unknown && random.Next(2) == 0)) effects[started.Id] = effects.GetValueOrDefault(started.Id) + 1;
             if (canDie && random.Next(6) == 0) Crash();
-            else life.Finish(started, end, now);
+            else worker.Finish(started, end, now);
         }
     }
 }

@@ -145,7 +145,7 @@ public sealed class WorkerActorTests : ActorTests
         Assert.Equal(
             [WorkerState.Starting, WorkerState.Running, WorkerState.Stopping, WorkerState.Stopped, WorkerState.Starting, WorkerState.Running],
             report.Changes.Select(change => change.To));
-        Assert.Equal((2UL, 0UL, 1), (report.Epoch, report.Metrics.Restarts, effects.Stops));
+        Assert.Equal((2UL, 0UL, 1), (report.Incarnation, report.Metrics.Crashes, effects.Stops));
     }
 
     [Fact]
@@ -155,9 +155,9 @@ public sealed class WorkerActorTests : ActorTests
         await Running("test-0");
         Sys.EventStream.Subscribe(TestActor, typeof(WorkerStateChanged));
         region.Tell(new KillWorker("test-0"));
-        await Eventually.Async(async () => (await Report("test-0")).Epoch == 2);
+        await Eventually.Async(async () => (await Report("test-0")).Incarnation == 2);
         foreach (var state in (WorkerState[])[WorkerState.Failed, WorkerState.Restarting, WorkerState.Running]) Assert.Equal(state, (await ExpectMsgAsync<WorkerStateChanged>(Patience)).Change.To);
-        Assert.Equal(1UL, (await Report("test-0")).Metrics.Restarts);
+        Assert.Equal(1UL, (await Report("test-0")).Metrics.Crashes);
 
         effects.Last!.BreakNow("its connection is gone");
         foreach (var state in (WorkerState[])[WorkerState.Failed, WorkerState.Restarting, WorkerState.Running])
@@ -167,7 +167,7 @@ public sealed class WorkerActorTests : ActorTests
             if (state == WorkerState.Failed) Assert.Equal("its connection is gone", change.Cause);
         }
 
-        Assert.Equal(2UL, (await Report("test-0")).Metrics.Restarts);
+        Assert.Equal(2UL, (await Report("test-0")).Metrics.Crashes);
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public sealed class WorkerActorTests : ActorTests
     [Fact]
     public async Task A_worker_keeps_to_its_share_of_the_processor()
     {
-        Host(new WorkerType(Template with { MaxCpu = 1 }, 1, _ => new ScriptedWorker(effects)));
+        Host(new WorkerType(Template with { MaxCpuPercent = 1 }, 1, _ => new ScriptedWorker(effects)));
         var starts = new List<DateTimeOffset>();
         effects.Job = async (_, _) =>
         {
@@ -252,7 +252,7 @@ public sealed class WorkerActorTests : ActorTests
         await Eventually.Async(async () => (await Report("test-0")).Metrics.Done == 150);
         await Eventually.Async(() => Task.FromResult(Rows("tasks-test-0") < 300));
         region.Tell(new KillWorker("test-0"));
-        await Eventually.Async(async () => (await Report("test-0")).Epoch == 2);
+        await Eventually.Async(async () => (await Report("test-0")).Incarnation == 2);
         Assert.Equal(150UL, (await Report("test-0")).Metrics.Done);
         var list = await region.Ask<TaskList>(new ListTasks("test-0", TaskPhase.Done, "t099", 20), Patience);
         Assert.Equal(("t100", 20, true), (list.Tasks[0].Id, list.Tasks.Count, list.More));
@@ -285,7 +285,7 @@ public sealed class WorkerActorTests : ActorTests
         await ExpectTerminatedAsync(actor, Patience);
         await Running("test-0");
         var report = await Report("test-0");
-        Assert.Equal((2UL, 0UL, 1UL), (report.Epoch, report.Metrics.Restarts, report.Metrics.Done));
+        Assert.Equal((2UL, 0UL, 1UL), (report.Incarnation, report.Metrics.Crashes, report.Metrics.Done));
     }
 
     [Fact]
@@ -293,7 +293,7 @@ public sealed class WorkerActorTests : ActorTests
     {
         effects.Launching = () => new TaskCompletionSource().Task.WaitAsync(effects.Launch);
         Host(1);
-        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Starting, Epoch: 1 } && effects.Launch.CanBeCanceled);
+        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Starting, Incarnation: 1 } && effects.Launch.CanBeCanceled);
         var actor = await Sys.ActorSelection(region.Path / "test-0").ResolveOne(Patience);
         await WatchAsync(actor);
         actor.Tell(new LeaveWorker());
@@ -301,7 +301,7 @@ public sealed class WorkerActorTests : ActorTests
         await ExpectTerminatedAsync(actor, settings.LeaveLimit / 2);
         effects.Launching = static () => Task.CompletedTask;
         await Running("test-0");
-        Assert.Equal((2UL, 0UL), ((await Report("test-0")).Epoch, (await Report("test-0")).Metrics.Restarts));
+        Assert.Equal((2UL, 0UL), ((await Report("test-0")).Incarnation, (await Report("test-0")).Metrics.Crashes));
     }
 
     [Theory]
@@ -312,12 +312,12 @@ public sealed class WorkerActorTests : ActorTests
         Host(1);
         await Running("test-0");
         effects.Last!.BreakNow("its connection is gone");
-        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Epoch: 2 });
+        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Incarnation: 2 });
         Assert.Empty(effects.Renewals);
 
         effects.Renewing = () => fails ? throw new TimeoutException("it does not begin anew") : Task.CompletedTask;
         await region.Ask<WorkerReport>(new RestartWorker("test-0", "op"), Patience);
-        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Epoch: 3 });
+        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Incarnation: 3 });
         Assert.Equal(["op"], effects.Renewals);
         var causes = (await Report("test-0")).Changes.Where(change => change.To == WorkerState.Failed).Select(change => change.Cause);
         Assert.Equal(fails ? ["its connection is gone", "it does not begin anew"] : ["its connection is gone"], causes);

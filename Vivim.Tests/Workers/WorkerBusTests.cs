@@ -47,7 +47,7 @@ public sealed class BusCluster : IAsyncLifetime
 [Collection(ActorTests.Collection)]
 public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluster>
 {
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(20);
 
     [Fact]
     public async Task What_is_published_reaches_every_node_and_no_longer_who_has_gone()
@@ -108,10 +108,10 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
             return default;
         });
         var question = RequestWhenUp(cluster.Buses[0], Message("ask-1", "slow-1") with { TimeToLive = TimeSpan.FromMinutes(30) });
-        await begun.Task.WaitAsync(Life);
+        await begun.Task.WaitAsync(TimeToLive);
         worker.Dispose();
 
-        var failure = await Assert.ThrowsAsync<WorkerRequestException>(() => question.WaitAsync(Life));
+        var failure = await Assert.ThrowsAsync<WorkerRequestException>(() => question.WaitAsync(TimeToLive));
         Assert.Equal(RequestFailure.Died, failure.Failure);
     }
 
@@ -155,7 +155,7 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         var inbox = cluster.Systems[0].ActorOf(Props.Create(() => new WorkerInbox(Array.Empty<string>(), handler, TimeProvider.System, CancellationToken.None)));
         var low = Message("ask-1", "busy-1") with { Priority = MessagePriority.Low, TimeToLive = TimeSpan.FromMinutes(10) };
         inbox.Tell(low);
-        await begun.Task.WaitAsync(Life);
+        await begun.Task.WaitAsync(TimeToLive);
 
         // What clocks say has no part in it.
         low = low with { Timestamp = DateTimeOffset.UtcNow.AddDays(-1) };
@@ -163,7 +163,7 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         for (var i = 1; i < flood; i++) inbox.Tell(i % (flood / expired) == 0 ? stale : low);
         inbox.Tell(low with { Priority = MessagePriority.High });
         // Answered after all of them have come in.
-        await inbox.Ask<Located>(new Locate("busy-1"), Life);
+        await inbox.Ask<Located>(new Locate("busy-1"), TimeToLive);
         open.SetResult();
 
         await Eventually.Async(() => Task.FromResult(counted[BusOutcome.Handled] + counted[BusOutcome.Expired] == flood + 1));
@@ -185,7 +185,7 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         });
         var heavy = Message("ask-1", "full-1") with { Payload = new byte[WorkerMessage.MaxPayload] };
         var first = RequestWhenUp(cluster.Buses[1], heavy);
-        await begun.Task.WaitAsync(Life);
+        await begun.Task.WaitAsync(TimeToLive);
         // 64 MiB wait in the lane.
         for (var i = 0; i < 1_100; i++) cluster.Buses[1].Broadcast(heavy, "full");
 
@@ -193,12 +193,12 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         await Eventually.Async(async () =>
             (await FailureOf(cluster.Buses[1], Message("ask-1", "full-1") with { Payload = heavy.Payload, TimeToLive = TimeSpan.FromSeconds(1) })).Failure == RequestFailure.InboxFull);
         open.SetResult();
-        await first.WaitAsync(Life);
+        await first.WaitAsync(TimeToLive);
         await RequestWhenUp(cluster.Buses[0], Message("ask-1", "full-1") with { Priority = MessagePriority.High });
     }
 
     private static WorkerMessage Message(string from, string to) =>
-        new(Guid.NewGuid().ToString("n"), from, to, "test", default, MessagePriority.Normal, Life, null, DateTimeOffset.UtcNow);
+        new(Guid.NewGuid().ToString("n"), from, to, "test", default, MessagePriority.Normal, TimeToLive, null, DateTimeOffset.UtcNow);
 
     private static Task<ReadOnlyMemory<byte>> Nothing(Action act)
     {

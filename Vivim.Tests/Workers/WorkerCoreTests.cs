@@ -44,6 +44,16 @@ public sealed class WorkerCoreTests
     }
 
     [Fact]
+    public void Types_and_nodes_may_have_dashes_while_every_id_has_one_reading()
+    {
+        Assert.Equal("eu-1", new WorkerRegistry("here", [Type("state-sync"), Type("stat")]).HostOf("state-sync-eu-1"));
+        Assert.Throws<WorkerConfigException>(() => new WorkerRegistry("here", [Type("state-sync"), Type("state")]));
+
+        static WorkerType Type(string name) =>
+            new(new WorkerConfig { WorkerId = $"{name}-0", WorkerType = name }, 0, _ => throw new InvalidOperationException());
+    }
+
+    [Fact]
     public void A_wrong_configuration_names_the_field()
     {
         Good.Validate();
@@ -52,12 +62,12 @@ public sealed class WorkerCoreTests
             ("WorkerId", Good with { WorkerId = "" }),
             ("WorkerId", Good with { WorkerId = "other-local" }),
             ("WorkerId", Good with { WorkerId = "gc-a b" }),
-            ("WorkerType", Good with { WorkerType = "g-c" }),
+            ("WorkerType", Good with { WorkerType = "g c" }),
             ("Priority", Good with { Priority = 0 }),
             ("Priority", Good with { Priority = 11 }),
-            ("MaxMemory", Good with { MaxMemory = 100 }),
-            ("MaxCpu", Good with { MaxCpu = 0 }),
-            ("MaxCpu", Good with { MaxCpu = 101 }),
+            ("MaxMemoryBytes", Good with { MaxMemoryBytes = 100 }),
+            ("MaxCpuPercent", Good with { MaxCpuPercent = 0 }),
+            ("MaxCpuPercent", Good with { MaxCpuPercent = 101 }),
             ("Timeout", Good with { Timeout = TimeSpan.Zero }),
             ("Timeout", Good with { Timeout = TimeSpan.FromDays(2) }),
             ("RetryPolicy.Attempts", Good with { RetryPolicy = Good.RetryPolicy with { Attempts = 0 } }),

@@ -45,7 +45,7 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
         await Eventually.Async(async () => await Asked(other) is { Metrics.Done: 2 });
 
         var report = await Asked(other);
-        Assert.Equal(("second", 2UL, 1UL, 0), (report!.Node, report.Epoch, report.Metrics.Restarts, report.Metrics.InDoubt));
+        Assert.Equal(("second", 2UL, 1UL, 0), (report!.Node, report.Incarnation, report.Metrics.Crashes, report.Metrics.InDoubt));
         Assert.Equal([($"{Worker}/a", 1)], lost.Attempts.Select(attempt => (attempt.Key, attempt.Number)));
         Assert.Equal([($"{Worker}/a", 2), ($"{Worker}/b", 1)], taken.Attempts.Select(attempt => (attempt.Key, attempt.Number)));
     }

@@ -101,7 +101,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
             try
             {
                 // What reaches it while it dies is lost.
-                return (await region.Ask<ScaleReport>(new ReadScale(Type), TimeSpan.FromSeconds(1))).State is { Count: 1, IsPinned: true, Draining: [3] };
+                return (await region.Ask<ScaleReport>(new ReadScale(Type), TimeSpan.FromSeconds(1))).State is { Count: 1, IsFixed: true, Draining: [3] };
             }
             catch (AskTimeoutException)
             {
@@ -119,7 +119,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         var cluster = Cluster.Get(Sys);
         await cluster.JoinAsync(cluster.SelfAddress);
         var template = new WorkerConfig { WorkerId = "test-0", WorkerType = Type, RetryPolicy = new RetryPolicy(3, Short, Short, 0), Timeout = Patience };
-        var scale = new ScaleLimits(1, 4) { GrowAfter = 2, ShrinkAfter = 3 };
+        var scale = new ScaleLimits(1, 4) { GrowAfterSamples = 2, ShrinkAfterSamples = 3 };
         var registry = new WorkerRegistry("here", [new WorkerType(template, 4, _ => new ScriptedWorker(effects)) { Scale = scale }]);
         var turns = Sys.ActorOf(Props.Create(() => new WorkerTurns(4)));
         var settings = new WorkerSettings(registry, turns, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, () => 0.5) { ScaleInterval = TimeSpan.FromMilliseconds(200) };
@@ -144,10 +144,10 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
 
     private Task<ScaleReport> Scale() => region.Ask<ScaleReport>(new ReadScale(Type), Patience);
 
-    private async Task<(int Count, bool IsPinned, string Refusal)> Fix(int count)
+    private async Task<(int Count, bool IsFixed, string Refusal)> Fix(int count)
     {
         var report = await region.Ask<ScaleReport>(new SetScale(Type, count, "op"), Patience);
-        return (report.State.Count, report.State.IsPinned, report.Refusal);
+        return (report.State.Count, report.State.IsFixed, report.Refusal);
     }
 
     private Task<WorkerReport> Report(string id) => region.Ask<WorkerReport>(new ReadWorker(id), Patience);

@@ -134,18 +134,18 @@ public sealed class WorkerSerializerTests : SerializerTests
         private WorkerTask Task() => new()
         {
             Id = Text(),
-            Kind = Text(),
+            Job = Text(),
             Argument = Text(),
             IsIdempotent = Flag(),
             Schedule = Text(),
-            Occurrence = I64(),
-            IntendedAt = I64(),
-            DueAt = I64(),
+            OccurrenceMs = I64(),
+            IntendedAtMs = I64(),
+            DueAtMs = I64(),
             Attempts = Int(),
             Phase = OneOf<TaskPhase>(),
             Lease = Flag() ? new TaskLease(Text(), U64(), I64()) : null,
             Outcome = Text(),
-            EndedAt = I64(),
+            EndedAtMs = I64(),
         };
 
         private Schedule Schedule() => new(Text(), Text(), Text(), Flag() ? new IntervalTimes(random.Next(1, 1_000_000)) : new CronTimes($"{random.Next(60)} * * * *"), OneOf<MissedRuns>());
@@ -158,8 +158,8 @@ public sealed class WorkerSerializerTests : SerializerTests
                 WorkerId = Text(),
                 WorkerType = Text(),
                 Priority = Int(),
-                MaxMemory = I64(),
-                MaxCpu = Int(),
+                MaxMemoryBytes = I64(),
+                MaxCpuPercent = Int(),
                 Timeout = Span(),
                 RetryPolicy = new RetryPolicy(Int(), Span(), Span(), Int()),
                 Dependencies = List(Text),

@@ -44,6 +44,6 @@ internal sealed class InviteRule : ActionRule<Invite>
     {
         if (sender.Method == DidMethod.Key) return (((block.Height / block.Parameters.QuotaWindowHeights) + 1) * OfValidator, OfValidator);
         var identity = Invariant.Present(block.State.Get(StateKey.Identity(sender)), "a block includes only registered senders");
-        return ((block.Height - IdentityRecord.FromBytes(identity).RegisteredAt) / HeightsPerInvitation, OfPerson);
+        return ((block.Height - IdentityRecord.FromBytes(identity).RegistrationHeight) / HeightsPerInvitation, OfPerson);
     }
 }

@@ -5,23 +5,23 @@ using Vivim.Chain.Pool;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 
-namespace Vivim.Chain.BlockMaking;
+namespace Vivim.Chain.BlockMakers;
 
 /// <summary>Tells, in traces and in the log, of the followed transactions in a block maker's own blocks: that they are in one, and that it is committed. Memory only.</summary>
 internal sealed class ProposedTransactions(ILoggingAdapter log)
 {
     // Of the newest height: a block that others have outvoted is not committed, and what was in it is proposed again.
-    private readonly List<(Hash256 BlockId, FollowedTransaction One, DateTimeOffset Since)> waiting = [];
+    private readonly List<(Hash256 BlockId, TracedTransaction One, DateTimeOffset Since)> waiting = [];
     private ulong height;
 
     /// <summary>The block is made and stored.</summary>
     /// <param name="begun">When its making began.</param>
-    public void Include(Block block, IReadOnlyList<FollowedTransaction> followed, DateTimeOffset begun)
+    public void Include(Block block, IReadOnlyList<TracedTransaction> traced, DateTimeOffset begun)
     {
         var header = block.Header;
         if (header.Height != height) waiting.Clear();
         height = header.Height;
-        foreach (var one in followed)
+        foreach (var one in traced)
         {
             var span = TransactionTrace.Record(
                 "block include", one.TraceParent, begun, new("vivim.transaction", one.TransactionId.ToString()), new("vivim.height", (long)header.Height), new("vivim.round", (int)header.Round));

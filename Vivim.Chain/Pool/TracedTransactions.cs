@@ -3,7 +3,7 @@ using Vivim.Protocol;
 namespace Vivim.Chain.Pool;
 
 /// <summary>The waiting transactions of a partition that are traced, or told in the log, at most <see cref="Capacity"/> at a time. In memory only.</summary>
-internal sealed class FollowedTransactions
+internal sealed class TracedTransactions
 {
     /// <summary>Transactions at once.</summary>
     public const int Capacity = 1_024;
@@ -11,9 +11,9 @@ internal sealed class FollowedTransactions
     private readonly Dictionary<Hash256, string> parents = [];
 
     /// <summary>Those that still wait, as many as may be told at once.</summary>
-    public IReadOnlyList<FollowedTransaction> Waiting(PoolCore core) => parents.Count == 0
+    public IReadOnlyList<TracedTransaction> Waiting(PoolCore core) => parents.Count == 0
         ? []
-        : [.. parents.Where(one => core.Holds(one.Key)).Take(Reaped.MaxTraces).Select(one => new FollowedTransaction(one.Key, one.Value))];
+        : [.. parents.Where(one => core.Holds(one.Key)).Take(Reaped.MaxTraces).Select(one => new TracedTransaction(one.Key, one.Value))];
 
     /// <param name="parent">The traceparent of what was done for it last.</param>
     public void Add(in Hash256 id, string parent, PoolCore core)

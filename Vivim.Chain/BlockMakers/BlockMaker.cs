@@ -9,7 +9,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Chain.BlockMaking;
+namespace Vivim.Chain.BlockMakers;
 
 /// <summary>What a block maker needs of its node.</summary>
 /// <param name="Pool">The shard region of <see cref="PoolPartition"/>.</param>
@@ -40,7 +40,7 @@ public sealed class BlockMaker : JournaledActor
         this.validator = validator;
         this.settings = settings;
         proposed = new ProposedTransactions(log);
-        Recover<BlockStored>(e => Take(e.Block));
+        Recover<BlockStored>(e => Remember(e.Block));
         Command<BuildBlock>(Build);
         Command<Assembled>(OnAssembled);
         Command<AssemblyFailed>(failed => failed.ReplyTo.Tell(new Status.Failure(failed.Cause)));
@@ -75,7 +75,7 @@ public sealed class BlockMaker : JournaledActor
         base.OnPersistRejected(cause, @event, sequenceNr);
     }
 
-    private sealed record Assembled(IActorRef ReplyTo, Block Block, IReadOnlyList<FollowedTransaction> Followed, DateTimeOffset Begun) : INoSerializationVerificationNeeded;
+    private sealed record Assembled(IActorRef ReplyTo, Block Block, IReadOnlyList<TracedTransaction> Traced, DateTimeOffset Begun) : INoSerializationVerificationNeeded;
 
     private sealed record AssemblyFailed(IActorRef ReplyTo, Exception Cause) : INoSerializationVerificationNeeded;
 
@@ -104,9 +104,9 @@ public sealed class BlockMaker : JournaledActor
         }
 
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
-            ? ledger.Assemble(candidates, request.Evidence, request.Round, request.Time, validator)
+            ? ledger.Assemble(candidates, request.Evidence, request.Round, request.TimeMs, validator)
             : throw new InvalidOperationException($"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
-        return new Assembled(replyTo, block, FollowedIn(block, reaped), begun);
+        return new Assembled(replyTo, block, TracedIn(block, reaped), begun);
     }
 
     /// <summary>One of each partition after another, so that no partition fills a block while another has transactions. Within a partition the order stays.</summary>
@@ -122,12 +122,12 @@ public sealed class BlockMaker : JournaledActor
         }
     }
 
-    private static List<FollowedTransaction> FollowedIn(Block block, Reaped[] reaped)
+    private static List<TracedTransaction> TracedIn(Block block, Reaped[] reaped)
     {
-        var followed = reaped.SelectMany(r => r.Followed).ToList();
-        if (followed.Count == 0) return followed;
+        var traced = reaped.SelectMany(r => r.Traced).ToList();
+        if (traced.Count == 0) return traced;
         var included = block.Transactions.Select(envelope => envelope.IdOn(block.Header.ChainId)).ToHashSet();
-        return followed.FindAll(one => included.Contains(one.TransactionId));
+        return traced.FindAll(one => included.Contains(one.TransactionId));
     }
 
     private async Task<Reaped> Reap(Reap reap)
@@ -148,16 +148,16 @@ public sealed class BlockMaker : JournaledActor
         // Asked twice while the first was being made: there is one block for a round.
         var header = assembled.Block.Header;
         var block = OwnBlock(header.Height, header.Round) ?? assembled.Block;
-        Store(block, assembled.ReplyTo, new BlockBuilt(block), () => Follow(assembled));
+        Store(block, assembled.ReplyTo, new BlockBuilt(block), () => Trace(assembled));
     }
 
-    private void Follow(Assembled assembled)
+    private void Trace(Assembled assembled)
     {
-        if (assembled.Followed.Count == 0) return;
+        if (assembled.Traced.Count == 0) return;
         // From the first followed transaction on: a block maker that follows none need not hear of commits.
         if (!hearsOfCommits) Context.System.EventStream.Subscribe<BlockCommitted>(Self);
         hearsOfCommits = true;
-        proposed.Include(assembled.Block, assembled.Followed, assembled.Begun);
+        proposed.Include(assembled.Block, assembled.Traced, assembled.Begun);
     }
 
     private void Store(Block block, IActorRef replyTo, object answer, Action? then = null)
@@ -177,7 +177,7 @@ public sealed class BlockMaker : JournaledActor
         asker = replyTo;
         Persist(new BlockStored(block), stored =>
         {
-            Take(stored.Block);
+            Remember(stored.Block);
             replyTo.Tell(answer);
             then?.Invoke();
             if (blocks.Count == 1 && LastSequenceNr > 1) DeleteMessages(LastSequenceNr - 1);
@@ -186,7 +186,7 @@ public sealed class BlockMaker : JournaledActor
 
     private Block? OwnBlock(ulong wanted, uint round) => wanted != height ? null : blocks.Values.FirstOrDefault(block => block.Header.Round == round && block.Header.Proposer == validator);
 
-    private void Take(Block block)
+    private void Remember(Block block)
     {
         if (block.Header.Height > height) blocks.Clear();
         height = block.Header.Height;

@@ -13,9 +13,9 @@ public sealed partial class WorkerActor
 
     private static readonly TimeSpan DependencyPause = TimeSpan.FromMilliseconds(250);
 
-    private sealed class BeginLife : INoSerializationVerificationNeeded
+    private sealed class BeginIncarnation : INoSerializationVerificationNeeded
     {
-        public static readonly BeginLife Instance = new();
+        public static readonly BeginIncarnation Instance = new();
     }
 
     private sealed record RetryDue : INoSerializationVerificationNeeded;
@@ -56,7 +56,7 @@ public sealed partial class WorkerActor
     {
         var change = new WorkerChange(state, next, Now, cause);
         var isFirstStart = next is WorkerState.Starting or WorkerState.Running && changes.All(before => before.To == WorkerState.Starting);
-        (state, since, note) = (next, change.At, cause);
+        (state, since, note) = (next, change.AtMs, cause);
         changes.Enqueue(change);
         if (changes.Count > MaxChanges) changes.Dequeue();
         inbox?.Dispose();

@@ -1,0 +1,28 @@
+namespace Vivim.Actors.Settings;
+
+/// <summary>The former names of settings. A node that finds a former name refuses to start, and tells the present name.</summary>
+internal static class RenamedSettings
+{
+    /// <summary>Each pair names whole steps of a key, anywhere in the key.</summary>
+    private static readonly (string Former, string Present)[] Renames =
+    [
+        ("workers.txpool", "workers.pool"),
+        ("workers.blockmaker", "workers.block-maker"),
+        ("workers.statesync", "workers.state-sync"),
+        ("max-memory", "max-memory-bytes"),
+        ("max-cpu", "max-cpu-percent"),
+        ("retry.jitter", "retry.jitter-percent"),
+        ("ledger.history-memory", "ledger.history-bytes"),
+        ("state-sync.every", "state-sync.every-heights"),
+        ("state-sync.least-ahead", "state-sync.least-ahead-heights"),
+    ];
+
+    /// <summary>Every former spelling of a key, including a spelling that an operator has renamed only in part.</summary>
+    public static IEnumerable<string> FormerKeys(string key)
+    {
+        HashSet<string> spellings = [$".{key}."];
+        foreach (var (former, present) in Renames)
+            spellings.UnionWith([.. spellings.Select(text => text.Replace($".{present}.", $".{former}.", StringComparison.Ordinal))]);
+        return spellings.Select(text => text.Trim('.')).Where(text => text != key);
+    }
+}

@@ -35,7 +35,7 @@ internal static class WorkerCommands
         {
             var worker = context.Arguments.GetRequiredValue(Worker);
             var took = (await operation.PingAsync(worker, cancellationToken)).TookUs;
-            context.Terminal.ShowLine(new { worker, tookMicroseconds = took }, $"{worker} has answered in {took / 1_000.0:0.0} ms");
+            context.Terminal.ShowLine(new { worker, tookUs = took }, $"{worker} has answered in {took / 1_000.0:0.0} ms");
         }),
         Scale(vivim),
         Tasks(vivim),

@@ -18,7 +18,7 @@ internal static class MutantTable
     private const string SignerStore = "Vivim.Simulator/Storage/SignerFile.cs";
 
     private const string Timely = "return header.Round == item.Proposal.Round && (isNear || isEarliest);";
-    private const string Earliest = "item.ReceivedAt <= Tip.Time && header.Time == Tip.Time + 1";
+    private const string Earliest = "item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1";
     private const string OldIsTimely = "if (item.Proposal.ValidRound >= 0 || block is null ||";
     private const string AnyIsTimely = "if (block is null ||";
 
@@ -37,7 +37,7 @@ internal static class MutantTable
         new("time-compared-again", "a block proposed again must be timely", new Edit(Proposals, OldIsTimely, AnyIsTimely), new Edit(Proposals, Timely, "return isNear || isEarliest;"), new Edit(Core, "!(isNew && untimely.Contains(Round))", "!untimely.Contains(Round)")),
         new("clock-behind-stands", "a validator whose clock is behind the chain's time waits until the clock has caught up", new Edit(Proposals, Earliest, "false")),
         new("clock-behind-trusts", "a validator whose clock is behind the chain's time takes any later time",
-            new Edit(Proposals, Earliest, "item.ReceivedAt <= Tip.Time")),
+            new Edit(Proposals, Earliest, "item.ReceivedAtMs <= Tip.TimeMs")),
         new("row-after-sending", "the signer's row is written after the message has left", new Edit(Validator, "outputs.Add(new ValidatorOutput.Record(signer.Row));\n        outputs.Add(new ValidatorOutput.Broadcast(message));", "outputs.Add(new ValidatorOutput.Broadcast(message));\n        outputs.Add(new ValidatorOutput.Record(signer.Row));")),
         new("row-keeps-last-message", "the signer's row holds only the last vote", new Edit(Row, "sameHeight ? Votes : []", "sameHeight && Version == 0 ? Votes : []")),
         new("row-loses-lock", "after a restart nothing is locked", new Edit(Core, "(resume.Round, resume.Step, resume.Locked, resume.Valid)", "(resume.Round, resume.Step, RoundValue.None, resume.Valid)")),

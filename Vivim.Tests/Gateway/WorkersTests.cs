@@ -38,7 +38,7 @@ public sealed class WorkersTests : IDisposable
         Assert.Matches("^did:key:z6Mk[^:]+: height [0-9]+, round 0, ", Text((await JsonAsync(node, "show", "validator-1")).GetProperty("worker"), "healthMessage"));
 
         // Its inbox is known to the cluster's mediator in a moment.
-        await Eventually.Async(async () => (await JsonAsync(node, "ping", Gc)).GetProperty("tookMicroseconds").GetInt64() is > 0 and < 10_000_000);
+        await Eventually.Async(async () => (await JsonAsync(node, "ping", Gc)).GetProperty("tookUs").GetInt64() is > 0 and < 10_000_000);
         var shown = await JsonAsync(node, "show", Gc);
         Assert.Equal("every 500ms", Text(shown.GetProperty("schedules")[0], "when"));
         Assert.Equal(25, shown.GetProperty("config").GetProperty("maxCpuPercent").GetInt32());

@@ -65,7 +65,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var pages = Channel.CreateBounded<TPage>(PagesAhead);
-        var readers = Enumerable.Range(0, members.Count).ToDictionary(i => members[i], i => Watch(members[i], tails[i] is { } tail ? (tail.Incarnation, tail.Next) : null, pages.Writer, stop.Token));
+        var readers = Enumerable.Range(0, members.Count).ToDictionary(i => members[i], i =>
+            Watch(members[i], tails[i] is { } tail ? (tail.Incarnation, tail.Next) : null, pages.Writer, stop.Token));
         var joining = WatchJoining(readers, pages.Writer, stop.Token);
         try
         {
@@ -79,9 +80,12 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     }
 
     private Task<IReadOnlyList<TPage?>> Tails(IReadOnlyList<UniqueAddress> members, int count, CancellationToken cancellation) =>
-        PromptAnswers.Gather([.. members.Select(member => Ask(member, questions.Tail(count), cancellation))], TimeProvider.System, cancellation);
+        PromptAnswers.Gather(
+            [.. members.Select(member => Ask(member, questions.Tail(count), cancellation))], TimeProvider.System, cancellation);
 
-    private IReadOnlyList<UniqueAddress> Members() => [.. cluster.State.Members.Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Leaving or MemberStatus.Exiting).Select(member => member.UniqueAddress)];
+    private IReadOnlyList<UniqueAddress> Members() => [.. cluster.State.Members
+        .Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Leaving or MemberStatus.Exiting)
+        .Select(member => member.UniqueAddress)];
 
     /// <summary>Follows whoever joins, until cancelled; returns when nobody is followed any more.</summary>
     private async Task WatchJoining(Dictionary<UniqueAddress, Task> readers, ChannelWriter<TPage> pages, CancellationToken cancellation)
@@ -97,7 +101,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
                     readers.Remove(gone);
                 }
 
-                foreach (var joined in Members().Where(member => !readers.ContainsKey(member))) readers[joined] = Watch(joined, (joined.Uid, 0), pages, cancellation);
+                foreach (var joined in Members().Where(member => !readers.ContainsKey(member)))
+                    readers[joined] = Watch(joined, (joined.Uid, 0), pages, cancellation);
             }
         }
         catch (OperationCanceledException)
@@ -112,7 +117,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
 
     /// <summary>Passes on what is new on a member, until it is gone or the reader has left.</summary>
     /// <param name="known">How far it has been read; null where it has not answered yet.</param>
-    private async Task Watch(UniqueAddress member, (int Incarnation, ulong Next)? known, ChannelWriter<TPage> pages, CancellationToken cancellation)
+    private async Task Watch(
+        UniqueAddress member, (int Incarnation, ulong Next)? known, ChannelWriter<TPage> pages, CancellationToken cancellation)
     {
         try
         {
@@ -135,7 +141,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     {
         try
         {
-            return await system.ActorSelection(new RootActorPath(member.Address) / "user" / questions.Actor).Ask<TPage>(question, AnswerLimit, cancellation);
+            return await system.ActorSelection(new RootActorPath(member.Address) / "user" / questions.Actor)
+                .Ask<TPage>(question, AnswerLimit, cancellation);
         }
         catch (AskTimeoutException)
         {

@@ -12,7 +12,9 @@ public sealed record RingPage<T>(IReadOnlyList<T> Entries, ulong Next, ulong Los
 /// <param name="capacity">Entries kept; at least 1.</param>
 public sealed class NumberedRing<T>(int capacity)
 {
-    private readonly T[] ring = new T[capacity >= 1 ? capacity : throw new ArgumentOutOfRangeException(nameof(capacity), capacity, "at least one entry is kept")];
+    private readonly T[] ring = new T[capacity >= 1
+        ? capacity
+        : throw new ArgumentOutOfRangeException(nameof(capacity), capacity, "at least one entry is kept")];
 
     /// <summary>The number of the newest entry; 0 when there was none.</summary>
     public ulong Last { get; private set; }

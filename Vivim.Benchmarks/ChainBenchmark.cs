@@ -54,10 +54,13 @@ internal static class ChainBenchmark
             var perSecond = await Saturate(client, crowd, watch, SaturatingTransactions, WarmUpTransactions, cancellation);
             var bytesPerTx = (FolderSize(folder) - bytesBefore) / (double)SaturatingTransactions;
 
-            var (p50, p99, interval) = await Paced(client, crowd, watch, pacedPerSecond ?? perSecond / 2, WarmUpTransactions + SaturatingTransactions, cancellation);
+            var (p50, p99, interval) = await Paced(
+                client, crowd, watch, pacedPerSecond ?? perSecond / 2, WarmUpTransactions + SaturatingTransactions, cancellation);
             var peak = PeakRssMb(node.ProcessId);
             var fsyncs = await SyncsPerBlock(node, client, crowd, watch, cancellation);
-            return new ChainReport(Round(perSecond), Round(verifyPerSecond), Math.Round(perSecond / verifyPerSecond, 3), Round(p50), Round(p99), Round(interval), Round(peak), Round(bytesPerTx), fsyncs, Round(startToReady), Environment.ProcessorCount);
+            return new ChainReport(
+                Round(perSecond), Round(verifyPerSecond), Math.Round(perSecond / verifyPerSecond, 3), Round(p50), Round(p99),
+                Round(interval), Round(peak), Round(bytesPerTx), fsyncs, Round(startToReady), Environment.ProcessorCount);
         }
         finally
         {
@@ -66,31 +69,38 @@ internal static class ChainBenchmark
     }
 
     /// <summary>Submits as fast as the node takes them; the rate is counted from the first block of them to the last.</summary>
-    private static async Task<double> Saturate(VivimClient client, Crowd crowd, CommitWatch watch, int count, int alreadySeen, CancellationToken cancellation)
+    private static async Task<double> Saturate(
+        VivimClient client, Crowd crowd, CommitWatch watch, int count, int alreadySeen, CancellationToken cancellation)
     {
         var follows = crowd.NextFollows(count);
         var blocksBefore = watch.Blocks.Count;
         await Submit(client, follows.ToAsyncEnumerable(), cancellation);
         await watch.WaitFor(alreadySeen + count, Limit);
         var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
-        return blocks.Count < 2 ? 0 : blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds;
+        return blocks.Count < 2
+            ? 0
+            : blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds;
     }
 
     /// <summary>Submits at a steady rate and measures from handing a transaction over to seeing its block.</summary>
-    private static async Task<(double P50, double P99, double BlockInterval)> Paced(VivimClient client, Crowd crowd, CommitWatch watch, double perSecond, int alreadySeen, CancellationToken cancellation)
+    private static async Task<(double P50, double P99, double BlockInterval)> Paced(
+        VivimClient client, Crowd crowd, CommitWatch watch, double perSecond, int alreadySeen, CancellationToken cancellation)
     {
         var follows = crowd.NextFollows((int)(perSecond * PacedDuration.TotalSeconds));
         var submitted = new long[follows.Count];
         var blocksBefore = watch.Blocks.Count;
         await Submit(client, Pace(follows, submitted, perSecond, cancellation), cancellation);
         await watch.WaitFor(alreadySeen + follows.Count, Limit);
-        var latencies = follows.Select((f, i) => Stopwatch.GetElapsedTime(submitted[i], watch.SeenAt(crowd.IdOf(f).ToString())).TotalMilliseconds).Order().ToList();
+        var latencies = follows
+            .Select((f, i) => Stopwatch.GetElapsedTime(submitted[i], watch.SeenAt(crowd.IdOf(f).ToString())).TotalMilliseconds).Order()
+            .ToList();
         var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
         var interval = Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalMilliseconds / (blocks.Count - 1);
         return (latencies[latencies.Count / 2], latencies[latencies.Count * 99 / 100], interval);
     }
 
-    private static async IAsyncEnumerable<TransactionEnvelope> Pace(List<TransactionEnvelope> follows, long[] submitted, double perSecond, [EnumeratorCancellation] CancellationToken cancellation)
+    private static async IAsyncEnumerable<TransactionEnvelope> Pace(
+        List<TransactionEnvelope> follows, long[] submitted, double perSecond, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
         for (var i = 0; i < follows.Count; i++)
@@ -105,11 +115,13 @@ internal static class ChainBenchmark
     {
         await foreach (var answer in client.SubmitManyAsync(follows, cancellation))
         {
-            if (answer.Refused is { } refused) throw new InvalidOperationException($"a transaction was refused: {refused.Reason}: {refused.Message}");
+            if (answer.Refused is { } refused)
+                throw new InvalidOperationException($"a transaction was refused: {refused.Reason}: {refused.Message}");
         }
     }
 
-    private static async Task<double?> SyncsPerBlock(GatewayProcess node, VivimClient client, Crowd crowd, CommitWatch watch, CancellationToken cancellation)
+    private static async Task<double?> SyncsPerBlock(
+        GatewayProcess node, VivimClient client, Crowd crowd, CommitWatch watch, CancellationToken cancellation)
     {
         var follows = crowd.NextFollows(People * 2);
         var blocksBefore = 0;
@@ -123,7 +135,8 @@ internal static class ChainBenchmark
         return syncs is { } count && blocks > 0 ? Math.Round(count / (double)blocks, 1) : null;
     }
 
-    private static long FolderSize(string folder) => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Length);
+    private static long FolderSize(string folder) =>
+        new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Length);
 
     internal static double PeakRssMb(int processId)
     {

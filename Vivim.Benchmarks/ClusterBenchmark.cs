@@ -18,16 +18,29 @@ namespace Vivim.Benchmarks;
 /// <param name="FormationMs">From starting four processes to all of them being ready.</param>
 /// <param name="RssPerNodeMb">The largest resident set that any node has had.</param>
 internal sealed record ClusterReport(
-    double CommittedPerSecond, double CommitP50Ms, double CommitP99Ms, double PauseAfterKillMs, double? FailoverMs, double FormationMs, double RssPerNodeMb, int Cores)
+    double CommittedPerSecond,
+    double CommitP50Ms,
+    double CommitP99Ms,
+    double PauseAfterKillMs,
+    double? FailoverMs,
+    double FormationMs,
+    double RssPerNodeMb,
+    int Cores)
 {
     public ClusterLimits Limits { get; } = new();
 
     public bool WithinLimits =>
-        CommittedPerSecond >= Limits.CommittedPerSecond && CommitP99Ms <= Limits.CommitP99Ms && FailoverMs <= Limits.FailoverMs && FormationMs <= Limits.FormationMs && RssPerNodeMb <= Limits.RssPerNodeMb;
+        CommittedPerSecond >= Limits.CommittedPerSecond && CommitP99Ms <= Limits.CommitP99Ms && FailoverMs <= Limits.FailoverMs
+            && FormationMs <= Limits.FormationMs && RssPerNodeMb <= Limits.RssPerNodeMb;
 }
 
 /// <summary>What is aimed at: the first at least, the others at most.</summary>
-internal sealed record ClusterLimits(double CommittedPerSecond = 800, double CommitP99Ms = 3_000, double FailoverMs = 15_000, double FormationMs = 10_000, double RssPerNodeMb = 400);
+internal sealed record ClusterLimits(
+    double CommittedPerSecond = 800,
+    double CommitP99Ms = 3_000,
+    double FailoverMs = 15_000,
+    double FormationMs = 10_000,
+    double RssPerNodeMb = 400);
 
 /// <summary>Four nodes that share a PostgreSQL, a validator each, over loopback: throughput, latency, what a killed node costs.</summary>
 internal static class ClusterBenchmark
@@ -62,7 +75,9 @@ internal static class ClusterBenchmark
         var (p50, p99) = await Paced(nodes, watch, genesis.ChainId, pacedPerSecond ?? perSecond / 2, cancellation);
         var rss = cluster.Nodes.Max(node => ChainBenchmark.PeakRssMb(node.ProcessId));
         var (pause, failover) = await Kill(cluster, watch, genesis, cancellation);
-        return new ClusterReport(Math.Round(perSecond), p50, p99, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss), Environment.ProcessorCount);
+        return new ClusterReport(
+            Math.Round(perSecond), p50, p99, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss),
+            Environment.ProcessorCount);
     }
 
     /// <summary>Submits as fast as the nodes take them, a quarter to each; the rate is counted from the first block of them to the last.</summary>
@@ -83,27 +98,33 @@ internal static class ClusterBenchmark
             var follows = crowd.NextFollows(count);
             return Task.WhenAll(nodes.Select(async (node, own) =>
             {
-                await foreach (var answer in node.SubmitManyAsync(follows.Where((_, i) => i % nodes.Count == own).ToAsyncEnumerable(), cancellation))
+                await foreach (var answer in node.SubmitManyAsync(
+                    follows.Where((_, i) => i % nodes.Count == own).ToAsyncEnumerable(), cancellation))
                 {
-                    if (answer.Refused is { } refused) throw new InvalidOperationException($"a transaction was refused: {refused.Reason}: {refused.Message}");
+                    if (answer.Refused is { } refused)
+                        throw new InvalidOperationException($"a transaction was refused: {refused.Reason}: {refused.Message}");
                 }
             }));
         }
     }
 
-    private static async Task<(double P50, double P99)> Paced(IReadOnlyList<VivimClient> nodes, BlockWatch watch, string chainId, double perSecond, CancellationToken cancellation)
+    private static async Task<(double P50, double P99)> Paced(
+        IReadOnlyList<VivimClient> nodes, BlockWatch watch, string chainId, double perSecond, CancellationToken cancellation)
     {
         await using var traffic = await SteadyTraffic.StartAsync(nodes, watch, chainId, People, perSecond, cancellation);
         await Task.Delay(PacedDuration, cancellation);
         await traffic.StopAsync(Limit);
         await watch.CommittedAsync(traffic.Acknowledged, Limit, cancellation);
-        var latencies = traffic.Submitted.Select(s => Stopwatch.GetElapsedTime(s.At, watch.CommittedAt(s.Id)!.Value).TotalMilliseconds).Order().ToList();
+        var latencies = traffic.Submitted.Select(s => Stopwatch.GetElapsedTime(s.At, watch.CommittedAt(s.Id)!.Value).TotalMilliseconds)
+            .Order().ToList();
         return (Math.Round(latencies[latencies.Count / 2]), Math.Round(latencies[latencies.Count * 99 / 100]));
     }
 
-    private static async Task<(double Pause, double? Failover)> Kill(GatewayCluster cluster, BlockWatch watch, GenesisFile genesis, CancellationToken cancellation)
+    private static async Task<(double Pause, double? Failover)> Kill(
+        GatewayCluster cluster, BlockWatch watch, GenesisFile genesis, CancellationToken cancellation)
     {
-        await using var traffic = await SteadyTraffic.StartAsync([.. cluster.Nodes.Select(node => node.Client)], watch, genesis.ChainId, People, PerSecondAtKill, cancellation);
+        await using var traffic = await SteadyTraffic.StartAsync(
+            [.. cluster.Nodes.Select(node => node.Client)], watch, genesis.ChainId, People, PerSecondAtKill, cancellation);
         await Task.Delay(TimeSpan.FromSeconds(5), cancellation);
         // The votes for the next height may have been sent already.
         var first = watch.Height + 2;
@@ -114,10 +135,13 @@ internal static class ClusterBenchmark
         while (signed is null && Stopwatch.GetElapsedTime(killed) < KillDuration)
         {
             await Task.Delay(100, cancellation);
-            signed = watch.Blocks.FirstOrDefault(b => b.Height >= first && CommitCertificate.FromBytes(b.Certificate.Span).Signatures.Any(s => s.ValidatorIndex == validator));
+            signed = watch.Blocks.FirstOrDefault(b =>
+                b.Height >= first && CommitCertificate.FromBytes(b.Certificate.Span).Signatures.Any(s => s.ValidatorIndex == validator));
         }
 
         var (pause, _) = watch.LongestPause(killed, Stopwatch.GetTimestamp());
-        return (Math.Round(pause.TotalMilliseconds), signed is null ? null : Math.Round(Stopwatch.GetElapsedTime(killed, signed.At).TotalMilliseconds));
+        return (Math.Round(pause.TotalMilliseconds), signed is null
+            ? null
+            : Math.Round(Stopwatch.GetElapsedTime(killed, signed.At).TotalMilliseconds));
     }
 }

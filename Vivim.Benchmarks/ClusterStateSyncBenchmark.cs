@@ -24,7 +24,8 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     private const int Asked = 1, Damaged = 2, Fresh = 3;
     private const int Accounts = 100;
     // Plain connections: the member that poisons has no certificate.
-    private static readonly string Settings = $"state-sync {{ every-heights = {Every}, least-ahead-heights = 10 }}\ncluster.insecure-bind = true";
+    private static readonly string Settings =
+        $"state-sync {{ every-heights = {Every}, least-ahead-heights = 10 }}\ncluster.insecure-bind = true";
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     private readonly WorkFolder folder;
@@ -69,7 +70,9 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     private async Task<ClusterStateSyncReport> MeasureAsync(FollowGraph graph)
     {
         var load = await new GraphLoad(Peer.Client, graph, TimeProvider.System).RunAsync(static (_, _, _) => { }, cancellation);
-        if (!load.IsComplete || load.Committed != graph.EdgeCount) throw new InvalidOperationException($"{load.Committed} of {graph.EdgeCount} follows are in force, {load.Rejected} rejected, {load.Lost} lost");
+        if (!load.IsComplete || load.Committed != graph.EdgeCount)
+            throw new InvalidOperationException(
+                $"{load.Committed} of {graph.EdgeCount} follows are in force, {load.Rejected} rejected, {load.Lost} lost");
         var snapshot = await AwaitSnapshotAsync(load.Height);
 
         await Node.StopAsync(cancellation);
@@ -85,10 +88,21 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
 
         var status = await Node.Client.GetStatusAsync(cancellation);
         var verified = System.Text.Json.JsonDocument.Parse(whole.Text).RootElement;
-        if (verified.GetProperty("stateRoot").GetString() != status.StateRoot) throw new InvalidOperationException($"all blocks give {whole.Text}, the fresh node has {status.StateRoot}");
+        if (verified.GetProperty("stateRoot").GetString() != status.StateRoot)
+            throw new InvalidOperationException($"all blocks give {whole.Text}, the fresh node has {status.StateRoot}");
         return new ClusterStateSyncReport(
-            graph.People.Count, graph.EdgeCount, status.StateKeys, load.Seconds, load.TxPerSecond, load.Height, snapshot, restart, bySnapshot, byBlocks,
-            Math.Round(byBlocks.StartToReadyMs / bySnapshot.StartToReadyMs, 1), Math.Round((byBlocks.StartToReadyMs - restart) / (bySnapshot.StartToReadyMs - restart), 1),
+            graph.People.Count,
+            graph.EdgeCount,
+            status.StateKeys,
+            load.Seconds,
+            load.TxPerSecond,
+            load.Height,
+            snapshot,
+            restart,
+            bySnapshot,
+            byBlocks,
+            Math.Round(byBlocks.StartToReadyMs / bySnapshot.StartToReadyMs, 1),
+            Math.Round((byBlocks.StartToReadyMs - restart) / (bySnapshot.StartToReadyMs - restart), 1),
             poisoned, verify, verified.GetProperty("height").GetUInt64(), proven, status.StateRoot, Environment.ProcessorCount);
     }
 
@@ -97,7 +111,10 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     {
         var height = (loaded + Every - 1) / Every * Every;
         while ((await Peer.Client.GetStatusAsync(cancellation)).Height <= height) await Crowd.Register(Peer.Client, 1, cancellation);
-        foreach (var node in cluster.Nodes) await UntilAsync(async () => (await ReportAsync(node)).Contains($"offers height {height} ", StringComparison.Ordinal), $"{node.Name} offers a snapshot of height {height}");
+        foreach (var node in cluster.Nodes)
+            await UntilAsync(
+                async () => (await ReportAsync(node)).Contains($"offers height {height} ", StringComparison.Ordinal),
+                $"{node.Name} offers a snapshot of height {height}");
         return height;
     }
 
@@ -120,7 +137,8 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
         var oldest = (await Node.Client.GetStatusAsync(cancellation)).OldestHeight;
         var report = await ReportAsync(Node);
         var fetched = Fetched(report);
-        if (fetched?.Height != snapshot || oldest != (snapshot ?? 1)) throw new InvalidOperationException($"{Node.Name} has blocks from {oldest} on: {report}");
+        if (fetched?.Height != snapshot || oldest != (snapshot ?? 1))
+            throw new InvalidOperationException($"{Node.Name} has blocks from {oldest} on: {report}");
         return new FreshNode(took, fetched, oldest, height, root, report);
     }
 
@@ -129,12 +147,15 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     {
         await Node.StopAsync(cancellation);
         var copy = folder.Folder("poisoner");
-        foreach (var file in Directory.GetFiles(Path.Combine(Peer.Data, "snapshots"))) File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
-        foreach (var file in Directory.GetFiles(Path.Combine(cluster[Damaged].Data, "snapshots"), "*.chunks")) await File.WriteAllBytesAsync(file, [.. File.ReadAllBytes(file).Select(b => (byte)~b)], cancellation);
+        foreach (var file in Directory.GetFiles(Path.Combine(Peer.Data, "snapshots")))
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        foreach (var file in Directory.GetFiles(Path.Combine(cluster[Damaged].Data, "snapshots"), "*.chunks"))
+            await File.WriteAllBytesAsync(file, [.. File.ReadAllBytes(file).Select(b => (byte)~b)], cancellation);
         var leader = (await Peer.Client.Operate(operatorKey).GetLeaderAsync(cancellation)).Leader;
         await using var poisoner = await PoisoningPeer.JoinAsync(leader, copy, cancellation);
         var node = await BringUpAsync(snapshot);
-        if (!node.Snapshot!.Refused.SequenceEqual([poisoner.Address])) throw new InvalidOperationException($"{poisoner.Address} has sent {poisoner.Sent} poisoned chunks; {node.Report}");
+        if (!node.Snapshot!.Refused.SequenceEqual([poisoner.Address]))
+            throw new InvalidOperationException($"{poisoner.Address} has sent {poisoner.Sent} poisoned chunks; {node.Report}");
         return new PoisonedStart(node, poisoner.Address, poisoner.Sent, LogLine(Node, "is refused")!, LogLine(cluster[Damaged], "damaged"));
     }
 
@@ -154,7 +175,9 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
                 return fresh.Height == other.Height;
             },
             "both nodes are at a height");
-        return (fresh!.BlockId, fresh.StateRoot) == (other!.BlockId, other.StateRoot) ? (fresh.Height, fresh.StateRoot) : throw new InvalidOperationException($"at height {fresh.Height} {Node.Name} has {fresh}, {Peer.Name} {other}");
+        return (fresh!.BlockId, fresh.StateRoot) == (other!.BlockId, other.StateRoot)
+            ? (fresh.Height, fresh.StateRoot)
+            : throw new InvalidOperationException($"at height {fresh.Height} {Node.Name} has {fresh}, {Peer.Name} {other}");
     }
 
     /// <summary>The state sync worker's report of a node.</summary>
@@ -186,7 +209,8 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var code = await new VivimCommand(new KeyStore(folder.PathOf("keys")), output, error).RunAsync(["chain", "verify", "--node", node.Address.Grpc.OriginalString, .. options], cancellation);
+        var code = await new VivimCommand(new KeyStore(folder.PathOf("keys")), output, error).RunAsync(
+            ["chain", "verify", "--node", node.Address.Grpc.OriginalString, .. options], cancellation);
         return new CommandAnswer(code, $"{output}{error}".Trim());
     }
 
@@ -199,7 +223,9 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
         for (var person = 0; person < Accounts; person++)
         {
             var account = (await Node.Client.ProveAccountAsync(people.DidOf(person), genesis, cancellation)).Account;
-            if (account.Following != (ulong)graph.Follows[person].Count) throw new InvalidOperationException($"{graph.People[person]} follows {account.Following}, not {graph.Follows[person].Count}");
+            if (account.Following != (ulong)graph.Follows[person].Count)
+                throw new InvalidOperationException(
+                    $"{graph.People[person]} follows {account.Following}, not {graph.Follows[person].Count}");
         }
 
         return Accounts;
@@ -211,11 +237,16 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     {
         if (CameUp().Match(report) is not { Success: true } match) return null;
         return new FetchedSnapshot(
-            ulong.Parse(match.Groups["height"].Value, CultureInfo.InvariantCulture), double.Parse(match.Groups["seconds"].Value, CultureInfo.InvariantCulture),
-            int.Parse(match.Groups["chunks"].Value, CultureInfo.InvariantCulture), long.Parse(match.Groups["bytes"].Value, CultureInfo.InvariantCulture),
+            ulong.Parse(match.Groups["height"].Value, CultureInfo.InvariantCulture),
+            double.Parse(match.Groups["seconds"].Value, CultureInfo.InvariantCulture),
+            int.Parse(match.Groups["chunks"].Value, CultureInfo.InvariantCulture),
+            long.Parse(match.Groups["bytes"].Value, CultureInfo.InvariantCulture),
             match.Groups["refused"].Value.Split(", ", StringSplitOptions.RemoveEmptyEntries));
     }
 
-    [GeneratedRegex(@"came up from height (?<height>\d+) in (?<seconds>[\d.]+) s: (?<chunks>\d+) chunks, \d+ of them from before, (?<bytes>\d+) bytes received(, \d+ peers refused: (?<refused>[^;]+))?", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        @"came up from height (?<height>\d+) in (?<seconds>[\d.]+) s: (?<chunks>\d+) chunks, \d+ of them from before, (?<bytes>\d+) bytes received(, \d+ peers refused: (?<refused>[^;]+))?",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1_000)]
     private static partial Regex CameUp();
 }

@@ -37,7 +37,8 @@ internal sealed record ClusterStateSyncReport(
 /// <param name="OldestBlock">That it has.</param>
 /// <param name="Height">At which it has the same block and state root as another node.</param>
 /// <param name="Report">Its worker's, in full.</param>
-internal sealed record FreshNode(double StartToReadyMs, FetchedSnapshot? Snapshot, ulong OldestBlock, ulong Height, string StateRoot, string Report);
+internal sealed record FreshNode(
+    double StartToReadyMs, FetchedSnapshot? Snapshot, ulong OldestBlock, ulong Height, string StateRoot, string Report);
 
 /// <summary>What a node says of its state sync.</summary>
 /// <param name="Seconds">From the manifest to the installed state.</param>

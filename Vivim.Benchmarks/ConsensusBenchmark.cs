@@ -7,7 +7,8 @@ namespace Vivim.Benchmarks;
 /// <param name="MessagesPerHeight">Delivered: a broadcast counts once for each receiver.</param>
 /// <param name="MessagesPerPair">Messages per height by the square of the validators: must not grow with them.</param>
 /// <param name="Ratio">Heights per second by those that one thread could do if it only verified each vote once at each validator.</param>
-internal sealed record ConsensusFigures(int Validators, double HeightsPerSecond, double MessagesPerHeight, double MessagesPerPair, double Ratio);
+internal sealed record ConsensusFigures(
+    int Validators, double HeightsPerSecond, double MessagesPerHeight, double MessagesPerPair, double Ratio);
 
 /// <summary>What `-- consensus` prints.</summary>
 /// <param name="VerifyPerSecond">Ed25519 verifications per second on one thread, in the same run.</param>
@@ -22,7 +23,10 @@ internal static class ConsensusBenchmark
     public static ConsensusReport Run()
     {
         var verifyPerSecond = VerifyLimit.Measure(threads: 1);
-        return new ConsensusReport(Math.Round(verifyPerSecond), [.. new[] { 4, 16, 64, 100 }.Select(validators => Measure(validators, verifyPerSecond))], Environment.ProcessorCount);
+        return new ConsensusReport(
+            Math.Round(verifyPerSecond),
+            [.. new[] { 4, 16, 64, 100 }.Select(validators => Measure(validators, verifyPerSecond))],
+            Environment.ProcessorCount);
     }
 
     private static ConsensusFigures Measure(int validators, double verifyPerSecond)

@@ -30,11 +30,18 @@ internal sealed class ConsensusNetwork : IDisposable
     public ConsensusNetwork(int validators)
     {
         keys = [.. Enumerable.Range(0, validators).Select(_ => SigningKey.Generate())];
-        var genesis = new GenesisFile { ChainId = "vivim-bench", Time = now, RulesVersion = 1, Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))] };
+        var genesis = new GenesisFile
+        {
+            ChainId = "vivim-bench",
+            Time = now,
+            RulesVersion = 1,
+            Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
+        };
         chainStore = new SqliteChainStore(Path.Combine(folder.FullName, "chain.db"));
         stateStore = new SqliteStateStore(Path.Combine(folder.FullName, "state.db"));
         ledger = new NodeLedger(genesis, chainStore, stateStore, Ed25519Scheme.Instance);
-        cores = keys.ToDictionary(key => key.PublicKey, key => new ValidatorCore(genesis.ChainId, key, SignerRow.Initial, Ed25519Scheme.Instance, Timeouts));
+        cores = keys.ToDictionary(key => key.PublicKey, key =>
+            new ValidatorCore(genesis.ChainId, key, SignerRow.Initial, Ed25519Scheme.Instance, Timeouts));
         AnnounceTip([]);
     }
 
@@ -49,7 +56,8 @@ internal sealed class ConsensusNetwork : IDisposable
         while (ledger.Tip.Height < height)
         {
             while (arriving.TryDequeue(out var next)) Feed(next.To, next.Input);
-            if (!timers.TryDequeue(out var timer, out var due)) throw new InvalidOperationException("nothing is on its way and no timer runs");
+            if (!timers.TryDequeue(out var timer, out var due))
+                throw new InvalidOperationException("nothing is on its way and no timer runs");
             now = Math.Max(now, due.Due);
             Feed(timer.To, new ValidatorInput.Elapsed(timer.Timer));
         }
@@ -82,7 +90,8 @@ internal sealed class ConsensusNetwork : IDisposable
                 timers.Enqueue((self, timer), (now + (long)after.TotalMilliseconds, timers.Count));
                 break;
             case ValidatorOutput.Build build:
-                arriving.Enqueue((self, new ValidatorInput.Built(build.Round, ledger.Assemble([], build.Evidence, build.Round, build.TimeMs, self))));
+                arriving.Enqueue(
+                    (self, new ValidatorInput.Built(build.Round, ledger.Assemble([], build.Evidence, build.Round, build.TimeMs, self))));
                 break;
             case ValidatorOutput.Judge { Block: var block }:
                 arriving.Enqueue((self, new ValidatorInput.Judged(block.Header.Height, block.Id, ledger.Judge(block, static _ => false))));
@@ -101,7 +110,8 @@ internal sealed class ConsensusNetwork : IDisposable
 
     private void AnnounceTip(IReadOnlyList<Evidence> evidence)
     {
-        foreach (var key in keys) arriving.Enqueue((key.PublicKey, new ValidatorInput.TipReached(ledger.Tip, HasUncertifiedState: true, evidence)));
+        foreach (var key in keys)
+            arriving.Enqueue((key.PublicKey, new ValidatorInput.TipReached(ledger.Tip, HasUncertifiedState: true, evidence)));
     }
 
     private void Deliver(PublicKey from, PublicKey to, ConsensusMessage message)

@@ -39,7 +39,8 @@ internal sealed class Crowd
         })).ToList();
         await foreach (var answer in client.SubmitManyAsync(registrations.ToAsyncEnumerable(), cancellation))
         {
-            if (answer.Refused is { } refused) throw new InvalidOperationException($"a registration was refused: {refused.Reason}: {refused.Message}");
+            if (answer.Refused is { } refused)
+                throw new InvalidOperationException($"a registration was refused: {refused.Reason}: {refused.Message}");
         }
 
         foreach (var registration in registrations) await client.AwaitReceiptAsync(registration.IdOn(crowd.chainId), cancellation);

@@ -65,18 +65,27 @@ internal sealed class GraphChain : IDisposable
         var made = new GraphChain(folder, graph);
         var people = new GraphPeople(graph);
         // Who is registered can act from the next block on.
-        foreach (var block in made.Registrations(people).Chunk(BlockTransactions).Concat(made.Follows(graph, people).Chunk(BlockTransactions))) made.Commit(block);
+        foreach (var block in made.Registrations(people).Chunk(BlockTransactions)
+            .Concat(made.Follows(graph, people).Chunk(BlockTransactions)))
+            made.Commit(block);
         return made;
     }
 
     /// <summary>Commits a block with these.</summary>
     public void Commit(IReadOnlyList<TransactionEnvelope> envelopes)
     {
-        var candidates = envelopes.Select(envelope => Transaction.TryDecode(envelope, out var transaction, out var refusal) ? transaction : throw new InvalidOperationException(refusal.Message)).ToList();
+        var candidates = envelopes
+            .Select(envelope => Transaction.TryDecode(envelope, out var transaction, out var refusal)
+                ? transaction
+                : throw new InvalidOperationException(refusal.Message))
+            .ToList();
         var block = Ledger.Assemble(candidates, [], 0, Ledger.Tip.TimeMs + 1_000, validator.PublicKey);
-        if (block.Transactions.Count != envelopes.Count) throw new InvalidOperationException($"{block.Transactions.Count} of {envelopes.Count} transactions fit block {block.Header.Height}");
+        if (block.Transactions.Count != envelopes.Count)
+            throw new InvalidOperationException(
+                $"{block.Transactions.Count} of {envelopes.Count} transactions fit block {block.Header.Height}");
         var vote = Vote.Sign(VoteType.Precommit, block.Header.Height, 0, block.Id, Genesis.ChainId, validator);
-        Ledger.Commit(block, new CommitCertificate(block.Header.Height, 0, block.Id, [new CommitSignature(0, vote.Signature)]), static _ => true);
+        Ledger.Commit(
+            block, new CommitCertificate(block.Header.Height, 0, block.Id, [new CommitSignature(0, vote.Signature)]), static _ => true);
     }
 
     /// <summary>Writes the state to its database; returns the height.</summary>
@@ -120,7 +129,13 @@ internal sealed class GraphChain : IDisposable
 
     private TransactionEnvelope Sign(SigningKey key, Did sender, ulong nonce, Action<V1.TransactionBody> act)
     {
-        var body = new V1.TransactionBody { ChainId = Genesis.ChainId, Sender = sender.ToString(), Nonce = nonce, ExpiryHeight = Person.DefaultExpiry };
+        var body = new V1.TransactionBody
+        {
+            ChainId = Genesis.ChainId,
+            Sender = sender.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = Person.DefaultExpiry,
+        };
         act(body);
         return TransactionEnvelope.Sign(body, key);
     }

@@ -7,14 +7,16 @@ object? report = args switch
     ["chain", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ChainBenchmark.Run(paced, CancellationToken.None),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
-    ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] => await ClusterStateSyncBenchmark.Run(graph, keep.FirstOrDefault(), CancellationToken.None),
+    ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] =>
+        await ClusterStateSyncBenchmark.Run(graph, keep.FirstOrDefault(), CancellationToken.None),
     ["cluster"] => await ClusterBenchmark.Run(null, CancellationToken.None),
     ["cluster", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ClusterBenchmark.Run(paced, CancellationToken.None),
     _ => null,
 };
 if (report is null)
 {
-    await Console.Error.WriteLineAsync("usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+    await Console.Error.WriteLineAsync(
+        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

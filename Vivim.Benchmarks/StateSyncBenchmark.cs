@@ -67,19 +67,33 @@ internal static class StateSyncBenchmark
             snapshots.Complete(draft, source.Chain);
             var (keys, root) = (source.Ledger.KeyCount, source.Ledger.Tip.StateRoot);
 
-            using var system = ActorSystem.Create("bench", ConfigurationFactory.ParseString("akka.loglevel = ERROR\nvivim-dispatchers.ledger.type = PinnedDispatcher"));
+            using var system = ActorSystem.Create(
+                "bench", ConfigurationFactory.ParseString("akka.loglevel = ERROR\nvivim-dispatchers.ledger.type = PinnedDispatcher"));
             var network = new Network();
             var peerLedger = LedgerOf(system, source.Ledger);
             foreach (var name in (string[])[.. Honest, Poisoner])
-                Join(system, network, name, peerLedger, source.Reader, new StateSyncSettings(source.Genesis, false, 1, 1_000_000, 2, Path.Combine(folder, "snapshots"), Path.Combine(folder, name), source.StateDatabase)).Tell(new BeginStateSync());
+                Join(system, network, name, peerLedger, source.Reader, new StateSyncSettings(
+                    source.Genesis, false, 1, 1_000_000, 2, Path.Combine(folder, "snapshots"), Path.Combine(folder, name),
+                    source.StateDatabase)).Tell(new BeginStateSync());
 
             var (synced, status) = await Measure(system, network, source, Path.Combine(folder, "synced"), fetches: true, cancellation);
             var (replayed, _) = await Measure(system, network, source, Path.Combine(folder, "replayed"), fetches: false, cancellation);
             var result = status.Result ?? throw new InvalidOperationException($"no snapshot was taken: {status.Ended}");
             return new StateSyncReport(
-                source.People, source.Edges, keys, source.Ledger.Tip.Height, new FileInfo(source.ChainDatabase).Length, Math.Round(cut), result.Chunks, draft.Chunks.Bytes,
-                Math.Round(synced.Milliseconds), Math.Round(result.Took.TotalMilliseconds), result.Bytes, [.. status.Refused.Select(r => r.Peer.Value)],
-                Math.Round(replayed.Milliseconds), Math.Round(replayed.Milliseconds / synced.Milliseconds, 1), synced.Root == root && replayed.Root == root, root.ToString(), Environment.ProcessorCount);
+                source.People,
+                source.Edges,
+                keys,
+                source.Ledger.Tip.Height,
+                new FileInfo(source.ChainDatabase).Length,
+                Math.Round(cut),
+                result.Chunks,
+                draft.Chunks.Bytes,
+                Math.Round(synced.Milliseconds),
+                Math.Round(result.Took.TotalMilliseconds),
+                result.Bytes,
+                [.. status.Refused.Select(r => r.Peer.Value)],
+                Math.Round(replayed.Milliseconds), Math.Round(replayed.Milliseconds / synced.Milliseconds, 1), synced.Root == root
+                    && replayed.Root == root, root.ToString(), Environment.ProcessorCount);
         }
         finally
         {
@@ -88,7 +102,8 @@ internal static class StateSyncBenchmark
     }
 
     /// <summary>Starts a fresh node and waits until it has the tip.</summary>
-    private static async Task<((double Milliseconds, Protocol.Hash256 Root), StateSyncStatus)> Measure(ActorSystem system, Network network, GraphChain source, string path, bool fetches, CancellationToken cancellation)
+    private static async Task<((double Milliseconds, Protocol.Hash256 Root), StateSyncStatus)> Measure(
+        ActorSystem system, Network network, GraphChain source, string path, bool fetches, CancellationToken cancellation)
     {
         Directory.CreateDirectory(path);
         var (chainFile, stateFile) = (Path.Combine(path, "chain.db"), Path.Combine(path, "state.db"));
@@ -96,7 +111,8 @@ internal static class StateSyncBenchmark
         using var values = new SqliteStateStore(stateFile);
         using var reader = new SqliteChainReader(chainFile);
         var ledger = LedgerOf(system, new NodeLedger(source.Genesis, chain, values, Ed25519Scheme.Instance));
-        var stateSync = Join(system, network, Path.GetFileName(path), ledger, reader, new StateSyncSettings(source.Genesis, fetches, 1, 0, 2, Path.Combine(path, "snapshots"), Path.Combine(path, "state-sync"), stateFile));
+        var stateSync = Join(system, network, Path.GetFileName(path), ledger, reader, new StateSyncSettings(
+            source.Genesis, fetches, 1, 0, 2, Path.Combine(path, "snapshots"), Path.Combine(path, "state-sync"), stateFile));
         var clock = Stopwatch.StartNew();
         stateSync.Tell(new BeginStateSync());
         while (true)
@@ -120,7 +136,8 @@ internal static class StateSyncBenchmark
         system.ActorOf(Props.Create(() => new LedgerActor(ledger, new VerifiedSignatures(), 0, 0)).WithDispatcher(LedgerActor.Dispatcher));
 
     /// <summary>A node's sync actors; returns that of the state.</summary>
-    private static IActorRef Join(ActorSystem system, Network network, string name, IActorRef ledger, SqliteChainReader reader, StateSyncSettings settings)
+    private static IActorRef Join(
+        ActorSystem system, Network network, string name, IActorRef ledger, SqliteChainReader reader, StateSyncSettings settings)
     {
         var router = new PeerRouter();
         router.ConnectOutsiders(new Link(network, name));

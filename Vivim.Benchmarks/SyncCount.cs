@@ -36,7 +36,12 @@ internal static class SyncCount
     {
         try
         {
-            return Process.Start(new ProcessStartInfo("strace", ["-f", "-qq", "-e", "trace=fsync,fdatasync", "-o", log, "-p", $"{processId}"]) { RedirectStandardError = true, UseShellExecute = false });
+            return Process.Start(
+                new ProcessStartInfo("strace", ["-f", "-qq", "-e", "trace=fsync,fdatasync", "-o", log, "-p", $"{processId}"])
+                {
+                    RedirectStandardError = true,
+                    UseShellExecute = false,
+                });
         }
         catch (System.ComponentModel.Win32Exception)
         {

@@ -26,7 +26,8 @@ internal static class VerifyLimit
             {
                 for (var i = 0; clock.Elapsed < duration; i++)
                 {
-                    if (!key.PublicKey.Verifies(messages[i % Signatures], signatures[i % Signatures])) throw new InvalidOperationException("a signature of ours does not verify");
+                    if (!key.PublicKey.Verifies(messages[i % Signatures], signatures[i % Signatures]))
+                        throw new InvalidOperationException("a signature of ours does not verify");
                     Interlocked.Increment(ref done);
                 }
             });

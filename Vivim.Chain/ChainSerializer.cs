@@ -21,27 +21,80 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
-        Form<SubmitTransactions, V1.Envelopes>("submit/3", V1.Envelopes.Parser, Write, m => new SubmitTransactions(m.Partition, Read(m), m.Height) { TraceParent = TransactionTrace.Checked(m.TraceParent), Origin = m.Origin }),
-        Form<TransactionsAdmitted, V1.Envelopes>("admitted/1", V1.Envelopes.Parser, m => Write(0, m.Transactions), m => new TransactionsAdmitted(Read(m))),
+        Form<SubmitTransactions, V1.Envelopes>(
+            "submit/3",
+            V1.Envelopes.Parser,
+            Write,
+            m => new SubmitTransactions(m.Partition, Read(m), m.Height)
+            {
+                TraceParent = TransactionTrace.Checked(m.TraceParent),
+                Origin = m.Origin,
+            }),
+        Form<TransactionsAdmitted, V1.Envelopes>(
+            "admitted/1", V1.Envelopes.Parser, m => Write(0, m.Transactions), m => new TransactionsAdmitted(Read(m))),
         Form<Reaped, V1.Envelopes>("reaped/1", V1.Envelopes.Parser, Write, m => new Reaped(Read(m)) { Traced = ReadTraced(m) }),
         Form<SubmitOutcomes, V1.SubmitOutcomes>("outcomes/1", V1.SubmitOutcomes.Parser, Write, Read),
-        Form<Reap, V1.Reap>("reap/1", V1.Reap.Parser, m => new V1.Reap { Partition = m.Partition, MaxTransactions = m.MaxTransactions, MaxBytes = m.MaxBytes }, m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)),
-        Form<FindTransactions, V1.FindTransactions>("find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
-        Form<TransactionsFound, V1.TransactionsFound>("found/3", V1.TransactionsFound.Parser, Write, m => new TransactionsFound([.. m.States.Select(Read)])),
-        Form<CountPending, V1.PartitionNumber>("count/1", V1.PartitionNumber.Parser, m => new V1.PartitionNumber { Partition = m.Partition }, m => new CountPending(m.Partition)),
+        Form<Reap, V1.Reap>(
+            "reap/1",
+            V1.Reap.Parser,
+            m => new V1.Reap { Partition = m.Partition, MaxTransactions = m.MaxTransactions, MaxBytes = m.MaxBytes },
+            m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)),
+        Form<FindTransactions, V1.FindTransactions>(
+            "find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
+        Form<TransactionsFound, V1.TransactionsFound>(
+            "found/3", V1.TransactionsFound.Parser, Write, m => new TransactionsFound([.. m.States.Select(Read)])),
+        Form<CountPending, V1.PartitionNumber>(
+            "count/1",
+            V1.PartitionNumber.Parser,
+            m => new V1.PartitionNumber { Partition = m.Partition },
+            m => new CountPending(m.Partition)),
         Form<PendingCount, V1.Count>("pending/1", V1.Count.Parser, m => new V1.Count { Count_ = m.Count }, m => new PendingCount(m.Count_)),
-        Form<WakePartition, V1.PartitionNumber>("wake-partition/1", V1.PartitionNumber.Parser, m => new V1.PartitionNumber { Partition = m.Partition }, m => new WakePartition(m.Partition)),
+        Form<WakePartition, V1.PartitionNumber>(
+            "wake-partition/1",
+            V1.PartitionNumber.Parser,
+            m => new V1.PartitionNumber { Partition = m.Partition },
+            m => new WakePartition(m.Partition)),
         Form<WorkAvailable, V1.Empty>("work/1", V1.Empty.Parser, _ => new V1.Empty(), _ => WorkAvailable.Instance),
         Form<BuildBlock, V1.BuildBlock>("build/2", V1.BuildBlock.Parser, Write, Read),
-        Form<BlockBuilt, V1.BlockBytes>("built/1", V1.BlockBytes.Parser, m => new V1.BlockBytes { Block = Bytes(m.Block) }, m => new BlockBuilt(Block.FromBytes(m.Block.Span))),
-        Form<BlockStored, V1.BlockBytes>("stored/1", V1.BlockBytes.Parser, m => new V1.BlockBytes { Block = Bytes(m.Block) }, m => new BlockStored(Block.FromBytes(m.Block.Span))),
-        Form<KeepBlock, V1.KeepBlock>("keep-block/1", V1.KeepBlock.Parser, m => new V1.KeepBlock { Validator = Bytes(m.Validator), Block = Bytes(m.Block) }, m => new KeepBlock(Key(m.Validator), Block.FromBytes(m.Block.Span))),
-        Form<BlockKept, V1.BlockId>("kept/1", V1.BlockId.Parser, m => new V1.BlockId { Id = Bytes(m.BlockId) }, m => new BlockKept(Hash(m.Id))),
-        Form<FindBlocks, V1.FindBlocks>("find-blocks/1", V1.FindBlocks.Parser, m => new V1.FindBlocks { Validator = Bytes(m.Validator), Height = m.Height }, m => new FindBlocks(Key(m.Validator), m.Height)),
-        Form<BlocksFound, V1.Blocks>("found-blocks/1", V1.Blocks.Parser, Write, m => new BlocksFound([.. m.Blocks_.Select(block => Block.FromBytes(block.Span))])),
-        Form<WakeValidator, V1.ValidatorKey>("wake-validator/1", V1.ValidatorKey.Parser, m => new V1.ValidatorKey { Validator = Bytes(m.Validator) }, m => new WakeValidator(Key(m.Validator))),
-        Form<DeliverMessage, V1.DeliverMessage>("deliver/1", V1.DeliverMessage.Parser, Write, m => new DeliverMessage(Key(m.Validator), Key(m.From), ConsensusMessage.FromBytes(m.Message.Span))),
-        Form<HeightDecided, V1.HeightDecided>("decided/1", V1.HeightDecided.Parser, m => new V1.HeightDecided { Height = m.Height, Round = m.Round, BlockId = Bytes(m.BlockId) }, m => new HeightDecided(m.Height, m.Round, Hash(m.BlockId))),
+        Form<BlockBuilt, V1.BlockBytes>(
+            "built/1",
+            V1.BlockBytes.Parser,
+            m => new V1.BlockBytes { Block = Bytes(m.Block) },
+            m => new BlockBuilt(Block.FromBytes(m.Block.Span))),
+        Form<BlockStored, V1.BlockBytes>(
+            "stored/1",
+            V1.BlockBytes.Parser,
+            m => new V1.BlockBytes { Block = Bytes(m.Block) },
+            m => new BlockStored(Block.FromBytes(m.Block.Span))),
+        Form<KeepBlock, V1.KeepBlock>(
+            "keep-block/1",
+            V1.KeepBlock.Parser,
+            m => new V1.KeepBlock { Validator = Bytes(m.Validator), Block = Bytes(m.Block) },
+            m => new KeepBlock(Key(m.Validator), Block.FromBytes(m.Block.Span))),
+        Form<BlockKept, V1.BlockId>(
+            "kept/1", V1.BlockId.Parser, m => new V1.BlockId { Id = Bytes(m.BlockId) }, m => new BlockKept(Hash(m.Id))),
+        Form<FindBlocks, V1.FindBlocks>(
+            "find-blocks/1",
+            V1.FindBlocks.Parser,
+            m => new V1.FindBlocks { Validator = Bytes(m.Validator), Height = m.Height },
+            m => new FindBlocks(Key(m.Validator), m.Height)),
+        Form<BlocksFound, V1.Blocks>(
+            "found-blocks/1", V1.Blocks.Parser, Write, m => new BlocksFound([.. m.Blocks_.Select(block => Block.FromBytes(block.Span))])),
+        Form<WakeValidator, V1.ValidatorKey>(
+            "wake-validator/1",
+            V1.ValidatorKey.Parser,
+            m => new V1.ValidatorKey { Validator = Bytes(m.Validator) },
+            m => new WakeValidator(Key(m.Validator))),
+        Form<DeliverMessage, V1.DeliverMessage>(
+            "deliver/1",
+            V1.DeliverMessage.Parser,
+            Write,
+            m => new DeliverMessage(Key(m.Validator), Key(m.From), ConsensusMessage.FromBytes(m.Message.Span))),
+        Form<HeightDecided, V1.HeightDecided>(
+            "decided/1",
+            V1.HeightDecided.Parser,
+            m => new V1.HeightDecided { Height = m.Height, Round = m.Round, BlockId = Bytes(m.BlockId) },
+            m => new HeightDecided(m.Height, m.Round, Hash(m.BlockId))),
         Form<PartitionStarted, V1.Empty>("partition-started/1", V1.Empty.Parser, _ => new V1.Empty(), _ => PartitionStarted.Instance),
         .. PoolSenderForms.All,
     ];
@@ -83,12 +136,14 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static V1.Envelopes Write(Reaped reaped)
     {
         var message = Write(0, reaped.Transactions);
-        message.Traced.AddRange(reaped.Traced.Select(one => new V1.TracedTransaction { TransactionId = Bytes(one.TransactionId), TraceParent = one.TraceParent }));
+        message.Traced.AddRange(reaped.Traced.Select(one =>
+            new V1.TracedTransaction { TransactionId = Bytes(one.TransactionId), TraceParent = one.TraceParent }));
         return message;
     }
 
     private static TracedTransaction[] ReadTraced(V1.Envelopes message) =>
-        [.. message.Traced.Take(Reaped.MaxTraces).Select(one => new TracedTransaction(Hash(one.TransactionId), TransactionTrace.Checked(one.TraceParent)))];
+        [.. message.Traced.Take(Reaped.MaxTraces)
+            .Select(one => new TracedTransaction(Hash(one.TransactionId), TransactionTrace.Checked(one.TraceParent)))];
 
     private static TransactionEnvelope[] Read(V1.Envelopes message) => [.. message.Envelopes_.Select(ReadEnvelope)];
 
@@ -112,11 +167,13 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static V1.TransactionsFound Write(TransactionsFound found)
     {
         var message = new V1.TransactionsFound();
-        message.States.AddRange(found.States.Select(state => new V1.PoolTransactionState { State = (int)state.State, Height = state.Height, Dropped = Write(state.Dropped) }));
+        message.States.AddRange(found.States.Select(state =>
+            new V1.PoolTransactionState { State = (int)state.State, Height = state.Height, Dropped = Write(state.Dropped) }));
         return message;
     }
 
-    private static PoolTransactionState Read(V1.PoolTransactionState message) => new((PoolState)message.State, message.Height) { Dropped = Read(message.Dropped) };
+    private static PoolTransactionState Read(V1.PoolTransactionState message) =>
+        new((PoolState)message.State, message.Height) { Dropped = Read(message.Dropped) };
 
     private static V1.Blocks Write(BlocksFound found)
     {
@@ -126,11 +183,22 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     }
 
     private static V1.DeliverMessage Write(DeliverMessage delivery) =>
-        new() { Validator = Bytes(delivery.Validator), From = Bytes(delivery.From), Message = UnsafeByteOperations.UnsafeWrap(delivery.Message.ToBytes()) };
+        new()
+        {
+            Validator = Bytes(delivery.Validator),
+            From = Bytes(delivery.From),
+            Message = UnsafeByteOperations.UnsafeWrap(delivery.Message.ToBytes()),
+        };
 
     private static V1.BuildBlock Write(BuildBlock build)
     {
-        var message = new V1.BuildBlock { Validator = Bytes(build.Validator), Height = build.Height, Round = build.Round, TimeMs = build.TimeMs };
+        var message = new V1.BuildBlock
+        {
+            Validator = Bytes(build.Validator),
+            Height = build.Height,
+            Round = build.Round,
+            TimeMs = build.TimeMs,
+        };
         foreach (var evidence in build.Evidence)
         {
             var writer = new CanonicalWriter();
@@ -141,7 +209,8 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         return message;
     }
 
-    private static BuildBlock Read(V1.BuildBlock message) => new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)]);
+    private static BuildBlock Read(V1.BuildBlock message) =>
+        new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)]);
 
     private static Evidence ReadEvidence(ByteString bytes)
     {
@@ -174,9 +243,11 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static SubmitOutcomes Read(V1.SubmitOutcomes message) => new([.. message.Outcomes.Select(item =>
         new SubmitOutcome(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)))]);
 
-    private static V1.Refusal? Write(Refusal? refusal) => refusal is null ? null : new V1.Refusal { Reason = (int)refusal.Reason, Message = refusal.Message };
+    private static V1.Refusal? Write(Refusal? refusal) =>
+        refusal is null ? null : new V1.Refusal { Reason = (int)refusal.Reason, Message = refusal.Message };
 
-    private static Refusal? Read(V1.Refusal? refusal) => refusal is null ? null : new Refusal((RefusalReason)refusal.Reason, refusal.Message);
+    private static Refusal? Read(V1.Refusal? refusal) =>
+        refusal is null ? null : new Refusal((RefusalReason)refusal.Reason, refusal.Message);
 
     private static Receipt? ReadReceipt(ByteString bytes)
     {

@@ -25,7 +25,8 @@ internal static class PoolSenderForms
         foreach (var one in dropped.Transactions)
         {
             var id = ChainSerializer.Bytes(one.TransactionId);
-            message.Transactions.Add(new V1.DroppedTransaction { TransactionId = id, ExpiryHeight = one.ExpiryHeight, Reason = (int)one.Reason });
+            message.Transactions.Add(
+                new V1.DroppedTransaction { TransactionId = id, ExpiryHeight = one.ExpiryHeight, Reason = (int)one.Reason });
         }
 
         return message;
@@ -73,7 +74,8 @@ internal static class PoolSenderForms
     private static PoolSender Read(V1.PoolSender sender)
     {
         RefusalReason? reason = sender.HasReason ? (RefusalReason)sender.Reason : null;
-        return new PoolSender(ReadDid(sender.Sender), sender.Transactions, sender.Parked, sender.Places, sender.Bytes, sender.NextNonce, reason);
+        return new PoolSender(
+            ReadDid(sender.Sender), sender.Transactions, sender.Parked, sender.Places, sender.Bytes, sender.NextNonce, reason);
     }
 
     private static V1.DropSender Write(DropSender drop) => new() { Partition = drop.Partition, Sender = Bytes(drop.Sender), By = drop.By };

@@ -68,7 +68,12 @@ public sealed class VivimCommand
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
         var parsed = root.Parse(arguments, NoResponseFiles);
-        var configuration = new InvocationConfiguration { Output = PrintableWriter.Of(output), Error = PrintableWriter.Of(error), EnableDefaultExceptionHandler = false };
+        var configuration = new InvocationConfiguration
+        {
+            Output = PrintableWriter.Of(output),
+            Error = PrintableWriter.Of(error),
+            EnableDefaultExceptionHandler = false,
+        };
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0;
         if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);
         if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction) return Misused(parsed);
@@ -89,7 +94,8 @@ public sealed class VivimCommand
     private int Misused(ParseResult parsed)
     {
         var names = new List<string>();
-        for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult) names.Insert(0, result.Command.Name);
+        for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)
+            names.Insert(0, result.Command.Name);
         names[0] = "vivim";
         TerminalOf(parsed).Fail("USAGE", $"{parsed.Errors[0].Message.TrimEnd('.')}; see: {string.Join(' ', names)} --help");
         return ExitCodes.Usage;

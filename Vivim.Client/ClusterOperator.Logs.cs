@@ -10,5 +10,6 @@ public sealed partial class ClusterOperator
     /// to it breaks the stream ends with an exception.
     /// </summary>
     /// <exception cref="VivimException">Also INVALID_ARGUMENT, NODE_UNREACHABLE.</exception>
-    public IAsyncEnumerable<V1.TailLogResponse> TailLogAsync(V1.TailLogRequest request, CancellationToken cancellationToken = default) => StreamAsync(o => logs.Tail(request, o), cancellationToken);
+    public IAsyncEnumerable<V1.TailLogResponse> TailLogAsync(V1.TailLogRequest request, CancellationToken cancellationToken = default) =>
+        StreamAsync(o => logs.Tail(request, o), cancellationToken);
 }

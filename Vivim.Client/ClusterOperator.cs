@@ -14,7 +14,8 @@ public sealed partial class ClusterOperator
     private readonly V1.Supervision.SupervisionClient supervision;
     private readonly V1.Logs.LogsClient logs;
 
-    internal ClusterOperator(OperatorCalls calls, V1.Cluster.ClusterClient cluster, V1.Supervision.SupervisionClient supervision, V1.Logs.LogsClient logs)
+    internal ClusterOperator(
+        OperatorCalls calls, V1.Cluster.ClusterClient cluster, V1.Supervision.SupervisionClient supervision, V1.Logs.LogsClient logs)
     {
         this.calls = calls;
         this.cluster = cluster;

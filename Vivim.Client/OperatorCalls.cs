@@ -28,7 +28,8 @@ internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProv
     }
 
     /// <summary>The metadata of a call.</summary>
-    public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) => new() { { "authorization", $"Bearer {await TokenAsync(cancellationToken)}" } };
+    public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) =>
+        new() { { "authorization", $"Bearer {await TokenAsync(cancellationToken)}" } };
 
     private async Task<string> TokenAsync(CancellationToken cancellationToken)
     {

@@ -96,12 +96,22 @@ public sealed class Person
     /// <param name="power">0 removes it.</param>
     /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with CHANGE_IMPOSSIBLE.</exception>
     public Task<V1.Receipt> ProposeValidatorChangeAsync(Did validator, ulong power, CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(KeyDid, new V1.TransactionBody { ProposeValidatorChange = new V1.ProposeValidatorChange { Validator = validator.ToString(), Power = power } }, cancellationToken);
+        ExecuteNextAsync(
+            KeyDid,
+            new V1.TransactionBody
+            {
+                ProposeValidatorChange = new V1.ProposeValidatorChange { Validator = validator.ToString(), Power = power },
+            },
+            cancellationToken);
 
     /// <summary>As an authority, approves what another one, a did:key, has proposed, and waits for the receipt.</summary>
     /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with e.g. PROPOSAL_UNKNOWN.</exception>
     public Task<V1.Receipt> ApproveValidatorChangeAsync(Did proposer, Hash256 proposalId, CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(KeyDid, new V1.TransactionBody { ApproveValidatorChange = new V1.ApproveValidatorChange { Proposer = proposer.ToString(), ProposalId = ByteString.CopyFrom(proposalId.Bytes) } }, cancellationToken);
+        ExecuteNextAsync(
+            KeyDid,
+            new V1.TransactionBody { ApproveValidatorChange =
+                new V1.ApproveValidatorChange { Proposer = proposer.ToString(), ProposalId = ByteString.CopyFrom(proposalId.Bytes) } },
+            cancellationToken);
 
     /// <summary>Follows a did:vivim and waits for the receipt.</summary>
     /// <exception cref="VivimException">Refused, or failed with e.g. ALREADY_FOLLOWING.</exception>
@@ -167,7 +177,8 @@ public sealed class Person
         "SELF_FOLLOW" => "nobody follows themselves; name somebody else",
         "ALREADY_FOLLOWING" => "you follow this person already; there is nothing left to do",
         "NOT_FOLLOWING" => "you do not follow this person; there is nothing to undo",
-        "CHANGE_IMPOSSIBLE" => "the validators cannot be changed so: it is so already, nobody would be left, or there would be too many or too much power",
+        "CHANGE_IMPOSSIBLE" =>
+            "the validators cannot be changed so: it is so already, nobody would be left, or there would be too many or too much power",
         "PROPOSAL_UNKNOWN" => "that authority has no such open proposal; see: vivim validators list",
         "ALREADY_APPROVED" => "you have approved this proposal already; there is nothing left to do",
         "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at least 2 heights after this vote; see: vivim status",

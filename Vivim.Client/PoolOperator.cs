@@ -21,8 +21,10 @@ public sealed class PoolOperator
     /// <summary>A page of the senders with waiting transactions, the one with the most places first.</summary>
     /// <param name="pageSize">At most 1,000; 0 leaves it to the node.</param>
     /// <param name="pageToken">From the last page; empty for the first.</param>
-    public Task<V1.ListSendersResponse> ListSendersAsync(uint pageSize = 0, string pageToken = "", CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => pool.ListSendersAsync(new V1.ListSendersRequest { PageSize = pageSize, PageToken = pageToken }, o), cancellationToken);
+    public Task<V1.ListSendersResponse> ListSendersAsync(
+        uint pageSize = 0, string pageToken = "", CancellationToken cancellationToken = default) =>
+        calls.CallAsync(
+            o => pool.ListSendersAsync(new V1.ListSendersRequest { PageSize = pageSize, PageToken = pageToken }, o), cancellationToken);
 
     /// <summary>Drops all that a sender has waiting.</summary>
     /// <exception cref="VivimException">POOL_SILENT: the sender's partition does not answer; what it did is not known.</exception>

@@ -18,13 +18,18 @@ internal static class ResumableStream
     /// <param name="endless">The stream follows the chain: an end is a break.</param>
     /// <exception cref="VivimException">The node refused, has been away for 5 minutes, or has sent nothing for <see cref="StallLimit"/>.</exception>
     public static async IAsyncEnumerable<T> ReadAsync<T>(
-        Func<CancellationToken, AsyncServerStreamingCall<T>> open, bool endless, Uri node, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Func<CancellationToken, AsyncServerStreamingCall<T>> open,
+        bool endless,
+        Uri node,
+        TimeProvider time,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var backoff = new Backoff(time);
         while (true)
         {
             using var call = open(cancellationToken);
-            var failure = new VivimException(VivimException.Unreachable, $"the node at {node.OriginalString} ends the stream again and again; look at its log");
+            var failure = new VivimException(
+                VivimException.Unreachable, $"the node at {node.OriginalString} ends the stream again and again; look at its log");
             while (true)
             {
                 bool more;

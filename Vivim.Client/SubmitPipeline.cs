@@ -27,14 +27,16 @@ public sealed class SubmitPipeline : IDisposable
     private readonly Queue<TransactionEnvelope> unanswered = new();
     private TimeSpan? retryAfter;
 
-    internal SubmitPipeline(Func<CancellationToken, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open, Uri node, Backoff backoff)
+    internal SubmitPipeline(
+        Func<CancellationToken, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open, Uri node, Backoff backoff)
     {
         this.open = open;
         this.node = node;
         this.backoff = backoff;
     }
 
-    internal async IAsyncEnumerable<Submission> RunAsync(IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken)
+    internal async IAsyncEnumerable<Submission> RunAsync(
+        IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var pump = Task.Run(() => PumpAsync(transactions, stop.Token), CancellationToken.None);
@@ -146,7 +148,8 @@ public sealed class SubmitPipeline : IDisposable
         TransactionEnvelope transaction;
         lock (gate)
         {
-            if (!unanswered.TryDequeue(out transaction!)) throw new VivimException("UNEXPECTED_ANSWER", "the node answered a transaction that was not sent");
+            if (!unanswered.TryDequeue(out transaction!))
+                throw new VivimException("UNEXPECTED_ANSWER", "the node answered a transaction that was not sent");
         }
 
         places.Release();

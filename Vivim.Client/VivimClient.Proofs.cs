@@ -43,7 +43,8 @@ public sealed partial class VivimClient
     }
 
     /// <summary>Whether one did:vivim follows another in the last certified state, with the proof.</summary>
-    public async Task<ProvenEdge> ProveEdgeAsync(Did follower, Did followee, GenesisFile genesis, CancellationToken cancellationToken = default)
+    public async Task<ProvenEdge> ProveEdgeAsync(
+        Did follower, Did followee, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var request = new V1.GetEdgeRequest { Follower = follower.ToString(), Followee = followee.ToString(), Prove = true };
         var answer = await CallAsync(o => graph.GetEdgeAsync(request, o), cancellationToken);
@@ -55,7 +56,8 @@ public sealed partial class VivimClient
     /// <summary>Somebody's account in the last certified state.</summary>
     public async Task<ProvenAccount> ProveAccountAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var answer = await CallAsync(o => identity.GetAccountAsync(new V1.GetAccountRequest { Did = did.ToString(), Prove = true }, o), cancellationToken);
+        var answer = await CallAsync(
+            o => identity.GetAccountAsync(new V1.GetAccountRequest { Did = did.ToString(), Prove = true }, o), cancellationToken);
         var state = ProofFile.FromBytes(answer.Proof.Span).Verify(genesis);
         return new ProvenAccount(did, Account(state, did), state.Height);
     }
@@ -87,14 +89,17 @@ public sealed partial class VivimClient
             if (state.Height != height) return null;
             foreach (var follower in page.Followers.Select(f => Did.Parse(f.Did)))
             {
-                if (state.ValueOf(StateKey.Edge(follower, did)) is null) throw new ProofException($"the node lists {follower} as a follower and proves that they are not");
+                if (state.ValueOf(StateKey.Edge(follower, did)) is null)
+                    throw new ProofException($"the node lists {follower} as a follower and proves that they are not");
                 followers.Add(follower);
             }
 
             token = page.NextPageToken;
             if (token.Length > 0) continue;
             var total = Account(state, did).Followers;
-            return followers.Count == total ? new ProvenFollowers(did, [.. followers], state.Height) : throw new ProofException($"the node proves {followers.Count} followers, but there are {total}");
+            return followers.Count == total
+                ? new ProvenFollowers(did, [.. followers], state.Height)
+                : throw new ProofException($"the node proves {followers.Count} followers, but there are {total}");
         }
     }
 

@@ -88,7 +88,11 @@ public sealed partial class VivimClient : IDisposable
     public Person As(SigningKey key) => new(this, key);
 
     /// <summary>Administers the node's cluster with an operator's key.</summary>
-    public ClusterOperator Operate(SigningKey key) => new(new OperatorCalls(this, key, time), new V1.Cluster.ClusterClient(channel), new V1.Supervision.SupervisionClient(channel), new V1.Logs.LogsClient(channel));
+    public ClusterOperator Operate(SigningKey key) => new(
+        new OperatorCalls(this, key, time),
+        new V1.Cluster.ClusterClient(channel),
+        new V1.Supervision.SupervisionClient(channel),
+        new V1.Logs.LogsClient(channel));
 
     /// <summary>Looks after the cluster's workers with an operator's key.</summary>
     public WorkerOperator OperateWorkers(SigningKey key) => new(new OperatorCalls(this, key, time), new V1.Workers.WorkersClient(channel));
@@ -121,16 +125,23 @@ public sealed partial class VivimClient : IDisposable
 
     /// <summary>Whether one did:vivim follows another, as the node says.</summary>
     public Task<V1.GetEdgeResponse> GetEdgeAsync(Did follower, Did followee, CancellationToken cancellationToken = default) =>
-        CallAsync(o => graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = follower.ToString(), Followee = followee.ToString() }, o), cancellationToken);
+        CallAsync(
+            o => graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = follower.ToString(), Followee = followee.ToString() }, o),
+            cancellationToken);
 
     /// <summary>One page of a person's followers.</summary>
     /// <param name="pageSize">At most 1,000; 0 leaves it to the node.</param>
     /// <param name="pageToken">From the last page; empty for the first.</param>
-    public Task<V1.ListFollowersResponse> ListFollowersAsync(Did did, uint pageSize = 0, string pageToken = "", CancellationToken cancellationToken = default) =>
-        CallAsync(o => graph.ListFollowersAsync(new V1.ListFollowersRequest { Did = did.ToString(), PageSize = pageSize, PageToken = pageToken }, o), cancellationToken);
+    public Task<V1.ListFollowersResponse> ListFollowersAsync(
+        Did did, uint pageSize = 0, string pageToken = "", CancellationToken cancellationToken = default) =>
+        CallAsync(
+            o => graph.ListFollowersAsync(
+                new V1.ListFollowersRequest { Did = did.ToString(), PageSize = pageSize, PageToken = pageToken }, o),
+            cancellationToken);
 
     /// <summary>All followers of a person, page by page.</summary>
-    public async IAsyncEnumerable<V1.Follower> FollowersAsync(Did did, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<V1.Follower> FollowersAsync(
+        Did did, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var token = "";
         do
@@ -155,11 +166,13 @@ public sealed partial class VivimClient : IDisposable
     /// Hands in a transaction; when this returns the node has made it durable. No answer means unknown, so the same bytes are
     /// sent again for up to 5 minutes.
     /// </summary>
-    public Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope transaction, CancellationToken cancellationToken = default) => SubmitAsync(transaction, Backoff.DefaultLimit, cancellationToken);
+    public Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope transaction, CancellationToken cancellationToken = default) =>
+        SubmitAsync(transaction, Backoff.DefaultLimit, cancellationToken);
 
     /// <summary>As the other one, for a caller who has several nodes and goes on at the next with the same bytes.</summary>
     /// <param name="patience">How long to go on asking when there is no answer; zero asks once.</param>
-    public Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope transaction, TimeSpan patience, CancellationToken cancellationToken = default)
+    public Task<V1.SubmitResponse> SubmitAsync(
+        TransactionEnvelope transaction, TimeSpan patience, CancellationToken cancellationToken = default)
     {
         var request = new V1.SubmitRequest { Transaction = transaction.ToMessage() };
         return CallAsync(o => chain.SubmitAsync(request, o), patience, cancellationToken);
@@ -169,7 +182,8 @@ public sealed partial class VivimClient : IDisposable
     /// Hands in many transactions and yields one outcome each, in order. When the connection breaks, those without an answer are sent
     /// again, for up to 5 minutes. At most <see cref="SubmitPipeline.MaxUnanswered"/> are under way at a time.
     /// </summary>
-    public async IAsyncEnumerable<Submission> SubmitManyAsync(IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<Submission> SubmitManyAsync(
+        IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var pipeline = new SubmitPipeline(ct => chain.SubmitMany(cancellationToken: ct), Node, new Backoff(time));
         await foreach (var submission in pipeline.RunAsync(transactions, cancellationToken)) yield return submission;
@@ -187,9 +201,13 @@ public sealed partial class VivimClient : IDisposable
         {
             var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken);
             if (answer.State == V1.TransactionState.Committed) return answer.Receipt;
-            if (answer.State == V1.TransactionState.Expired) throw new VivimException("EXPIRED", $"no block took transaction {id} before its expiry height; send it again with a later one");
-            if (answer.State == V1.TransactionState.Dropped) throw new VivimException(answer.Dropped.Reason, $"the pool has dropped transaction {id}: {answer.Dropped.Message}");
-            if (answer.State == V1.TransactionState.Unknown) throw new VivimException("UNKNOWN", $"the node does not know transaction {id}; submit it first");
+            if (answer.State == V1.TransactionState.Expired)
+                throw new VivimException(
+                    "EXPIRED", $"no block took transaction {id} before its expiry height; send it again with a later one");
+            if (answer.State == V1.TransactionState.Dropped)
+                throw new VivimException(answer.Dropped.Reason, $"the pool has dropped transaction {id}: {answer.Dropped.Message}");
+            if (answer.State == V1.TransactionState.Unknown)
+                throw new VivimException("UNKNOWN", $"the node does not know transaction {id}; submit it first");
         }
     }
 
@@ -198,7 +216,8 @@ public sealed partial class VivimClient : IDisposable
     /// </summary>
     /// <param name="from">The first height wanted; 0 and 1 mean the first block.</param>
     /// <param name="watch">Go on with new blocks instead of ending at the last one.</param>
-    public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(ulong from, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(
+        ulong from, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await GetStatusAsync(cancellationToken);
         var next = Math.Max(from, 1);
@@ -226,7 +245,11 @@ public sealed partial class VivimClient : IDisposable
     /// 5 minutes.
     /// </exception>
     public async IAsyncEnumerable<V1.Event> EventsAsync(
-        EventCursor from = default, IEnumerable<Did>? authors = null, IEnumerable<string>? types = null, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        EventCursor from = default,
+        IEnumerable<Did>? authors = null,
+        IEnumerable<string>? types = null,
+        bool watch = false,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var request = new V1.SubscribeEventsRequest { From = from.ToString(), Watch = watch };
         request.Authors.AddRange((authors ?? []).Select(a => a.ToString()));
@@ -234,7 +257,8 @@ public sealed partial class VivimClient : IDisposable
         await GetStatusAsync(cancellationToken);
         EventCursor? last = null;
         var waitingSince = time.GetTimestamp();
-        var stream = ResumableStream.ReadAsync(ct => chain.SubscribeEvents(request, cancellationToken: ct), watch, Node, time, cancellationToken);
+        var stream =
+            ResumableStream.ReadAsync(ct => chain.SubscribeEvents(request, cancellationToken: ct), watch, Node, time, cancellationToken);
         await foreach (var item in stream)
         {
             if (item.ItemCase == V1.SubscribeEventsResponse.ItemOneofCase.Progress) request.From = item.Progress;
@@ -253,7 +277,8 @@ public sealed partial class VivimClient : IDisposable
     public void Dispose() => channel.Dispose();
 
     /// <summary>Calls once, or for as long as the client has patience.</summary>
-    internal Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) => CallAsync(call, patience, cancellationToken);
+    internal Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) =>
+        CallAsync(call, patience, cancellationToken);
 
     /// <summary>
     /// Calls until there is an answer, at most for <paramref name="limit"/> and then once more. Where the node has no room it is asked
@@ -267,7 +292,8 @@ public sealed partial class VivimClient : IDisposable
         {
             try
             {
-                using var pending = call(new CallOptions(deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken));
+                using var pending =
+                    call(new CallOptions(deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken));
                 return await pending;
             }
             catch (RpcException e) when (cancellationToken.IsCancellationRequested)
@@ -279,7 +305,8 @@ public sealed partial class VivimClient : IDisposable
                 var failure = VivimException.From(e, Node);
                 if (!failure.IsTransient) throw failure;
                 if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) continue;
-                if (!failure.IsNoRoom || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) throw failure;
+                if (!failure.IsNoRoom || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter))
+                    throw failure;
             }
         }
     }

@@ -52,8 +52,14 @@ public sealed class VivimException : Exception
         }
 
         return e.StatusCode == StatusCode.Unavailable
-            ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; start one with: ./vivim node", e) { OutcomeUnknown = true }
-            : new VivimException(UpperSnakeCase.Of(e.StatusCode.ToString()), MessageOf(e.Status, node), e) { OutcomeUnknown = IsUnknown(e) };
+            ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; start one with: ./vivim node", e)
+            {
+                OutcomeUnknown = true,
+            }
+            : new VivimException(UpperSnakeCase.Of(e.StatusCode.ToString()), MessageOf(e.Status, node), e)
+            {
+                OutcomeUnknown = IsUnknown(e),
+            };
     }
 
     /// <summary>What the node says, if it says something: a call that took too long has no words.</summary>

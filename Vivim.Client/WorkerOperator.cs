@@ -52,17 +52,31 @@ public sealed class WorkerOperator
     /// <param name="pageToken">From the last page; empty for the first.</param>
     /// <param name="size">Tasks of the page, at most 500; 0 for the node's choice.</param>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
-    public Task<V1.ListTasksResponse> ListTasksAsync(string worker, V1.TaskPhase phase = V1.TaskPhase.Unspecified, string pageToken = "", uint size = 0, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.ListTasksAsync(new V1.ListTasksRequest { WorkerId = worker, Phase = phase, PageToken = pageToken, PageSize = size }, o), cancellationToken);
+    public Task<V1.ListTasksResponse> ListTasksAsync(
+        string worker,
+        V1.TaskPhase phase = V1.TaskPhase.Unspecified,
+        string pageToken = "",
+        uint size = 0,
+        CancellationToken cancellationToken = default) =>
+        calls.CallAsync(
+            o => workers.ListTasksAsync(
+                new V1.ListTasksRequest { WorkerId = worker, Phase = phase, PageToken = pageToken, PageSize = size }, o),
+            cancellationToken);
 
     /// <summary>Gives a worker a task; the same again tells how far it is.</summary>
     /// <param name="task">Chosen by the caller, unique among the worker's tasks.</param>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY, WORKER_BUSY, TASK_ID_TAKEN, INVALID_ARGUMENT.</exception>
-    public Task<V1.SubmitTaskResponse> SubmitTaskAsync(string worker, string task, string job, string argument = "", CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = worker, TaskId = task, Job = job, Argument = argument }, o), cancellationToken);
+    public Task<V1.SubmitTaskResponse> SubmitTaskAsync(
+        string worker, string task, string job, string argument = "", CancellationToken cancellationToken = default) =>
+        calls.CallAsync(
+            o => workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = worker, TaskId = task, Job = job, Argument = argument }, o),
+            cancellationToken);
 
     /// <summary>Decides about a task in doubt, or has a failed one tried again.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY, TASK_UNKNOWN, TASK_NOT_IN_DOUBT.</exception>
-    public Task<V1.ResolveTaskResponse> ResolveTaskAsync(string worker, string task, V1.TaskDecision decision, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => workers.ResolveTaskAsync(new V1.ResolveTaskRequest { WorkerId = worker, TaskId = task, Decision = decision }, o), cancellationToken);
+    public Task<V1.ResolveTaskResponse> ResolveTaskAsync(
+        string worker, string task, V1.TaskDecision decision, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(
+            o => workers.ResolveTaskAsync(new V1.ResolveTaskRequest { WorkerId = worker, TaskId = task, Decision = decision }, o),
+            cancellationToken);
 }

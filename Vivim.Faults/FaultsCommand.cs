@@ -15,12 +15,26 @@ internal sealed class FaultsCommand
 
     private const int Usage = 2;
 
-    private static readonly JsonSerializerOptions JsonForm = new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions JsonForm = new(JsonSerializerDefaults.Web)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
-    private readonly Argument<string[]> numbers = new("numbers") { Description = "Which faults, e.g. 1a 3 10; 1 means 1a, 1b, 1c. All when none is named.", Arity = ArgumentArity.ZeroOrMore };
+    private readonly Argument<string[]> numbers = new("numbers")
+    {
+        Description = "Which faults, e.g. 1a 3 10; 1 means 1a, 1b, 1c. All when none is named.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
     private readonly Option<bool> list = new("--list") { Description = "Name the faults and what keeps them from running here." };
-    private readonly Option<double> rate = new("--rate") { Description = "Transactions per second.", DefaultValueFactory = _ => new Load().PerSecond };
-    private readonly Option<string?> keep = new("--keep") { Description = "A folder in which settings, databases and logs of every run are left." };
+    private readonly Option<double> rate = new("--rate")
+    {
+        Description = "Transactions per second.",
+        DefaultValueFactory = _ => new Load().PerSecond,
+    };
+    private readonly Option<string?> keep = new("--keep")
+    {
+        Description = "A folder in which settings, databases and logs of every run are left.",
+    };
     private readonly Option<bool> json = new("--json") { Description = "One JSON object on standard output." };
 
     private readonly TextWriter output;
@@ -31,7 +45,10 @@ internal sealed class FaultsCommand
     {
         this.output = output;
         this.error = error;
-        root = new RootCommand("Runs clusters of four real nodes under load, breaks them, and shows from outside that nothing acknowledged was lost, doubled or contradicted.") { numbers, list, rate, keep, json };
+        root = new RootCommand("Runs clusters of four real nodes under load, breaks them, and shows from outside that nothing acknowledged was lost, doubled or contradicted.")
+        {
+            numbers, list, rate, keep, json,
+        };
         root.SetAction(RunAsync);
     }
 
@@ -39,7 +56,9 @@ internal sealed class FaultsCommand
     {
         var parsed = root.Parse(arguments);
         // Databases, nodes and networks have to be ended, which takes longer than the parser would wait.
-        if (parsed.Errors.Count == 0) return await parsed.InvokeAsync(new InvocationConfiguration { Output = output, Error = error, ProcessTerminationTimeout = TimeSpan.FromMinutes(1) });
+        if (parsed.Errors.Count == 0)
+            return await parsed.InvokeAsync(
+                new InvocationConfiguration { Output = output, Error = error, ProcessTerminationTimeout = TimeSpan.FromMinutes(1) });
         await error.WriteLineAsync($"{parsed.Errors[0].Message.TrimEnd('.')}; see --help");
         return Usage;
     }
@@ -55,7 +74,8 @@ internal sealed class FaultsCommand
 
         var chosen = FaultTable.All.Where(fault => wanted.Length == 0 || wanted.Any(fault.IsChosenBy)).ToList();
         if (parsed.GetValue(list)) return await ListAsync(chosen);
-        var runner = new FaultRunner(new Load(PerSecond: parsed.GetValue(rate)), line => error.WriteLine($"{DateTime.Now:HH:mm:ss} {line}"), parsed.GetValue(keep));
+        var runner = new FaultRunner(
+            new Load(PerSecond: parsed.GetValue(rate)), line => error.WriteLine($"{DateTime.Now:HH:mm:ss} {line}"), parsed.GetValue(keep));
         var reports = new List<FaultReport>();
         foreach (var fault in chosen)
         {
@@ -70,7 +90,8 @@ internal sealed class FaultsCommand
 
     private async Task<int> ListAsync(IReadOnlyList<Fault> faults)
     {
-        foreach (var fault in faults) await output.WriteLineAsync($"{fault.Number,-3} {fault.Name}{(fault.Missing is { } missing ? $" (not here: {missing})" : "")}");
+        foreach (var fault in faults)
+            await output.WriteLineAsync($"{fault.Number,-3} {fault.Name}{(fault.Missing is { } missing ? $" (not here: {missing})" : "")}");
         return Success;
     }
 
@@ -78,7 +99,8 @@ internal sealed class FaultsCommand
     {
         if (isJson)
         {
-            await output.WriteLineAsync(JsonSerializer.Serialize(new { failed = reports.Count(r => r.Failed), skipped = reports.Count(r => r.Skipped), faults = reports }, JsonForm));
+            await output.WriteLineAsync(JsonSerializer.Serialize(
+                new { failed = reports.Count(r => r.Failed), skipped = reports.Count(r => r.Skipped), faults = reports }, JsonForm));
             return;
         }
 
@@ -89,7 +111,8 @@ internal sealed class FaultsCommand
 
     private static string Row(FaultReport report)
     {
-        var notes = $"{(report.Skipped ? "SKIPPED: " : report.Failed ? "FAILED: " : "")}{string.Join("; ", report.Notes)}".Replace('|', '/');
+        var notes =
+            $"{(report.Skipped ? "SKIPPED: " : report.Failed ? "FAILED: " : "")}{string.Join("; ", report.Notes)}".Replace('|', '/');
         return $"| {report.Fault} {report.Name.Replace("|", "\\|", StringComparison.Ordinal)} | {report.Acknowledged} | {report.Lost} | {report.Duplicated} | {report.Conflicting} | {report.PauseMs} | {notes} |";
     }
 }

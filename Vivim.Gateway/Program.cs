@@ -11,17 +11,34 @@ using Vivim.Gateway.Node;
 
 var parts = Wing.All.Select(wing => wing.Part).ToList();
 var data = new Option<string?>("--data") { Description = "folder of everything the node keeps" };
-var config = new Option<string?>("--config") { Description = "HOCON file with settings that differ from hocon/vivim.conf", Recursive = true };
+var config = new Option<string?>("--config")
+{
+    Description = "HOCON file with settings that differ from hocon/vivim.conf",
+    Recursive = true,
+};
 var httpPort = new Option<string?>("--http-port") { Description = "port for HTTP/1.1; 0 takes a free one", Recursive = true };
 var grpcPort = new Option<string?>("--grpc-port") { Description = "port for gRPC; 0 takes a free one" };
-var validators = new Option<string?>("--validators") { Description = "validators of the chain that a first start makes, all run by this node" };
-var network = new Option<string?>("--network") { Description = "folder of the genesis and the keys that the nodes of a cluster share", Recursive = true };
+var validators = new Option<string?>("--validators")
+{
+    Description = "validators of the chain that a first start makes, all run by this node",
+};
+var network = new Option<string?>("--network")
+{
+    Description = "folder of the genesis and the keys that the nodes of a cluster share",
+    Recursive = true,
+};
 
-var command = new RootCommand("Runs a VIVIM node. With no options: a whole network of one node, in ./data.") { data, config, httpPort, grpcPort, validators, network };
+var command = new RootCommand("Runs a VIVIM node. With no options: a whole network of one node, in ./data.")
+{
+    data, config, httpPort, grpcPort, validators, network,
+};
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
 var addValidator = new Option<bool>("--add-validator") { Description = "make the key of one more validator, with its signer row" };
-var init = new Command("init", "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. A second run adds only certificates that are missing or near their end.") { addValidator };
+var init = new Command("init", "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. A second run adds only certificates that are missing or near their end.")
+{
+    addValidator,
+};
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
     NodeConsole.Write(arguments.GetValue(addValidator)

@@ -43,7 +43,8 @@ public sealed class ChainVerifier
     /// <exception cref="InvalidBlockException">It does not follow, its certificate does not hold, or its receipts or events are others; nothing has changed.</exception>
     /// <exception cref="MalformedException">The record does not hold a block and a certificate.</exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
-    public ExecutionResult Add(BlockRecord record) => Add(Block.FromBytes(record.Block), CommitCertificate.FromBytes(record.Certificate), result =>
+    public ExecutionResult Add(
+        BlockRecord record) => Add(Block.FromBytes(record.Block), CommitCertificate.FromBytes(record.Certificate), result =>
     {
         if (!record.Receipts.AsSpan().SequenceEqual(StoredReceipts.Encode(result.Receipts)))
             throw new InvalidBlockException($"the receipts of block {record.Height} are not those of its execution");
@@ -59,8 +60,10 @@ public sealed class ChainVerifier
 
     private ExecutionResult Add(Block block, CommitCertificate certificate, Action<ExecutionResult> compare)
     {
-        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id) throw new InvalidBlockException($"the certificate given with height {block.Header.Height} is for another block");
-        if (certificate.Verify(tip.ChainId, tip.Validators, Ed25519Scheme.Instance) is { } problem) throw new InvalidBlockException(problem);
+        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
+            throw new InvalidBlockException($"the certificate given with height {block.Header.Height} is for another block");
+        if (certificate.Verify(tip.ChainId, tip.Validators, Ed25519Scheme.Instance) is { } problem)
+            throw new InvalidBlockException(problem);
         var transactions = BlockValidity.Check(block, tip, state, Ed25519Scheme.Instance, isKnownValid: static _ => false);
         var result = BlockExecution.Execute(state, tip, block, transactions);
         compare(result);

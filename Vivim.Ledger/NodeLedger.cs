@@ -57,10 +57,16 @@ public sealed class NodeLedger
         this.historyBudget = historyBudget;
         if (chain.IsBeingReplaced) ForgetHalfInstalled();
         if (chain.Genesis is null) chain.Initialize(genesis.Hash);
-        if (chain.Genesis != genesis.Hash) throw new LedgerMismatchException($"the chain database belongs to the genesis {chain.Genesis}, the genesis file is {genesis.Hash}: put back the file it was made with, or start in an empty data folder");
+        if (chain.Genesis != genesis.Hash)
+            throw new LedgerMismatchException(
+                $"the chain database belongs to the genesis {chain.Genesis}, the genesis file is {genesis.Hash}: put back the file it was made with, or start in an empty data folder");
         var (_, newest) = chain.Heights();
-        if (values.Height > newest) throw new LedgerMismatchException($"the state database is at height {values.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
-        var last = newest == 0 ? null : chain.Read(newest) ?? throw new LedgerMismatchException($"the chain database lacks its last block {newest}");
+        if (values.Height > newest)
+            throw new LedgerMismatchException(
+                $"the state database is at height {values.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
+        var last = newest == 0
+            ? null
+            : chain.Read(newest) ?? throw new LedgerMismatchException($"the chain database lacks its last block {newest}");
         head = last is null ? null : Block.FromBytes(last.Block).Header;
         setChanges = [.. chain.SetChangesBelow(long.MaxValue)];
         state = new LedgerState(values, historyBudget);
@@ -68,11 +74,15 @@ public sealed class NodeLedger
         foreach (var (height, changes) in chain.ChangesAfter(state.Height))
         {
             if (height != state.Height + 1) break;
-            if (height == newest && state.Root != head!.StateRoot) throw new LedgerMismatchException("the state database does not belong to the chain database: remove it and the chain database and let the node catch up from its peers");
+            if (height == newest && state.Root != head!.StateRoot)
+                throw new LedgerMismatchException(
+                    "the state database does not belong to the chain database: remove it and the chain database and let the node catch up from its peers");
             state.Apply(height, WriteSet.Decode(changes));
         }
 
-        if (state.Height != newest) throw new LedgerMismatchException($"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
+        if (state.Height != newest)
+            throw new LedgerMismatchException(
+                $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
         Tip = last is null ? ChainTip.Of(genesis, state.Root, state) : RestoreTip(last);
         RequireRules();
     }
@@ -155,12 +165,20 @@ public sealed class NodeLedger
     /// <exception cref="InvalidBlockException">The certificate does not hold, or the block does not follow the tip.</exception>
     public ExecutionResult Commit(Block block, CommitCertificate certificate, Func<TransactionEnvelope, bool> isKnownValid)
     {
-        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id) throw new InvalidBlockException("the certificate is for another block");
+        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
+            throw new InvalidBlockException("the certificate is for another block");
         if (certificate.Verify(Tip.ChainId, Tip.Validators, scheme) is { } problem) throw new InvalidBlockException(problem);
         var transactions = RequireValid(block, isKnownValid);
         var result = BlockExecution.Execute(state, Tip, block, transactions);
-        var record = new BlockRecord(block.Header.Height, block.ToBytes(), certificate.ToBytes(), StoredReceipts.Encode(result.Receipts), StoredEvents.Encode(result.Events));
-        var setChange = Tip.NextValidators.Hash == Tip.Validators.Hash ? null : new ValidatorSetChange(block.Header, certificate, Tip.NextValidators);
+        var record = new BlockRecord(
+            block.Header.Height,
+            block.ToBytes(),
+            certificate.ToBytes(),
+            StoredReceipts.Encode(result.Receipts),
+            StoredEvents.Encode(result.Events));
+        var setChange = Tip.NextValidators.Hash == Tip.Validators.Hash
+            ? null
+            : new ValidatorSetChange(block.Header, certificate, Tip.NextValidators);
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
         if (setChange is not null) setChanges.Add(setChange);
         var root = state.Apply(block.Header.Height, result.Changes);
@@ -174,7 +192,11 @@ public sealed class NodeLedger
     /// <exception cref="ProofPrunedException">The node has just started on a state that no header certifies yet; the next block does.</exception>
     public ProofFile? Prove(IEnumerable<byte[]> keys) => head is null
         ? null
-        : new ProofFile(head, Tip.Certificate!, [.. setChanges.TakeWhile(change => change.Header.Height < head.Height)], [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))]);
+        : new ProofFile(
+            head,
+            Tip.Certificate!,
+            [.. setChanges.TakeWhile(change => change.Header.Height < head.Height)],
+            [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))]);
 
     /// <summary>A key's value in the certified state, or null.</summary>
     /// <exception cref="ProofPrunedException">As for <see cref="Prove"/>.</exception>
@@ -207,14 +229,19 @@ public sealed class NodeLedger
     /// <exception cref="SnapshotException">They are not the state that the manifest names; this ledger can no longer be used.</exception>
     public void Install(SnapshotManifest manifest, IEnumerable<KeyValuePair<byte[], byte[]>> rows)
     {
-        if (manifest.Height <= Tip.Height) throw new InvalidOperationException($"the snapshot of height {manifest.Height} is not above {Tip.Height}");
+        if (manifest.Height <= Tip.Height)
+            throw new InvalidOperationException($"the snapshot of height {manifest.Height} is not above {Tip.Height}");
         chain.BeginReplacing();
         values.Replace(manifest.Height, rows);
         // From what is stored, so that it is also the proof that the store can be read again.
         var rebuilt = new LedgerState(values, historyBudget);
-        if (rebuilt.Root != manifest.StateRoot) throw new SnapshotException($"the state of the snapshot has the root {rebuilt.Root}, certified is {manifest.StateRoot}");
+        if (rebuilt.Root != manifest.StateRoot)
+            throw new SnapshotException($"the state of the snapshot has the root {rebuilt.Root}, certified is {manifest.StateRoot}");
         var block = Block.FromBytes(manifest.Base.Block);
-        chain.Replace(manifest.Base, [.. block.Transactions.Select(envelope => envelope.IdOn(manifest.Certified.Header.ChainId))], manifest.Certified.SetChanges);
+        chain.Replace(
+            manifest.Base,
+            [.. block.Transactions.Select(envelope => envelope.IdOn(manifest.Certified.Header.ChainId))],
+            manifest.Certified.SetChanges);
         setChanges.Clear();
         setChanges.AddRange(manifest.Certified.SetChanges);
         state = rebuilt;

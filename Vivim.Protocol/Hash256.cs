@@ -52,7 +52,9 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
     public static Hash256 FromHex(string hex)
     {
         var bytes = Convert.FromHexString(hex);
-        return bytes.Length == Size ? new Hash256(bytes) : throw new FormatException($"a hash has {Size * 2} hexadecimal digits, not {hex.Length}");
+        return bytes.Length == Size
+            ? new Hash256(bytes)
+            : throw new FormatException($"a hash has {Size * 2} hexadecimal digits, not {hex.Length}");
     }
 
     /// <summary>The bit at <paramref name="index"/>, counted from the most significant (0) to the least (255).</summary>
@@ -72,7 +74,8 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
 
     public byte[] ToArray() => Bytes.ToArray();
 
-    public bool Equals(Hash256 other) => words[0] == other.words[0] && words[1] == other.words[1] && words[2] == other.words[2] && words[3] == other.words[3];
+    public bool Equals(Hash256 other) =>
+        words[0] == other.words[0] && words[1] == other.words[1] && words[2] == other.words[2] && words[3] == other.words[3];
 
     public override bool Equals(object? obj) => obj is Hash256 other && Equals(other);
 

@@ -59,7 +59,8 @@ public static partial class RegularFile
         var buffer = new byte[BufferBytes];
         for (int read; (read = file.Read(buffer)) > 0;)
         {
-            if (content.Length + read > maxBytes) throw new IOException($"{path} has more than {maxBytes} bytes, the most that such a file may have");
+            if (content.Length + read > maxBytes)
+                throw new IOException($"{path} has more than {maxBytes} bytes, the most that such a file may have");
             content.Write(buffer, 0, read);
         }
 
@@ -72,7 +73,8 @@ public static partial class RegularFile
         try
         {
             var status = OperatingSystem.IsLinux() ? StatusOf(handle, path) : default(FileStatus?);
-            if (status is { Kind: var kind and not FileStatus.Regular }) throw new IOException($"{path} is {FileStatus.NameOf(kind)}, not a regular file");
+            if (status is { Kind: var kind and not FileStatus.Regular })
+                throw new IOException($"{path} is {FileStatus.NameOf(kind)}, not a regular file");
             if (isSecret) RequirePrivate(handle, path, status);
             // Without a buffer: the readers have their own.
             var file = new FileStream(handle, FileAccess.Read, bufferSize: 0);
@@ -93,7 +95,8 @@ public static partial class RegularFile
             | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
         var mode = File.GetUnixFileMode(handle);
         if ((mode & ofOthers) != UnixFileMode.None)
-            throw new IOException($"{path} has mode 0{Convert.ToString((int)mode, 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}");
+            throw new IOException(
+                $"{path} has mode 0{Convert.ToString((int)mode, 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}");
     }
 
     /// <summary>Does not wait for a writer, where the file is a pipe.</summary>
@@ -113,7 +116,8 @@ public static partial class RegularFile
     }
 
     private static FileStatus StatusOf(SafeFileHandle handle, string path) =>
-        FileStatus.Of(handle) ?? throw new IOException($"{path} cannot be looked at: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
+        FileStatus.Of(handle)
+            ?? throw new IOException($"{path} cannot be looked at: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -11,9 +11,14 @@ internal static class ProgressBar
     public static async Task<T> RunAsync<T>(string name, int total, bool isJson, TextWriter error, Func<Action<int>, Task<T>> work)
     {
         if (isJson && Console.IsErrorRedirected) return await work(static _ => { });
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(error), Ansi = Console.IsErrorRedirected ? AnsiSupport.No : AnsiSupport.Detect });
+        var console = AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Out = new AnsiConsoleOutput(error),
+            Ansi = Console.IsErrorRedirected ? AnsiSupport.No : AnsiSupport.Detect,
+        });
         if (Console.IsErrorRedirected) console.Profile.Width = WidthWhenRedirected;
-        var progress = console.Progress().AutoClear(enabled: false).Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn());
+        var progress = console.Progress().AutoClear(enabled: false)
+            .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn());
         return await progress.StartAsync(context =>
         {
             var bar = context.AddTask(name, maxValue: total);

@@ -8,14 +8,16 @@ internal static class SharedMaterial
 
     /// <summary>The path of a file or folder below it.</summary>
     /// <exception cref="FileNotFoundException">The folder is absent; a test that needs it should have been skipped by <see cref="SharedFactAttribute"/>.</exception>
-    public static string PathOf(string relative) => Path.Combine(Root ?? throw new FileNotFoundException("no shared/ folder beside the checkout"), relative);
+    public static string PathOf(string relative) =>
+        Path.Combine(Root ?? throw new FileNotFoundException("no shared/ folder beside the checkout"), relative);
 
     private static string? Find()
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
             var candidate = Path.Combine(folder.FullName, "..", "shared");
-            if (File.Exists(Path.Combine(folder.FullName, "Vivim.sln")) && Directory.Exists(Path.Combine(candidate, "vectors"))) return Path.GetFullPath(candidate);
+            if (File.Exists(Path.Combine(folder.FullName, "Vivim.sln")) && Directory.Exists(Path.Combine(candidate, "vectors")))
+                return Path.GetFullPath(candidate);
         }
 
         return null;
@@ -28,6 +30,7 @@ internal sealed class SharedFactAttribute : FactAttribute
 {
     public SharedFactAttribute()
     {
-        if (SharedMaterial.Root is null) Skip = "needs the folder ../shared (public vectors and sample graph), which is not beside this checkout";
+        if (SharedMaterial.Root is null)
+            Skip = "needs the folder ../shared (public vectors and sample graph), which is not beside this checkout";
     }
 }

@@ -13,9 +13,11 @@ public sealed class LogFeed(ActorSystem system)
     /// <summary>The newest records of all nodes in the order of their clocks; with <paramref name="watch"/> then what comes, until cancelled.</summary>
     /// <param name="last">Records from before, over all nodes.</param>
     /// <param name="node">The name of the only node to read; null for all.</param>
-    public async IAsyncEnumerable<LogItem> Tail(LogFilter filter, int last, string? node, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<LogItem> Tail(
+        LogFilter filter, int last, string? node, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var feed = new NodeFeed<LogRead>(system, new NodeQuestions(LogKeeper.Name, count => new ReadLogTail(count, filter), (incarnation, after) => new ReadLog(incarnation, after, filter)));
+        var feed = new NodeFeed<LogRead>(system, new NodeQuestions(
+            LogKeeper.Name, count => new ReadLogTail(count, filter), (incarnation, after) => new ReadLog(incarnation, after, filter)));
         if (!watch)
         {
             foreach (var item in Newest(await feed.Tails(last, cancellation))) yield return item;
@@ -29,9 +31,15 @@ public sealed class LogFeed(ActorSystem system)
             isFirst = false;
         }
 
-        IEnumerable<LogItem> Newest(IReadOnlyList<LogRead> pages) => Items(pages).OrderBy(item => item.Record!.AtMs).ThenBy(item => item.Node, StringComparer.Ordinal).TakeLast(last);
+        IEnumerable<LogItem> Newest(IReadOnlyList<LogRead> pages) =>
+            Items(pages).OrderBy(item => item.Record!.AtMs).ThenBy(item => item.Node, StringComparer.Ordinal).TakeLast(last);
 
-        IEnumerable<LogItem> Items(IReadOnlyList<LogRead> pages) => pages.Where(page => node is null || page.Node == node).SelectMany(page =>
-            (LogItem[])[.. page.Lost > 0 ? [new LogItem(page.Node, null, page.Lost)] : (LogItem[])[], .. page.Records.Select(record => new LogItem(page.Node, record, 0))]);
+        IEnumerable<LogItem> Items(IReadOnlyList<LogRead> pages) => pages.Where(page =>
+            node is null || page.Node == node).SelectMany(page =>
+            (LogItem[])
+            [
+                .. page.Lost > 0 ? [new LogItem(page.Node, null, page.Lost)] : (LogItem[])[],
+                .. page.Records.Select(record => new LogItem(page.Node, record, 0)),
+            ]);
     }
 }

@@ -23,7 +23,16 @@ public readonly record struct LogProperty(string Name, string Value);
 /// <param name="CorrelationId">The request that it belongs to: 32 hexadecimal digits, or empty.</param>
 /// <param name="Failure">The exception, if there was one.</param>
 [Deterministic]
-public sealed record LogRecord(ulong Sequence, long AtMs, LogSeverity Severity, string Source, string Message, string Template, IReadOnlyList<LogProperty> Properties, string CorrelationId, FailureCause Failure)
+public sealed record LogRecord(
+    ulong Sequence,
+    long AtMs,
+    LogSeverity Severity,
+    string Source,
+    string Message,
+    string Template,
+    IReadOnlyList<LogProperty> Properties,
+    string CorrelationId,
+    FailureCause Failure)
 {
     /// <summary>Properties kept.</summary>
     public const int MaxProperties = 16;
@@ -36,14 +45,23 @@ public sealed record LogRecord(ulong Sequence, long AtMs, LogSeverity Severity, 
     private const int CorrelationLength = 32;
 
     /// <summary>A record that is not kept yet, cut to its bounds.</summary>
-    public static LogRecord Of(long at, LogSeverity severity, string source, string message, string template, IEnumerable<LogProperty> properties, string correlationId, Exception? failure) => new(
+    public static LogRecord Of(
+        long at,
+        LogSeverity severity,
+        string source,
+        string message,
+        string template,
+        IEnumerable<LogProperty> properties,
+        string correlationId,
+        Exception? failure) => new(
         0,
         at,
         severity,
         SupervisionEvent.Clip(source, MaxSource),
         SupervisionEvent.Clip(message, MaxMessage),
         template == message ? "" : SupervisionEvent.Clip(template, MaxTemplate),
-        [.. properties.Take(MaxProperties).Select(property => new LogProperty(SupervisionEvent.Clip(property.Name, MaxName), SupervisionEvent.Clip(property.Value, MaxValue)))],
+        [.. properties.Take(MaxProperties).Select(property =>
+            new LogProperty(SupervisionEvent.Clip(property.Name, MaxName), SupervisionEvent.Clip(property.Value, MaxValue)))],
         correlationId.Length == CorrelationLength ? correlationId : "",
         FailureCause.Of(failure));
 }
@@ -60,5 +78,6 @@ public sealed record LogFilter(LogSeverity Least, string SourcePrefix, long Sinc
     public static readonly LogFilter All = new(LogSeverity.Debug, "", 0, "");
 
     public bool Wants(LogRecord record) =>
-        record.Severity >= Least && record.AtMs >= SinceMs && record.Source.StartsWith(SourcePrefix, StringComparison.Ordinal) && (CorrelationId.Length == 0 || record.CorrelationId == CorrelationId);
+        record.Severity >= Least && record.AtMs >= SinceMs && record.Source.StartsWith(SourcePrefix, StringComparison.Ordinal)
+            && (CorrelationId.Length == 0 || record.CorrelationId == CorrelationId);
 }

@@ -16,7 +16,8 @@ public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializ
         MessageForm.Of("log-read/1", Write, bytes => Read(V1.LogRead.Parser.ParseFrom(bytes))),
     ];
 
-    private static byte[] Write(ReadLog read) => new V1.ReadLog { Incarnation = read.Incarnation, After = read.After, Filter = Of(read.Filter) }.ToByteArray();
+    private static byte[] Write(ReadLog read) =>
+        new V1.ReadLog { Incarnation = read.Incarnation, After = read.After, Filter = Of(read.Filter) }.ToByteArray();
 
     private static ReadLog Read(V1.ReadLog message) => new(message.Incarnation, message.After, Of(message.Filter));
 
@@ -31,11 +32,19 @@ public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializ
         return message.ToByteArray();
     }
 
-    private static LogRead Read(V1.LogRead message) => new(message.Node, message.Incarnation, message.Next, message.Lost, [.. message.Records.Select(Of)]);
+    private static LogRead Read(V1.LogRead message) =>
+        new(message.Node, message.Incarnation, message.Next, message.Lost, [.. message.Records.Select(Of)]);
 
-    private static V1.LogFilter Of(LogFilter filter) => new() { Least = (int)filter.Least, SourcePrefix = filter.SourcePrefix, SinceMs = filter.SinceMs, CorrelationId = filter.CorrelationId };
+    private static V1.LogFilter Of(LogFilter filter) => new()
+    {
+        Least = (int)filter.Least,
+        SourcePrefix = filter.SourcePrefix,
+        SinceMs = filter.SinceMs,
+        CorrelationId = filter.CorrelationId,
+    };
 
-    private static LogFilter Of(V1.LogFilter message) => new((LogSeverity)message.Least, message.SourcePrefix, message.SinceMs, message.CorrelationId);
+    private static LogFilter Of(V1.LogFilter message) =>
+        new((LogSeverity)message.Least, message.SourcePrefix, message.SinceMs, message.CorrelationId);
 
     private static V1.LogRecord Of(LogRecord record)
     {
@@ -51,7 +60,8 @@ public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializ
             FailureType = record.Failure.Type,
             FailureMessage = record.Failure.Message,
         };
-        message.Properties.AddRange(record.Properties.Select(property => new V1.LogProperty { Name = property.Name, Value = property.Value }));
+        message.Properties.AddRange(
+            record.Properties.Select(property => new V1.LogProperty { Name = property.Name, Value = property.Value }));
         return message;
     }
 

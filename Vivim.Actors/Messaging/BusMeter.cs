@@ -18,8 +18,11 @@ public static class BusMeter
     public const string Name = "Vivim.Bus";
 
     private static readonly Meter Meter = new(Name);
-    private static readonly Counter<long> Messages = Meter.CreateCounter<long>("vivim.bus.messages", description: "Messages that reached a worker's inbox on this node, by what became of them");
+    private static readonly Counter<long> Messages = Meter.CreateCounter<long>(
+        "vivim.bus.messages", description: "Messages that reached a worker's inbox on this node, by what became of them");
 
     internal static void Count(BusOutcome outcome, MessagePriority priority) => Messages.Add(
-        1, new KeyValuePair<string, object?>("outcome", outcome.ToString().ToLowerInvariant()), new KeyValuePair<string, object?>("priority", priority.ToString().ToLowerInvariant()));
+        1,
+        new KeyValuePair<string, object?>("outcome", outcome.ToString().ToLowerInvariant()),
+        new KeyValuePair<string, object?>("priority", priority.ToString().ToLowerInvariant()));
 }

@@ -12,8 +12,14 @@ public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSe
     public static IReadOnlyList<MessageForm> Forms { get; } =
     [
         MessageForm.Of<WorkerMessage>("worker-message/1", Write, Read),
-        MessageForm.Of<Locate>("locate/1", m => new V1.Locate { WorkerId = m.WorkerId }.ToByteArray(), bytes => new Locate(V1.Locate.Parser.ParseFrom(bytes).WorkerId)),
-        MessageForm.Of<Located>("located/1", m => new V1.Located { WorkerId = m.WorkerId }.ToByteArray(), bytes => new Located(V1.Located.Parser.ParseFrom(bytes).WorkerId)),
+        MessageForm.Of<Locate>(
+            "locate/1",
+            m => new V1.Locate { WorkerId = m.WorkerId }.ToByteArray(),
+            bytes => new Locate(V1.Locate.Parser.ParseFrom(bytes).WorkerId)),
+        MessageForm.Of<Located>(
+            "located/1",
+            m => new V1.Located { WorkerId = m.WorkerId }.ToByteArray(),
+            bytes => new Located(V1.Located.Parser.ParseFrom(bytes).WorkerId)),
         MessageForm.Of<RequestRefused>("request-refused/1", Write, ReadRefused),
     ];
 
@@ -37,15 +43,25 @@ public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSe
     private static WorkerMessage Read(byte[] bytes)
     {
         var form = V1.WorkerMessage.Parser.ParseFrom(bytes);
-        if (form.TtlMs is < 0 or > int.MaxValue || form.TimestampMs is < 0 or > 253_402_300_799_999) throw new SerializationException("a worker message has an impossible time");
+        if (form.TtlMs is < 0 or > int.MaxValue || form.TimestampMs is < 0 or > 253_402_300_799_999)
+            throw new SerializationException("a worker message has an impossible time");
         var message = new WorkerMessage(
-            form.Id, form.From, form.To, form.Type, form.Payload.Memory, (MessagePriority)(form.Priority - 1), TimeSpan.FromMilliseconds(form.TtlMs),
+            form.Id,
+            form.From,
+            form.To,
+            form.Type,
+            form.Payload.Memory,
+            (MessagePriority)(form.Priority - 1),
+            TimeSpan.FromMilliseconds(form.TtlMs),
             form.HasCorrelationId ? form.CorrelationId : null, DateTimeOffset.FromUnixTimeMilliseconds(form.TimestampMs));
-        return message.Problem() is { } problem ? throw new SerializationException($"a worker message is not possible: {problem}") : message;
+        return message.Problem() is { } problem
+            ? throw new SerializationException($"a worker message is not possible: {problem}")
+            : message;
     }
 
     private static byte[] Write(RequestRefused refused) =>
-        new V1.RequestRefused { CorrelationId = refused.CorrelationId, Failure = (V1.RequestFailure)(refused.Failure + 1), Message = refused.Message }.ToByteArray();
+        new V1.RequestRefused { CorrelationId =
+            refused.CorrelationId, Failure = (V1.RequestFailure)(refused.Failure + 1), Message = refused.Message }.ToByteArray();
 
     private static RequestRefused ReadRefused(byte[] bytes)
     {

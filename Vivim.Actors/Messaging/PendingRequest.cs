@@ -27,14 +27,18 @@ internal sealed class PendingRequest : ReceiveActor, IWithTimers
         });
         Receive<RequestRefused>(refused => Fail(refused.Failure, refused.Message));
         Receive<Terminated>(_ => Fail(RequestFailure.Died, $"the worker {request.To} ended before it answered"));
-        Receive<RequestFailure>(failure => Fail(failure, failure == RequestFailure.Absent ? $"no worker {request.To} is up" : $"the worker {request.To} has not answered in {request.TimeToLive.TotalMilliseconds:F0} ms"));
+        Receive<RequestFailure>(failure =>
+            Fail(failure, failure == RequestFailure.Absent
+                ? $"no worker {request.To} is up"
+                : $"the worker {request.To} has not answered in {request.TimeToLive.TotalMilliseconds:F0} ms"));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
-        Timers.StartSingleTimer(nameof(RequestFailure.Absent), RequestFailure.Absent, LocateLimit < request.TimeToLive ? LocateLimit : request.TimeToLive);
+        Timers.StartSingleTimer(
+            nameof(RequestFailure.Absent), RequestFailure.Absent, LocateLimit < request.TimeToLive ? LocateLimit : request.TimeToLive);
         Timers.StartSingleTimer(nameof(RequestFailure.TimedOut), RequestFailure.TimedOut, request.TimeToLive);
         DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(BusTopic.OfWorker(request.To), new Locate(request.To)));
     }

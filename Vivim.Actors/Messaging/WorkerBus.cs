@@ -103,7 +103,8 @@ public sealed class WorkerBus(ActorSystem system, TimeProvider clock)
         public Receiver(ActorSystem system, IReadOnlyList<string> topics, MessageHandler handler, TimeProvider clock)
         {
             this.system = system;
-            inbox = system.ActorOf(Props.Create(() => new WorkerInbox(topics, handler, clock, stopping.Token)), InboxName + Interlocked.Increment(ref made));
+            inbox = system.ActorOf(
+                Props.Create(() => new WorkerInbox(topics, handler, clock, stopping.Token)), InboxName + Interlocked.Increment(ref made));
         }
 
         public void Dispose()

@@ -58,7 +58,10 @@ internal sealed class WorkerInbox : ReceiveActor
         var isPublished = Sender.Path.Elements.SequenceEqual(Context.System.DeadLetters.Path.Elements);
         var waiting = new Waiting(message, isPublished ? ActorRefs.Nobody : Sender, clock.GetTimestamp());
         if (lanes.TryAdd(message.Priority, waiting, message.Size)) Next();
-        else Answer(waiting, BusOutcome.Refused, new RequestRefused(message.Id, RequestFailure.InboxFull, $"too many messages of {message.Priority} priority wait for {message.To}: ask again later"));
+        else Answer(waiting, BusOutcome.Refused, new RequestRefused(
+            message.Id,
+            RequestFailure.InboxFull,
+            $"too many messages of {message.Priority} priority wait for {message.To}: ask again later"));
     }
 
     private void OnDone(Done done)
@@ -74,7 +77,10 @@ internal sealed class WorkerInbox : ReceiveActor
         {
             if (TimeLeft(next) <= TimeSpan.Zero)
             {
-                Answer(next, BusOutcome.Expired, new RequestRefused(next.Message.Id, RequestFailure.Expired, "it was no longer wanted when its turn came"));
+                Answer(
+                    next,
+                    BusOutcome.Expired,
+                    new RequestRefused(next.Message.Id, RequestFailure.Expired, "it was no longer wanted when its turn came"));
                 continue;
             }
 
@@ -94,16 +100,30 @@ internal sealed class WorkerInbox : ReceiveActor
             var left = TimeLeft(waiting);
             limit.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
             var payload = await handler(message, limit.Token);
-            return new Done(waiting, BusOutcome.Handled, message with { Id = $"{message.Id}/answer", From = message.To, To = message.From, Payload = payload, CorrelationId = message.Id, Timestamp = clock.GetUtcNow() });
+            return new Done(waiting, BusOutcome.Handled, message with
+            {
+                Id = $"{message.Id}/answer",
+                From = message.To,
+                To = message.From,
+                Payload = payload,
+                CorrelationId = message.Id,
+                Timestamp = clock.GetUtcNow(),
+            });
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             // The asker may hear this before it hears that the inbox is gone: it means the same.
-            return new Done(waiting, BusOutcome.Failed, new RequestRefused(message.Id, RequestFailure.Died, $"the worker {message.To} ended before it answered"));
+            return new Done(
+                waiting,
+                BusOutcome.Failed,
+                new RequestRefused(message.Id, RequestFailure.Died, $"the worker {message.To} ended before it answered"));
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            return new Done(waiting, BusOutcome.Failed, new RequestRefused(message.Id, RequestFailure.TimedOut, $"the worker {message.To} did not finish while the message lived"));
+            return new Done(
+                waiting,
+                BusOutcome.Failed,
+                new RequestRefused(message.Id, RequestFailure.TimedOut, $"the worker {message.To} did not finish while the message lived"));
         }
         catch (Exception e)
         {

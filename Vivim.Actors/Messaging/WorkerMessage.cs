@@ -24,7 +24,15 @@ internal interface IBusMessage;
 /// <param name="CorrelationId">Of an answer: the question's id.</param>
 /// <param name="Timestamp">When it was sent, by the sender's clock.</param>
 public sealed record WorkerMessage(
-    string Id, string From, string To, string Type, ReadOnlyMemory<byte> Payload, MessagePriority Priority, TimeSpan TimeToLive, string? CorrelationId, DateTimeOffset Timestamp) : IBusMessage
+    string Id,
+    string From,
+    string To,
+    string Type,
+    ReadOnlyMemory<byte> Payload,
+    MessagePriority Priority,
+    TimeSpan TimeToLive,
+    string? CorrelationId,
+    DateTimeOffset Timestamp) : IBusMessage
 {
     /// <summary>The receiver of a message to many.</summary>
     public const string Everyone = "*";
@@ -47,7 +55,8 @@ public sealed record WorkerMessage(
         : !IsName(Type) ? $"type must have 1 to {MaxName} characters"
         : Payload.Length > MaxPayload ? $"payload has {Payload.Length} bytes, at most {MaxPayload} are allowed"
         : !Enum.IsDefined(Priority) ? "priority must be high, normal or low"
-        : TimeToLive <= TimeSpan.Zero || TimeToLive > MaxTimeToLive ? $"ttl must be more than 0 and at most {MaxTimeToLive.TotalMilliseconds:F0} ms"
+        : TimeToLive <= TimeSpan.Zero
+            || TimeToLive > MaxTimeToLive ? $"ttl must be more than 0 and at most {MaxTimeToLive.TotalMilliseconds:F0} ms"
         : CorrelationId is { Length: 0 or > MaxName } ? $"correlationId must have 1 to {MaxName} characters"
         : null;
 

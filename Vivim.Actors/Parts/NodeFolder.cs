@@ -110,7 +110,8 @@ public sealed class NodeFolder : IDisposable
     {
         try
         {
-            var opened = new NodeFolder(full, new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            var opened = new NodeFolder(
+                full, new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
             opened.KeepToOwner();
             return opened;
         }

@@ -28,8 +28,10 @@ public class AdmittingSerializer : SerializerWithStringManifest
         : base(system)
     {
         inner = Make(system, config);
-        var types = config.GetStringList("types", []).Select(name => Type.GetType(name, throwOnError: true)!).Select(type => (type.TypeQualifiedName(), (Type?)type));
-        admitted = types.Concat(config.GetStringList("manifests", []).Select(manifest => (manifest, (Type?)null))).ToFrozenDictionary(form => form.Item1, form => form.Item2, StringComparer.Ordinal);
+        var types = config.GetStringList("types", []).Select(name => Type.GetType(name, throwOnError: true)!)
+            .Select(type => (type.TypeQualifiedName(), (Type?)type));
+        admitted = types.Concat(config.GetStringList("manifests", []).Select(manifest => (manifest, (Type?)null)))
+            .ToFrozenDictionary(form => form.Item1, form => form.Item2, StringComparer.Ordinal);
         mayBeNested = config.GetBoolean("nested", true);
         refused = RefusedMessages.Of(system);
         AdmittedForms.Of(system).Add(inner.Identifier, admitted.Keys);
@@ -51,7 +53,9 @@ public class AdmittingSerializer : SerializerWithStringManifest
         {
             if (depth > MaxDepth || (depth > 1 && !mayBeNested)) throw Refuse(manifest, null);
             if (!admitted.TryGetValue(manifest, out var type) || !IsAdmitted(bytes)) throw Refuse(manifest, null);
-            return inner is SerializerWithStringManifest byManifest ? byManifest.FromBinary(bytes, manifest) : inner.FromBinary(bytes, type);
+            return inner is SerializerWithStringManifest byManifest
+                ? byManifest.FromBinary(bytes, manifest)
+                : inner.FromBinary(bytes, type);
         }
         catch (Exception e) when (e is not RefusedFormException)
         {

@@ -26,7 +26,8 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
 
     private static readonly MessageParser<V1.RemotingFrame> Frames = V1.RemotingFrame.Parser.WithDiscardUnknownFields(true);
     private static readonly MessageParser<V1.RemotingPayload> Payloads = V1.RemotingPayload.Parser.WithDiscardUnknownFields(true);
-    private static readonly MessageParser<V1.RemotingContentPayload> ContentPayloads = V1.RemotingContentPayload.Parser.WithDiscardUnknownFields(true);
+    private static readonly MessageParser<V1.RemotingContentPayload> ContentPayloads =
+        V1.RemotingContentPayload.Parser.WithDiscardUnknownFields(true);
     private static readonly MessageParser<V1.RemotingSelection> Selections = V1.RemotingSelection.Parser.WithDiscardUnknownFields(true);
     private static readonly MessageParser<V1.RemotingDeath> Deaths = V1.RemotingDeath.Parser.WithDiscardUnknownFields(true);
     private static readonly MessageParser<V1.RemotingWatch> Watches = V1.RemotingWatch.Parser.WithDiscardUnknownFields(true);
@@ -49,16 +50,19 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
         }
     }
 
-    private static InboundRefusal NoMessage(ByteString frame) => new(InboundRefusalReason.Frame, $"{frame.Length} bytes that are no message");
+    private static InboundRefusal NoMessage(ByteString frame) =>
+        new(InboundRefusalReason.Frame, $"{frame.Length} bytes that are no message");
 
     private InboundRefusal? Judge(V1.RemotingEnvelope envelope, ByteString payload)
     {
         var (recipient, form) = (envelope.Recipient?.Path ?? "", envelope.Message ?? new V1.RemotingForm());
-        if (!forms.Has(form.SerializerId, form.Manifest)) return InboundRefusal.OfForm(form.SerializerId, form.Manifest, $", to {recipient}");
+        if (!forms.Has(form.SerializerId, form.Manifest))
+            return InboundRefusal.OfForm(form.SerializerId, form.Manifest, $", to {recipient}");
         if (envelope.Sender is { } sender && IsOwn(sender.Path) && !IsKnown(sender.Path))
             return new InboundRefusal(InboundRefusalReason.Sender, $"to {recipient}, to be answered to {sender.Path}");
         if (form.SerializerId == SelectionSerializer) return JudgeSelection(recipient, Selections.ParseFrom(BytesOf(payload)));
-        if (!IsKnown(recipient)) return new InboundRefusal(InboundRefusalReason.Recipient, $"{recipient}, by the serializer {form.SerializerId}");
+        if (!IsKnown(recipient))
+            return new InboundRefusal(InboundRefusalReason.Recipient, $"{recipient}, by the serializer {form.SerializerId}");
         return form.SerializerId == SystemSerializer ? JudgeWatch(recipient, form.Manifest, BytesOf(payload)) : null;
     }
 
@@ -75,7 +79,8 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
     private InboundRefusal? JudgeSelection(string recipient, V1.RemotingSelection selection)
     {
         var path = string.Concat(selection.Steps.Select(step => step.Kind == V1.RemotingStepKind.Child ? "/" + step.Name : "/*"));
-        if (recipient != root || !selections.Contains(path)) return new InboundRefusal(InboundRefusalReason.Recipient, $"{recipient}, from there {path}");
+        if (recipient != root || !selections.Contains(path))
+            return new InboundRefusal(InboundRefusalReason.Recipient, $"{recipient}, from there {path}");
         var form = selection.Message ?? new V1.RemotingForm();
         return form.SerializerId != SelectionSerializer && forms.Has(form.SerializerId, form.Manifest)
             ? null

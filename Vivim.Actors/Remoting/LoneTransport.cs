@@ -26,7 +26,8 @@ public sealed class LoneTransport : Transport
     public override bool IsResponsibleFor(Address remote) => true;
 
     public override Task<AssociationHandle> Associate(Address remoteAddress) =>
-        Task.FromException<AssociationHandle>(new InvalidAssociationException($"{remoteAddress} cannot be reached: this node is on its own"));
+        Task.FromException<AssociationHandle>(
+            new InvalidAssociationException($"{remoteAddress} cannot be reached: this node is on its own"));
 
     public override Task<bool> Shutdown() => Task.FromResult(true);
 }

@@ -76,7 +76,12 @@ public sealed class MutualTls : Setup
     /// <summary>No certificate is fetched from an address that another one names, and none is looked up: the authority is all there is.</summary>
     private static X509ChainPolicy Policy(X509Certificate2 authority, params IReadOnlyList<string> uses)
     {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
         policy.CustomTrustStore.Add(authority);
         foreach (var use in uses) policy.ApplicationPolicy.Add(new Oid(use));
         return policy;

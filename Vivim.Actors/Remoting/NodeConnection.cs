@@ -31,12 +31,14 @@ internal sealed class NodeConnection : AssociationHandle
     private readonly long maxFrame;
     private readonly InboundRules rules;
     private readonly RefusedMessages refused;
-    private readonly Channel<ByteString> outgoing = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Channel<ByteString> outgoing =
+        Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
     private long queuedBytes;
 
     /// <param name="stream">The socket's, or a secured one over it.</param>
     /// <param name="maxFrame">The longest message in bytes.</param>
-    public NodeConnection(Address local, Address remote, Socket socket, Stream stream, long maxFrame, InboundRules rules, RefusedMessages refused)
+    public NodeConnection(
+        Address local, Address remote, Socket socket, Stream stream, long maxFrame, InboundRules rules, RefusedMessages refused)
         : base(local, remote)
     {
         ReadHandlerSource = new TaskCompletionSource<IHandleEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,7 +56,8 @@ internal sealed class NodeConnection : AssociationHandle
     public override bool Write(ByteString payload)
     {
         // The first is taken however long it is.
-        if (Interlocked.Add(ref queuedBytes, payload.Length) - payload.Length < MaxQueuedBytes && outgoing.Writer.TryWrite(payload)) return true;
+        if (Interlocked.Add(ref queuedBytes, payload.Length) - payload.Length < MaxQueuedBytes && outgoing.Writer.TryWrite(payload))
+            return true;
         Interlocked.Add(ref queuedBytes, -payload.Length);
         return false;
     }
@@ -165,5 +168,6 @@ internal sealed class NodeConnection : AssociationHandle
         return true;
     }
 
-    private static bool IsEnd(Exception e) => e is IOException or SocketException or OperationCanceledException or ObjectDisposedException or InvalidDataException;
+    private static bool IsEnd(Exception e) =>
+        e is IOException or SocketException or OperationCanceledException or ObjectDisposedException or InvalidDataException;
 }

@@ -40,7 +40,8 @@ public sealed class NodeTransport : Transport, IDisposable
         System = system;
         Config = config;
         SchemeIdentifier = Scheme;
-        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null) ?? throw new ConfigurationException("maximum-frame-size is missing");
+        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null)
+            ?? throw new ConfigurationException("maximum-frame-size is missing");
         tls = system.Settings.Setup.Get<MutualTls>() is { HasValue: true, Value: var setup } ? setup : null;
         refused = RefusedMessages.Of(system);
     }
@@ -53,7 +54,11 @@ public sealed class NodeTransport : Transport, IDisposable
         listener.Listen();
         self = new Address(Scheme, System.Name, Config.GetString("public-hostname"), ((IPEndPoint)listener.LocalEndPoint!).Port);
         var selections = System.Settings.Config.GetStringList("akka.remote.trusted-selection-paths", []);
-        rules = new InboundRules(self.WithProtocol($"akka.{Scheme}"), [.. Config.GetStringList("recipients", [])], selections.ToHashSet(StringComparer.Ordinal), AdmittedForms.Of(System));
+        rules = new InboundRules(
+            self.WithProtocol($"akka.{Scheme}"),
+            [.. Config.GetStringList("recipients", [])],
+            selections.ToHashSet(StringComparer.Ordinal),
+            AdmittedForms.Of(System));
         var ready = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = Accept(listener, ready.Task);
         return (self, ready);
@@ -201,7 +206,10 @@ public sealed class NodeTransport : Transport, IDisposable
     }
 
     private static async Task<IPAddress> Resolve(string host) =>
-        IPAddress.TryParse(host, out var address) ? address : (await Dns.GetHostAddressesAsync(host)).FirstOrDefault() ?? throw new ConfigurationException($"{host} has no address");
+        IPAddress.TryParse(host, out var address)
+            ? address
+            : (await Dns.GetHostAddressesAsync(host)).FirstOrDefault() ?? throw new ConfigurationException($"{host} has no address");
 
-    private static bool IsRefusal(Exception e) => e is AuthenticationException or IOException or SocketException or OperationCanceledException or ObjectDisposedException;
+    private static bool IsRefusal(Exception e) =>
+        e is AuthenticationException or IOException or SocketException or OperationCanceledException or ObjectDisposedException;
 }

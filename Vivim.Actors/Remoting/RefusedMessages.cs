@@ -35,7 +35,9 @@ public sealed record InboundRefusal(InboundRefusalReason Reason, string What)
     /// <summary>A message is refused by its form.</summary>
     /// <param name="more">What else is known of it.</param>
     public static InboundRefusal OfForm(int serializer, string manifest, string more = "") =>
-        new(InboundRefusalReason.Form, $"serializer {serializer}, manifest '{(manifest.Length > MaxManifest ? manifest[..MaxManifest] : manifest)}'{more}");
+        new(
+            InboundRefusalReason.Form,
+            $"serializer {serializer}, manifest '{(manifest.Length > MaxManifest ? manifest[..MaxManifest] : manifest)}'{more}");
 }
 
 /// <summary>A message was refused by its form, and has been counted.</summary>

@@ -22,10 +22,12 @@ public sealed class RefusingSerializer : SerializerWithStringManifest
     public override int Identifier { get; }
 
     /// <exception cref="RefusedFormException">Always: nothing is sent in this form.</exception>
-    public override string Manifest(object o) => throw new RefusedFormException($"{o.GetType()} has no form in which it can be sent: the serializer {Identifier} is off");
+    public override string Manifest(object o) =>
+        throw new RefusedFormException($"{o.GetType()} has no form in which it can be sent: the serializer {Identifier} is off");
 
     /// <exception cref="RefusedFormException">Always: nothing is sent in this form.</exception>
-    public override byte[] ToBinary(object obj) => throw new RefusedFormException($"{obj.GetType()} has no form in which it can be sent: the serializer {Identifier} is off");
+    public override byte[] ToBinary(object obj) =>
+        throw new RefusedFormException($"{obj.GetType()} has no form in which it can be sent: the serializer {Identifier} is off");
 
     /// <exception cref="RefusedFormException">Always: nothing is read in this form.</exception>
     public override object FromBinary(byte[] bytes, string? manifest)

@@ -10,5 +10,6 @@ public sealed class ShardStateSerializer(ExtendedActorSystem system, Config conf
 {
     private const string State = "Akka.Cluster.Sharding.ShardCoordinator+CoordinatorState, Akka.Cluster.Sharding";
 
-    protected override bool IsAdmitted(byte[] bytes) => V1.ReplicatedRegister.Parser.WithDiscardUnknownFields(true).ParseFrom(bytes).Type?.Name == State;
+    protected override bool IsAdmitted(byte[] bytes) =>
+        V1.ReplicatedRegister.Parser.WithDiscardUnknownFields(true).ParseFrom(bytes).Type?.Name == State;
 }

@@ -41,7 +41,8 @@ public abstract class ManifestSerializer : SerializerWithStringManifest
     public override object FromBinary(byte[] bytes, string manifest) =>
         byManifest.TryGetValue(manifest, out var form)
             ? form.Read(bytes)
-            : throw new System.Runtime.Serialization.SerializationException($"{GetType().Name} does not know the manifest '{manifest}': it was written by a newer version");
+            : throw new System.Runtime.Serialization.SerializationException(
+                $"{GetType().Name} does not know the manifest '{manifest}': it was written by a newer version");
 
     private MessageForm FormOf(object message) =>
         byType.TryGetValue(message.GetType(), out var form)

@@ -10,7 +10,10 @@ public sealed record TlsSettings(string Certificate, string Key, string Authorit
     /// <summary>Those that `init` writes for a node into the network folder.</summary>
     /// <param name="host">The host name or address of the node.</param>
     public static TlsSettings Of(string network, string host) =>
-        new(Path.Combine(network, Folder, $"{host}.crt"), Path.Combine(network, Folder, $"{host}.key"), Path.Combine(network, Folder, "authority.crt"));
+        new(
+            Path.Combine(network, Folder, $"{host}.crt"),
+            Path.Combine(network, Folder, $"{host}.key"),
+            Path.Combine(network, Folder, "authority.crt"));
 }
 
 /// <summary>The node's place among the nodes of its operator.</summary>
@@ -57,23 +60,31 @@ public sealed record ClusterSettings
             Tls = ReadTls(reader, name.Length == 0 ? null : TlsSettings.Of(network, host)),
         };
         if (settings.IsAlone) return settings;
-        if (name.Length > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')) throw reader.Wrong("cluster.name", name, $"1 to {MaxNameLength} letters, digits, - and _");
-        if (settings.SeedNodes.Count == 0) throw reader.Wrong("cluster.seed-nodes", "", "host:port of at least one node, as cluster.name is set");
+        if (name.Length > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            throw reader.Wrong("cluster.name", name, $"1 to {MaxNameLength} letters, digits, - and _");
+        if (settings.SeedNodes.Count == 0)
+            throw reader.Wrong("cluster.seed-nodes", "", "host:port of at least one node, as cluster.name is set");
         if (settings.Address.Port == 0) throw reader.Wrong("cluster.port", "0", "a port from 1 to 65535, as cluster.name is set");
         if (network.Length == 0) throw reader.Wrong("network", "", "the folder that `init` has written, as cluster.name is set");
-        if (database is not DatabaseSettings.PostgreSql) throw reader.Wrong("database.provider", "sqlite", "postgresql, as cluster.name is set");
+        if (database is not DatabaseSettings.PostgreSql)
+            throw reader.Wrong("database.provider", "sqlite", "postgresql, as cluster.name is set");
         return settings;
     }
 
     private static HostPort ReadSeed(SettingsReader reader, string seed)
     {
         var colon = seed.LastIndexOf(':');
-        if (colon > 0 && int.TryParse(seed[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and <= 65_535) return new HostPort(seed[..colon], port);
+        if (colon > 0 && int.TryParse(seed[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            && port is > 0 and <= 65_535)
+            return new HostPort(seed[..colon], port);
         throw reader.Wrong("cluster.seed-nodes", reader.Text("cluster.seed-nodes"), "host:port, separated by commas");
     }
 
     private static int ReadNumber(SettingsReader reader, string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= 100 ? number : throw reader.Wrong("cluster.home-of", reader.Text("cluster.home-of"), "numbers of validators from 1 to 100, separated by commas");
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= 100
+            ? number
+            : throw reader.Wrong(
+                "cluster.home-of", reader.Text("cluster.home-of"), "numbers of validators from 1 to 100, separated by commas");
 
     /// <param name="written">What `init` has written for the node.</param>
     private static TlsSettings? ReadTls(SettingsReader reader, TlsSettings? written)
@@ -84,7 +95,9 @@ public sealed record ClusterSettings
         if (isPlain) throw reader.Wrong("cluster.insecure-bind", "true", "false, as cluster.tls is set");
         foreach (var key in keys.OrderBy(key => reader.Text(key).Length == 0))
         {
-            if (!File.Exists(reader.Text(key))) throw reader.Wrong(key, reader.Text(key), "a PEM file that can be read; all three of certificate, key and authority, or none");
+            if (!File.Exists(reader.Text(key)))
+                throw reader.Wrong(
+                    key, reader.Text(key), "a PEM file that can be read; all three of certificate, key and authority, or none");
         }
 
         return new TlsSettings(reader.Text(keys[0]), reader.Text(keys[1]), reader.Text(keys[2]));

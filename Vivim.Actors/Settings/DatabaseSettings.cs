@@ -41,7 +41,8 @@ public abstract record DatabaseSettings
             TcpKeepAlive = true,
             TcpKeepAliveTime = 3_000,
             TcpKeepAliveInterval = 2_000,
-            Options = "-c synchronous_commit=on -c tcp_keepalives_idle=3 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
+            Options =
+                "-c synchronous_commit=on -c tcp_keepalives_idle=3 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
             ApplicationName = "vivim",
             // The password is asked for; without this the driver looks for a Kerberos library, and says that there is none.
             GssEncryptionMode = GssEncryptionMode.Disable,
@@ -55,7 +56,13 @@ public abstract record DatabaseSettings
     /// <exception cref="SettingsException">A value is not possible.</exception>
     public static DatabaseSettings From(SettingsReader reader) => reader.OneOf("database.provider", "sqlite", "postgresql") == "sqlite"
         ? new Sqlite()
-        : new PostgreSql(Text(reader, "database.host"), (int)reader.Number("database.port", 1, 65_535), Text(reader, "database.name"), Text(reader, "database.user"), reader.Secret("database.password"));
+        : new PostgreSql(
+            Text(reader, "database.host"),
+            (int)reader.Number("database.port", 1, 65_535),
+            Text(reader, "database.name"),
+            Text(reader, "database.user"),
+            reader.Secret("database.password"));
 
-    private static string Text(SettingsReader reader, string key) => reader.Text(key) is { Length: > 0 } text ? text : throw reader.Wrong(key, "", "a name");
+    private static string Text(SettingsReader reader, string key) =>
+        reader.Text(key) is { Length: > 0 } text ? text : throw reader.Wrong(key, "", "a name");
 }

@@ -65,7 +65,8 @@ public sealed class SettingsReader
     public string Text(string key) => values[key];
 
     /// <summary>The parts of a value that is a list separated by commas.</summary>
-    public IReadOnlyList<string> List(string key) => values[key].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    public IReadOnlyList<string> List(string key) =>
+        values[key].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>A secret: from the file that <paramref name="key"/><c>-file</c> names, or from the environment; never from HOCON. Empty when neither has it.</summary>
     public string Secret(string key)
@@ -91,21 +92,29 @@ public sealed class SettingsReader
     };
 
     /// <exception cref="SettingsException">The value is none of the allowed words.</exception>
-    public string OneOf(string key, params string[] allowed) => allowed.Contains(values[key]) ? values[key] : throw Wrong(key, values[key], string.Join(", ", allowed));
+    public string OneOf(string key, params string[] allowed) =>
+        allowed.Contains(values[key]) ? values[key] : throw Wrong(key, values[key], string.Join(", ", allowed));
 
     /// <exception cref="SettingsException">The value is no whole number within the bounds.</exception>
     public long Number(string key, long min, long max) =>
-        long.TryParse(values[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
+        long.TryParse(values[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
+            ? number
+            : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
 
     /// <exception cref="SettingsException">The value is no duration in ms or s within the bounds.</exception>
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         var text = values[key];
         var allowed = $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s, e.g. 500ms or 2s";
-        var (factor, digits) = text.EndsWith("ms", StringComparison.Ordinal) ? (1.0, text[..^2]) : text.EndsWith('s') ? (1000.0, text[..^1]) : (0.0, text);
-        if (factor == 0 || !double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount)) throw Wrong(key, text, allowed);
+        var (factor, digits) = text.EndsWith("ms", StringComparison.Ordinal)
+            ? (1.0, text[..^2])
+            : text.EndsWith('s') ? (1000.0, text[..^1]) : (0.0, text);
+        if (factor == 0 || !double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
+            throw Wrong(key, text, allowed);
         var milliseconds = amount * factor;
-        return milliseconds >= min.TotalMilliseconds && milliseconds <= max.TotalMilliseconds ? TimeSpan.FromMilliseconds(milliseconds) : throw Wrong(key, text, allowed);
+        return milliseconds >= min.TotalMilliseconds && milliseconds <= max.TotalMilliseconds
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : throw Wrong(key, text, allowed);
     }
 
     /// <summary>Checks two settings of which each value is possible, but not every pair.</summary>
@@ -122,7 +131,8 @@ public sealed class SettingsReader
     internal bool IsGiven(string key) => sources.ContainsKey(key);
 
     /// <summary>The refusal of a value, to be thrown.</summary>
-    public SettingsException Wrong(string key, string value, string allowed) => new($"{sources[key]}: {Root}.{key} = \"{value}\" is not possible; allowed: {allowed}");
+    public SettingsException Wrong(string key, string value, string allowed) =>
+        new($"{sources[key]}: {Root}.{key} = \"{value}\" is not possible; allowed: {allowed}");
 
     private static string Variable(string key) => $"{Root}.{key}".ToUpperInvariant().Replace('.', '_').Replace('-', '_');
 
@@ -141,7 +151,8 @@ public sealed class SettingsReader
     {
         for (var prefix = Parent(key); ; prefix = Parent(prefix))
         {
-            var siblings = values.Keys.Where(k => k.StartsWith(prefix, StringComparison.Ordinal)).Select(k => k[prefix.Length..].Split('.')[0]).Distinct().Order(StringComparer.Ordinal).ToList();
+            var siblings = values.Keys.Where(k => k.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(k => k[prefix.Length..].Split('.')[0]).Distinct().Order(StringComparer.Ordinal).ToList();
             if (siblings.Count > 0) return siblings;
         }
 
@@ -164,7 +175,8 @@ public sealed class SettingsReader
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> Flatten(string file, string prefix, HoconObject node) => node.Items.SelectMany(item =>
+    private static IEnumerable<KeyValuePair<string, string>> Flatten(
+        string file, string prefix, HoconObject node) => node.Items.SelectMany(item =>
         item.Value.IsObject() ? Flatten(file, $"{prefix}{item.Key}.", item.Value.GetObject())
         : item.Value.IsArray() ? throw new SettingsException($"{file}: {Root}.{prefix}{item.Key} is a list; allowed: one value")
         : [new KeyValuePair<string, string>(prefix + item.Key, item.Value.GetString() ?? "")]);

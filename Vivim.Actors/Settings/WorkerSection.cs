@@ -27,12 +27,18 @@ public sealed class WorkerSection(SettingsReader reader, string type)
     /// <summary>The schedule of a job, named as the job.</summary>
     /// <param name="setting">Where its times are.</param>
     /// <exception cref="SettingsException">A value is not possible.</exception>
-    public Schedule ReadSchedule(string job, string setting = "schedule") => new(job, job, "", ReadTimes(Key(setting)), reader.OneOf(Key("missed"), "run-once", "skip") == "skip" ? MissedRuns.Skip : MissedRuns.RunOnce);
+    public Schedule ReadSchedule(string job, string setting = "schedule") => new(
+        job,
+        job,
+        "",
+        ReadTimes(Key(setting)),
+        reader.OneOf(Key("missed"), "run-once", "skip") == "skip" ? MissedRuns.Skip : MissedRuns.RunOnce);
 
     /// <summary>The keys that each worker type has beside its own.</summary>
     internal static List<string> InheritedKeys(IReadOnlyCollection<string> keys) =>
     [
-        .. from section in keys.Where(key => key.StartsWith("workers.", StringComparison.Ordinal)).Select(key => key.Split('.')[1]).Distinct()
+        .. from section in keys.Where(key => key.StartsWith("workers.", StringComparison.Ordinal)).Select(key => key.Split('.')[1])
+        .Distinct()
            from shared in keys.Where(key => key.StartsWith(Defaults, StringComparison.Ordinal))
            select $"workers.{section}.{shared[Defaults.Length..]}",
     ];

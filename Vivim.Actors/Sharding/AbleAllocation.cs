@@ -16,10 +16,12 @@ public sealed class AbleAllocation(IShardAllocationStrategy placed, Func<Address
 
     public void Start(ActorSystem system) => placed.StartIn(system);
 
-    public Task<IActorRef> AllocateShard(IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
+    public Task<IActorRef> AllocateShard(
+        IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
         placed.AllocateShard(requester, shardId, AmongAble(currentShardAllocations));
 
-    public Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
+    public Task<IImmutableSet<string>> Rebalance(
+        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
         var able = AmongAble(currentShardAllocations);
         var stranded = currentShardAllocations.Where(region => !able.ContainsKey(region.Key))
@@ -30,7 +32,8 @@ public sealed class AbleAllocation(IShardAllocationStrategy placed, Func<Address
         return Task.FromResult(moved);
     }
 
-    private IImmutableDictionary<IActorRef, IImmutableList<string>> AmongAble(IImmutableDictionary<IActorRef, IImmutableList<string>> allocations)
+    private IImmutableDictionary<IActorRef, IImmutableList<string>> AmongAble(
+        IImmutableDictionary<IActorRef, IImmutableList<string>> allocations)
     {
         var able = allocations.Where(region => isAble(region.Key.Path.Address)).ToImmutableDictionary();
         return able.IsEmpty ? allocations : able;

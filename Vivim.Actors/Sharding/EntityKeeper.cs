@@ -33,8 +33,10 @@ public sealed class EntityKeeper : ReceiveActor, IWithTimers
         Receive<SupervisionRecorded>(recorded =>
         {
             var ended = recorded.Event;
-            if (ended is not { Kind: SupervisionKind.Stopped, Cause.Exists: true, Entity.Length: > 0 } || ended.Region != region.Path.Name) return;
-            Context.System.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, ended.Path, ended.Cause, $"woken again within {interval.TotalMilliseconds:N0} ms"));
+            if (ended is not { Kind: SupervisionKind.Stopped, Cause.Exists: true, Entity.Length: > 0 } || ended.Region != region.Path.Name)
+                return;
+            Context.System.EventStream.Publish(new SupervisionNotice(
+                SupervisionKind.BackedOff, ended.Path, ended.Cause, $"woken again within {interval.TotalMilliseconds:N0} ms"));
         });
         this.interval = interval;
     }

@@ -13,10 +13,12 @@ namespace Vivim.Actors.Sharding;
 /// <param name="roleOf">The role that a shard's home has.</param>
 public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf) : IShardAllocationStrategy
 {
-    public Task<IActorRef> AllocateShard(IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
+    public Task<IActorRef> AllocateShard(
+        IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
         Task.FromResult(Place(shardId, currentShardAllocations.Keys));
 
-    public Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
+    public Task<IImmutableSet<string>> Rebalance(
+        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
         IImmutableSet<string> none = ImmutableHashSet<string>.Empty;
         if (rebalanceInProgress.Count > 0) return Task.FromResult(none);
@@ -32,12 +34,14 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf)
     {
         var role = roleOf(shard);
         var members = Up();
-        return regions.OrderByDescending(region => members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)
+        return regions.OrderByDescending(region =>
+            members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)
             .ThenBy(region => Weight(shard, AddressOf(region))).First();
     }
 
     private Dictionary<Address, Member> Up() =>
-        cluster.State.Members.Where(member => member.Status == MemberStatus.Up && !cluster.State.Unreachable.Contains(member)).ToDictionary(member => member.Address);
+        cluster.State.Members.Where(member => member.Status == MemberStatus.Up && !cluster.State.Unreachable.Contains(member))
+            .ToDictionary(member => member.Address);
 
     private Address AddressOf(IActorRef region) => region.Path.Address.HasLocalScope ? cluster.SelfAddress : region.Path.Address;
 

@@ -45,7 +45,8 @@ public abstract class JournaledActor : ReceivePersistentActor
     protected void Passivate(object stopMessage, string why = "")
     {
         var path = Self.Path.ToStringWithoutAddress();
-        Context.System.EventStream.Publish(new SupervisionNotice(SupervisionKind.Passivated, path, FailureCause.None, why) { IsRoutine = true });
+        Context.System.EventStream.Publish(
+            new SupervisionNotice(SupervisionKind.Passivated, path, FailureCause.None, why) { IsRoutine = true });
         Context.Parent.Tell(new Passivate(stopMessage));
     }
 
@@ -83,7 +84,8 @@ public abstract class JournaledActor : ReceivePersistentActor
             case CrashEntity crash:
                 throw new CrashedOnPurposeException(crash.By);
             case DeleteMessagesFailure failure:
-                Log.Warning("{0}: old events could not be deleted, the next deletion takes them along: {1}", PersistenceId, failure.Cause.Message);
+                Log.Warning(
+                    "{0}: old events could not be deleted, the next deletion takes them along: {1}", PersistenceId, failure.Cause.Message);
                 break;
             default:
                 base.Unhandled(message);

@@ -12,14 +12,16 @@ namespace Vivim.Actors.Sharding;
 /// </summary>
 /// <param name="region">The type of the shard region.</param>
 /// <param name="node">Whose event stream is told.</param>
-public sealed class ObservedAllocation(string region, IShardAllocationStrategy placed, ActorSystem node) : IActorSystemDependentAllocationStrategy
+public sealed class ObservedAllocation(string region, IShardAllocationStrategy placed, ActorSystem node)
+    : IActorSystemDependentAllocationStrategy
 {
     private readonly Cluster cluster = Cluster.Get(node);
     private readonly Dictionary<string, Address> places = new(StringComparer.Ordinal);
 
     public void Start(ActorSystem system) => placed.StartIn(system);
 
-    public async Task<IActorRef> AllocateShard(IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations)
+    public async Task<IActorRef> AllocateShard(
+        IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations)
     {
         var chosen = await placed.AllocateShard(requester, shardId, currentShardAllocations);
         var place = AddressOf(chosen);
@@ -31,11 +33,13 @@ public sealed class ObservedAllocation(string region, IShardAllocationStrategy p
         }
 
         if (before is not null && before != place)
-            node.EventStream.Publish(new SupervisionNotice(SupervisionKind.Rebalanced, $"/system/sharding/{region}/{shardId}", FailureCause.None, $"from {before} to {place}"));
+            node.EventStream.Publish(new SupervisionNotice(
+                SupervisionKind.Rebalanced, $"/system/sharding/{region}/{shardId}", FailureCause.None, $"from {before} to {place}"));
         return chosen;
     }
 
-    public Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
+    public Task<IImmutableSet<string>> Rebalance(
+        IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
         lock (places)
         {

@@ -9,7 +9,10 @@ public static class SupervisedPath
 {
     private const string Sharding = "/system/sharding/";
 
-    private static readonly string[] ErrandPrefixes = ["/user/StreamSupervisor-", $"/user/{WorkerBus.RequestName}", $"/user/{WorkerBus.InboxName}"];
+    private static readonly string[] ErrandPrefixes =
+    [
+        "/user/StreamSupervisor-", $"/user/{WorkerBus.RequestName}", $"/user/{WorkerBus.InboxName}",
+    ];
 
     /// <summary>The parts of /system/sharding/TYPE/SHARD/ENTITY.</summary>
     private const int TypePart = 3, EntityPart = 5;
@@ -21,7 +24,8 @@ public static class SupervisedPath
     /// </summary>
     public static bool IsLasting(string path) =>
         path.StartsWith("/user/", StringComparison.Ordinal) ? !IsErrand(path)
-        : path.StartsWith(Sharding, StringComparison.Ordinal) && !Sharded(path).Region.EndsWith("replicator", StringComparison.OrdinalIgnoreCase);
+        : path.StartsWith(Sharding, StringComparison.Ordinal)
+            && !Sharded(path).Region.EndsWith("replicator", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsErrand(string path) =>
         ErrandPrefixes.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));

@@ -62,8 +62,11 @@ public readonly record struct FailureCause(string Type, string Message)
     public static FailureCause Of(Exception? exception)
     {
         if (exception is null) return None;
-        while (exception is AggregateException { InnerExceptions.Count: 1 } or System.Reflection.TargetInvocationException or TypeLoadException && exception.InnerException is { } inner) exception = inner;
-        return new FailureCause(SupervisionEvent.Clip(exception.GetType().Name, MaxType), SupervisionEvent.Clip(exception.Message, MaxMessage));
+        while (exception is AggregateException { InnerExceptions.Count: 1 } or System.Reflection.TargetInvocationException or TypeLoadException
+            && exception.InnerException is { } inner)
+            exception = inner;
+        return new FailureCause(
+            SupervisionEvent.Clip(exception.GetType().Name, MaxType), SupervisionEvent.Clip(exception.Message, MaxMessage));
     }
 }
 
@@ -74,7 +77,8 @@ public readonly record struct FailureCause(string Type, string Message)
 /// <param name="Region">The type of the shard region, e.g. <c>pool</c>; empty where there is none.</param>
 /// <param name="Entity">The sharded entity; empty where there is none.</param>
 /// <param name="Detail">What else there is to say, as words; may be empty.</param>
-public sealed record SupervisionEvent(ulong Sequence, SupervisionKind Kind, long AtMs, string Path, string Region, string Entity, FailureCause Cause, string Detail)
+public sealed record SupervisionEvent(
+    ulong Sequence, SupervisionKind Kind, long AtMs, string Path, string Region, string Entity, FailureCause Cause, string Detail)
 {
     private const int MaxPath = 512;
     private const int MaxDetail = 256;
@@ -88,7 +92,8 @@ public sealed record SupervisionEvent(ulong Sequence, SupervisionKind Kind, long
     public static SupervisionEvent Of(SupervisionKind kind, long at, string path, FailureCause cause, string detail = "")
     {
         var (region, entity) = SupervisedPath.Sharded(path);
-        return new SupervisionEvent(0, kind, at, Clip(path, MaxPath), Clip(region, MaxPath), Clip(entity, MaxPath), cause, Clip(detail, MaxDetail));
+        return new SupervisionEvent(
+            0, kind, at, Clip(path, MaxPath), Clip(region, MaxPath), Clip(entity, MaxPath), cause, Clip(detail, MaxDetail));
     }
 
     /// <summary>A text on one line, no longer than the bound; a cut shows.</summary>

@@ -16,9 +16,13 @@ public sealed class SupervisionFeed(ActorSystem system)
     /// </summary>
     /// <param name="last">Events from before to begin with, over all nodes.</param>
     /// <param name="node">The name of the only node to watch; null for all.</param>
-    public async IAsyncEnumerable<SupervisionItem> Watch(SupervisionFilter filter, int last, string? node, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<SupervisionItem> Watch(
+        SupervisionFilter filter, int last, string? node, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var questions = new NodeQuestions(SupervisionWatch.Name, count => new ReadSupervisionTail(count, filter), (incarnation, after) => new ReadSupervision(incarnation, after, filter));
+        var questions = new NodeQuestions(
+            SupervisionWatch.Name,
+            count => new ReadSupervisionTail(count, filter),
+            (incarnation, after) => new ReadSupervision(incarnation, after, filter));
         var isFirst = true;
         await foreach (var pages in new NodeFeed<SupervisionRead>(system, questions).Watch(last, cancellation))
         {
@@ -30,5 +34,8 @@ public sealed class SupervisionFeed(ActorSystem system)
     }
 
     private static IEnumerable<SupervisionItem> Items(SupervisionRead page) =>
-        [.. page.Lost > 0 ? [new SupervisionItem(page.Node, page.Address, null, page.Lost)] : (SupervisionItem[])[], .. page.Events.Select(e => new SupervisionItem(page.Node, page.Address, e, 0))];
+        [
+            .. page.Lost > 0 ? [new SupervisionItem(page.Node, page.Address, null, page.Lost)] : (SupervisionItem[])[],
+            .. page.Events.Select(e => new SupervisionItem(page.Node, page.Address, e, 0)),
+        ];
 }

@@ -5,7 +5,8 @@ namespace Vivim.Actors.Supervision;
 /// <summary>Something for the node's log that only its sender knows. Published on the node's event stream.</summary>
 /// <param name="Path">The actor or shard, without an address.</param>
 /// <param name="Detail">In words; may be empty.</param>
-public sealed record SupervisionNotice(SupervisionKind Kind, string Path, FailureCause Cause, string Detail) : INoSerializationVerificationNeeded
+public sealed record SupervisionNotice(SupervisionKind Kind, string Path, FailureCause Cause, string Detail)
+    : INoSerializationVerificationNeeded
 {
     /// <inheritdoc cref="SupervisionEvent.IsRoutine"/>
     public bool IsRoutine { get; init; }
@@ -37,7 +38,8 @@ public sealed record ReadSupervisionTail(int Count, SupervisionFilter Filter)
 /// <param name="Incarnation">Differs between two lives of a node at one address.</param>
 /// <param name="Next">Where to read on.</param>
 /// <param name="Lost">Events, wanted or not, that were dropped before the asker came for them.</param>
-public sealed record SupervisionRead(string Node, string Address, int Incarnation, ulong Next, ulong Lost, IReadOnlyList<SupervisionEvent> Events) : INodePage
+public sealed record SupervisionRead(
+    string Node, string Address, int Incarnation, ulong Next, ulong Lost, IReadOnlyList<SupervisionEvent> Events) : INodePage
 {
     /// <summary>Whether there is nothing new.</summary>
     public bool IsEmpty => Events.Count == 0 && Lost == 0;

@@ -15,17 +15,26 @@ public sealed class SupervisionSerializer(ExtendedActorSystem system) : Manifest
         MessageForm.Of("supervision-read/1", Write, bytes => Read(V1.SupervisionRead.Parser.ParseFrom(bytes))),
     ];
 
-    private static byte[] Write(ReadSupervision read) => new V1.ReadSupervision { Incarnation = read.Incarnation, After = read.After, Filter = Of(read.Filter) }.ToByteArray();
+    private static byte[] Write(ReadSupervision read) =>
+        new V1.ReadSupervision { Incarnation = read.Incarnation, After = read.After, Filter = Of(read.Filter) }.ToByteArray();
 
     private static ReadSupervision Read(V1.ReadSupervision message) => new(message.Incarnation, message.After, Of(message.Filter));
 
-    private static byte[] Write(ReadSupervisionTail tail) => new V1.ReadSupervisionTail { Count = tail.Count, Filter = Of(tail.Filter) }.ToByteArray();
+    private static byte[] Write(ReadSupervisionTail tail) =>
+        new V1.ReadSupervisionTail { Count = tail.Count, Filter = Of(tail.Filter) }.ToByteArray();
 
     private static ReadSupervisionTail Read(V1.ReadSupervisionTail message) => new(message.Count, Of(message.Filter));
 
     private static byte[] Write(SupervisionRead read)
     {
-        var message = new V1.SupervisionRead { Node = read.Node, Address = read.Address, Incarnation = read.Incarnation, Next = read.Next, Lost = read.Lost };
+        var message = new V1.SupervisionRead
+        {
+            Node = read.Node,
+            Address = read.Address,
+            Incarnation = read.Incarnation,
+            Next = read.Next,
+            Lost = read.Lost,
+        };
         message.Events.AddRange(read.Events.Select(Of));
         return message.ToByteArray();
     }
@@ -61,6 +70,9 @@ public sealed class SupervisionSerializer(ExtendedActorSystem system) : Manifest
     {
         var cause = new FailureCause(message.CauseType, message.CauseMessage);
         var kind = (SupervisionKind)message.Kind;
-        return new(message.Sequence, kind, message.AtMs, message.Path, message.Region, message.Entity, cause, message.Detail) { IsRoutine = message.IsRoutine };
+        return new(message.Sequence, kind, message.AtMs, message.Path, message.Region, message.Entity, cause, message.Detail)
+        {
+            IsRoutine = message.IsRoutine,
+        };
     }
 }

@@ -45,21 +45,29 @@ public sealed class SupervisionWatch : ReceiveActor
         Receive<ActorFailed>(OnFailed);
         Receive<SupervisionNotice>(notice => Record(notice.Kind, notice.Path, notice.Cause, notice.Detail, notice.IsRoutine));
         Receive<ClusterEvent.IMemberEvent>(OnMember);
-        Receive<ClusterEvent.UnreachableMember>(unreachable => Record(SupervisionKind.Unreachable, unreachable.Member.Address.ToString(), FailureCause.None));
-        Receive<ClusterEvent.ReachableMember>(reachable => Record(SupervisionKind.Reachable, reachable.Member.Address.ToString(), FailureCause.None));
-        Receive<ReadSupervision>(read => Answer(log.Read(read.Incarnation == Incarnation ? read.After : 0, ReadSupervision.PageSize, read.Filter)));
+        Receive<ClusterEvent.UnreachableMember>(unreachable =>
+            Record(SupervisionKind.Unreachable, unreachable.Member.Address.ToString(), FailureCause.None));
+        Receive<ClusterEvent.ReachableMember>(reachable =>
+            Record(SupervisionKind.Reachable, reachable.Member.Address.ToString(), FailureCause.None));
+        Receive<ReadSupervision>(read =>
+            Answer(log.Read(read.Incarnation == Incarnation ? read.After : 0, ReadSupervision.PageSize, read.Filter)));
         Receive<ReadSupervisionTail>(tail => Answer(log.Tail(Math.Clamp(tail.Count, 0, ReadSupervisionTail.MaxCount), tail.Filter)));
     }
 
     private int Incarnation => cluster.SelfUniqueAddress.Uid;
 
     protected override void PreStart() =>
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IMemberEvent),
+            typeof(ClusterEvent.IReachabilityEvent));
 
     protected override void PostStop() => cluster.Unsubscribe(Self);
 
     /// <summary>Why an actor could not start is what its constructor threw.</summary>
-    private static FailureCause CauseOf(Exception? exception) => FailureCause.Of((exception as ActorInitializationException)?.InnerException ?? exception);
+    private static FailureCause CauseOf(Exception? exception) =>
+        FailureCause.Of((exception as ActorInitializationException)?.InnerException ?? exception);
 
     private static string PathOf(IActorRef actor) => actor.Path.ToStringWithoutAddress();
 
@@ -106,5 +114,6 @@ public sealed class SupervisionWatch : ReceiveActor
         Context.System.EventStream.Publish(new SupervisionRecorded(recorded));
     }
 
-    private void Answer(SupervisionPage page) => Sender.Tell(new SupervisionRead(node, cluster.SelfAddress.ToString(), Incarnation, page.Next, page.Lost, page.Events));
+    private void Answer(SupervisionPage page) =>
+        Sender.Tell(new SupervisionRead(node, cluster.SelfAddress.ToString(), Incarnation, page.Next, page.Lost, page.Events));
 }

@@ -51,6 +51,8 @@ public sealed record CronTimes : ScheduleTimes
     private long? Next(long after, long upTo)
     {
         var next = times.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(after).UtcDateTime);
-        return next is { } found && new DateTimeOffset(found, TimeSpan.Zero).ToUnixTimeMilliseconds() is var time && time <= upTo ? time : null;
+        return next is { } found && new DateTimeOffset(found, TimeSpan.Zero).ToUnixTimeMilliseconds() is var time && time <= upTo
+            ? time
+            : null;
     }
 }

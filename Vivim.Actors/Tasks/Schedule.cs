@@ -44,10 +44,13 @@ public abstract record ScheduleTimes
         foreach (var (unit, length) in IntervalTimes.Units)
         {
             if (text.StartsWith("every ", StringComparison.Ordinal) && text.EndsWith(unit, StringComparison.Ordinal)
-                && int.TryParse(text.AsSpan()["every ".Length..^unit.Length], System.Globalization.NumberStyles.None, null, out var count) && count > 0) return new IntervalTimes(count * length);
+                && int.TryParse(text.AsSpan()["every ".Length..^unit.Length], System.Globalization.NumberStyles.None, null, out var count)
+                && count > 0)
+                    return new IntervalTimes(count * length);
         }
 
-        throw new FormatException($"'{text}' is no schedule: allowed are 'every 30s' (ms, s, m, h) and 'cron MINUTE HOUR DAY MONTH WEEKDAY', in UTC");
+        throw new FormatException(
+            $"'{text}' is no schedule: allowed are 'every 30s' (ms, s, m, h) and 'cron MINUTE HOUR DAY MONTH WEEKDAY', in UTC");
     }
 
     public sealed override string ToString() => Text;
@@ -72,5 +75,6 @@ public sealed record IntervalTimes(long IntervalMs) : ScheduleTimes
 
     public override long? NextAfter(long time) => time + IntervalMs;
 
-    public override long? LatestBetween(long after, long now) => now - after < IntervalMs ? null : after + ((now - after) / IntervalMs * IntervalMs);
+    public override long? LatestBetween(long after, long now) =>
+        now - after < IntervalMs ? null : after + ((now - after) / IntervalMs * IntervalMs);
 }

@@ -53,7 +53,9 @@ public sealed class TaskBook
 
     public IReadOnlyCollection<ScheduleState> Schedules => schedules.Values;
 
-    public TaskBookState State => new(Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over], [.. schedules.Values]);
+    public TaskBookState State => new(
+        Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over],
+        [.. schedules.Values]);
 
     /// <summary>The task of this id that is open or kept; null where there is none.</summary>
     public WorkerTask? Find(string id) => open.TryGetValue(id, out var task) ? task : over.FirstOrDefault(t => t.Id == id);
@@ -93,10 +95,13 @@ public sealed class TaskBook
     private void Apply(WorkerTask task)
     {
         var before = Find(task.Id);
-        if (!Transitions.Contains((before?.Phase, task.Phase))) throw new InvalidOperationException($"task {task.Id} cannot become {task.Phase} when it is {before?.Phase.ToString() ?? "new"}");
+        if (!Transitions.Contains((before?.Phase, task.Phase)))
+            throw new InvalidOperationException(
+                $"task {task.Id} cannot become {task.Phase} when it is {before?.Phase.ToString() ?? "new"}");
         if (open.Remove(task.Id)) OpenBytes -= Invariant.Present(before, "an open task is in the book").Size;
         else if (before is not null) over.Remove(before);
-        if (task.Schedule.Length > 0 && schedules.TryGetValue(task.Schedule, out var schedule) && task.OccurrenceMs > schedule.LastMs) schedules[task.Schedule] = schedule with { LastMs = task.OccurrenceMs };
+        if (task.Schedule.Length > 0 && schedules.TryGetValue(task.Schedule, out var schedule) && task.OccurrenceMs > schedule.LastMs)
+            schedules[task.Schedule] = schedule with { LastMs = task.OccurrenceMs };
         if (!task.IsOver)
         {
             open.Add(task.Id, task);
@@ -115,7 +120,8 @@ public sealed class TaskBook
         open.Clear();
         over.Clear();
         schedules.Clear();
-        (Incarnation, EndedInOrder, Crashes, Done, Failed) = (state.Incarnation, state.EndedInOrder, state.Crashes, state.Done, state.Failed);
+        (Incarnation, EndedInOrder, Crashes, Done, Failed) =
+            (state.Incarnation, state.EndedInOrder, state.Crashes, state.Done, state.Failed);
         foreach (var task in state.Open) open.Add(task.Id, task);
         foreach (var task in state.Over) over.AddLast(task);
         foreach (var schedule in state.Schedules) schedules.Add(schedule.Schedule.Name, schedule);

@@ -79,10 +79,12 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         foreach (var schedule in declared)
         {
             var known = Book.Schedules.FirstOrDefault(state => state.Schedule.Name == schedule.Name);
-            if (known is null || known.Schedule != schedule) events.Add(new ScheduleRecorded(schedule, known?.Schedule.When == schedule.When ? known.LastMs : now));
+            if (known is null || known.Schedule != schedule)
+                events.Add(new ScheduleRecorded(schedule, known?.Schedule.When == schedule.When ? known.LastMs : now));
         }
 
-        events.AddRange(Book.Schedules.Where(state => declared.All(schedule => schedule.Name != state.Schedule.Name)).Select(state => new ScheduleDropped(state.Schedule.Name)));
+        events.AddRange(Book.Schedules.Where(state => declared.All(schedule => schedule.Name != state.Schedule.Name))
+            .Select(state => new ScheduleDropped(state.Schedule.Name)));
         return events;
     }
 
@@ -92,16 +94,30 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     /// <summary>Takes a task. The same again is taken without any event.</summary>
     public TaskVerdict Submit(string id, string job, string argument, long dueAtMs, long now)
     {
-        if (id.Length is 0 or > WorkerTask.MaxName) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an id has 1 to {WorkerTask.MaxName} letters");
-        if (System.Text.Encoding.UTF8.GetByteCount(argument) > WorkerTask.MaxArgument) return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an argument has at most {WorkerTask.MaxArgument} bytes");
+        if (id.Length is 0 or > WorkerTask.MaxName)
+            return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an id has 1 to {WorkerTask.MaxName} letters");
+        if (System.Text.Encoding.UTF8.GetByteCount(argument) > WorkerTask.MaxArgument)
+            return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an argument has at most {WorkerTask.MaxArgument} bytes");
         if (JobOf(job) is not { IsIdempotent: var isIdempotent })
             return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{job}'; {KnownJobs()}");
         if (Book.Find(id) is { } known)
-            return known.Job == job && known.Argument == argument ? TaskVerdict.Accept() : TaskVerdict.Refuse(TaskRefusal.IdTaken, $"{worker} has another task {id}");
-        var task = new WorkerTask { Id = id, Job = job, Argument = argument, IsIdempotent = isIdempotent, IntendedAtMs = now, DueAtMs = dueAtMs };
+            return known.Job == job && known.Argument == argument
+                ? TaskVerdict.Accept()
+                : TaskVerdict.Refuse(TaskRefusal.IdTaken, $"{worker} has another task {id}");
+        var task = new WorkerTask
+        {
+            Id = id,
+            Job = job,
+            Argument = argument,
+            IsIdempotent = isIdempotent,
+            IntendedAtMs = now,
+            DueAtMs = dueAtMs,
+        };
         return HasRoom(task)
             ? TaskVerdict.Accept(new TaskRecorded(task))
-            : TaskVerdict.Refuse(TaskRefusal.QueueFull, $"{worker} has {Book.Open.Count} open tasks of {Book.OpenBytes} bytes, and takes at most {limits.MaxOpen} of {limits.MaxBytes}: send again when some are over");
+            : TaskVerdict.Refuse(
+                TaskRefusal.QueueFull,
+                $"{worker} has {Book.Open.Count} open tasks of {Book.OpenBytes} bytes, and takes at most {limits.MaxOpen} of {limits.MaxBytes}: send again when some are over");
     }
 
     /// <summary>The runs of schedules that are due.</summary>
@@ -131,7 +147,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
             };
             // A clock that was ahead may have had this very run.
             if (Book.Find(task.Id) is not null) events.Add(new ScheduleRecorded(schedule, run));
-            else if (schedule.Missed == MissedRuns.Skip && now - run > Schedule.Grace.TotalMilliseconds) events.Add(new ScheduleRecorded(schedule, run));
+            else if (schedule.Missed == MissedRuns.Skip && now - run > Schedule.Grace.TotalMilliseconds)
+                events.Add(new ScheduleRecorded(schedule, run));
             else if (HasRoom(task)) events.Add(new TaskRecorded(task));
         }
 
@@ -143,10 +160,22 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     public TaskRecorded? Next(long now)
     {
         if (!IsReady(now)) return null;
-        var task = Book.Open.Where(t => IsReady(t, now)).OrderBy(t => t.DueAtMs).ThenBy(t => t.IntendedAtMs).ThenBy(t => t.Id, StringComparer.Ordinal).First();
+        var task = Book.Open.Where(t => IsReady(t, now)).OrderBy(t => t.DueAtMs).ThenBy(t => t.IntendedAtMs)
+            .ThenBy(t => t.Id, StringComparer.Ordinal).First();
         if (task.Attempts >= limits.Retry.Attempts)
-            return new TaskRecorded(task with { Phase = TaskPhase.Failed, Lease = null, EndedAtMs = now, Outcome = $"given up: the worker ended during its {Ordinal(task.Attempts)} attempt" });
-        return new TaskRecorded(task with { Phase = TaskPhase.Started, Attempts = task.Attempts + 1, Lease = new TaskLease(owner, Book.Incarnation, now + (long)limits.Timeout.TotalMilliseconds) });
+            return new TaskRecorded(task with
+            {
+                Phase = TaskPhase.Failed,
+                Lease = null,
+                EndedAtMs = now,
+                Outcome = $"given up: the worker ended during its {Ordinal(task.Attempts)} attempt",
+            });
+        return new TaskRecorded(task with
+        {
+            Phase = TaskPhase.Started,
+            Attempts = task.Attempts + 1,
+            Lease = new TaskLease(owner, Book.Incarnation, now + (long)limits.Timeout.TotalMilliseconds),
+        });
     }
 
     /// <summary>Whether <see cref="Next"/> has one.</summary>
@@ -162,7 +191,11 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         if (end == AttemptEnd.Succeeded) return new TaskRecorded(ended with { Phase = TaskPhase.Done, EndedAtMs = now });
         if (end == AttemptEnd.Unknown && !task.IsIdempotent) return Doubt(task, outcome);
         return task.Attempts < limits.Retry.Attempts
-            ? new TaskRecorded(ended with { Phase = TaskPhase.Intended, DueAtMs = now + (long)limits.Retry.DelayAfter(task.Attempts, chance).TotalMilliseconds })
+            ? new TaskRecorded(ended with
+            {
+                Phase = TaskPhase.Intended,
+                DueAtMs = now + (long)limits.Retry.DelayAfter(task.Attempts, chance).TotalMilliseconds,
+            })
             : new TaskRecorded(ended with { Phase = TaskPhase.Failed, EndedAtMs = now });
     }
 
@@ -170,15 +203,27 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     public TaskVerdict Resolve(string id, TaskDecision decision, string by, long now) => (Book.Find(id), decision) switch
     {
         (null, _) => TaskVerdict.Refuse(TaskRefusal.UnknownTask, $"{worker} has no task {id}, or keeps it no longer"),
-        ({ Phase: TaskPhase.InDoubt } task, TaskDecision.Done) => TaskVerdict.Accept(new TaskRecorded(task with { Phase = TaskPhase.Done, EndedAtMs = now, Outcome = Short($"done, says {by}") })),
-        ({ Phase: TaskPhase.InDoubt or TaskPhase.Failed } task, TaskDecision.Again) => TaskVerdict.Accept(new TaskRecorded(task with { Phase = TaskPhase.Intended, Attempts = 0, IntendedAtMs = now, DueAtMs = now, EndedAtMs = 0, Outcome = Short($"again, says {by}") })),
+        ({ Phase: TaskPhase.InDoubt } task, TaskDecision.Done) => TaskVerdict.Accept(
+            new TaskRecorded(task with { Phase = TaskPhase.Done, EndedAtMs = now, Outcome = Short($"done, says {by}") })),
+        ({ Phase: TaskPhase.InDoubt or TaskPhase.Failed } task, TaskDecision.Again) =>
+            TaskVerdict.Accept(
+                new TaskRecorded(task with
+                {
+                    Phase = TaskPhase.Intended,
+                    Attempts = 0,
+                    IntendedAtMs = now,
+                    DueAtMs = now,
+                    EndedAtMs = 0,
+                    Outcome = Short($"again, says {by}"),
+                })),
         ({ } task, _) => TaskVerdict.Refuse(TaskRefusal.NotInDoubt, $"task {id} of {worker} is {task.Phase}, there is nothing to decide"),
     };
 
     /// <summary>When there will be something to do; null for never. Times that have passed are those that something else is waited for.</summary>
     public long? WakeAt()
     {
-        var schedules = Book.Schedules.Where(state => !HasOpenRun(state.Schedule)).Select(state => state.Schedule.When.NextAfter(state.LastMs));
+        var schedules = Book.Schedules.Where(state => !HasOpenRun(state.Schedule))
+            .Select(state => state.Schedule.When.NextAfter(state.LastMs));
         var tasks = Book.Open.Where(task => !IsUnderWay(task)).Select(task => task.Phase switch
         {
             TaskPhase.Intended => task.DueAtMs,
@@ -192,9 +237,11 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     private static string Ordinal(int number) => number switch { 1 => "1st", 2 => "2nd", 3 => "3rd", _ => $"{number}th" };
 
-    private static TaskRecorded Doubt(WorkerTask task, string why) => new(task with { Phase = TaskPhase.InDoubt, Lease = null, Outcome = Short(why) });
+    private static TaskRecorded Doubt(WorkerTask task, string why) =>
+        new(task with { Phase = TaskPhase.InDoubt, Lease = null, Outcome = Short(why) });
 
-    private IEnumerable<WorkerTask> InOrder(Func<WorkerTask, bool> which) => Book.Open.Where(which).OrderBy(task => task.Id, StringComparer.Ordinal);
+    private IEnumerable<WorkerTask> InOrder(Func<WorkerTask, bool> which) =>
+        Book.Open.Where(which).OrderBy(task => task.Id, StringComparer.Ordinal);
 
     private bool HasRoom(WorkerTask task) => Book.Open.Count < limits.MaxOpen && Book.OpenBytes + task.Size <= limits.MaxBytes;
 
@@ -204,7 +251,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     private bool IsReady(WorkerTask task, long now) => task.Phase switch
     {
-        TaskPhase.Intended => task.DueAtMs <= now || (task.Attempts == 0 ? task.DueAtMs <= task.IntendedAtMs : task.DueAtMs - now > limits.Retry.Longest.TotalMilliseconds),
+        TaskPhase.Intended => task.DueAtMs <= now
+            || (task.Attempts == 0 ? task.DueAtMs <= task.IntendedAtMs : task.DueAtMs - now > limits.Retry.Longest.TotalMilliseconds),
         TaskPhase.Started =>
             !IsUnderWay(task) && (ReadyAt(LeaseOf(task)) <= now || LeaseOf(task).UntilMs - now > limits.Timeout.TotalMilliseconds),
         _ => false,

@@ -14,9 +14,13 @@ public static class JournalMeter
         "vivim.journal.write",
         "s",
         "Time from a journal's taking a batch of events to the database's saying that it is durable, by journal",
-        advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10] });
+        advice: new InstrumentAdvice<double>
+        {
+            HistogramBucketBoundaries = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10],
+        });
 
-    private static readonly Counter<long> Failures = Meter.CreateCounter<long>("vivim.journal.failures", description: "Batches of events that could not be written, by journal");
+    private static readonly Counter<long> Failures =
+        Meter.CreateCounter<long>("vivim.journal.failures", description: "Batches of events that could not be written, by journal");
 
     internal static void Written(string journal, TimeSpan took) => Writes.Record(took.TotalSeconds, Label(journal));
 

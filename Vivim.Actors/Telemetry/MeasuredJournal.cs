@@ -33,7 +33,8 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
         return base.AroundReceive(receive, message);
     }
 
-    protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var start = Stopwatch.GetTimestamp();
         try

@@ -103,7 +103,8 @@ public sealed class NodeWorkers
     }
 
     /// <summary>The nodes that are there.</summary>
-    private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(member => member.Roles)
+    private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(
+        member => member.Roles)
         .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..])
         .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

@@ -25,9 +25,12 @@ public sealed record ScaleLimits(int Least, int Most)
     /// <exception cref="WorkerConfigException">Something is not possible.</exception>
     internal void Validate()
     {
-        if (Least < 1 || Least > Most || Most > MaxWorkers) throw new WorkerConfigException(nameof(ScaleLimits), $"{Least} to {Most}", $"1 to {MaxWorkers}, the least first");
-        if (!(ShrinkBelow >= 0 && ShrinkBelow < GrowAbove && GrowAbove <= 1)) throw new WorkerConfigException(nameof(ScaleLimits), $"{ShrinkBelow} to {GrowAbove}", "0 to 1, the lower first");
-        if (GrowAfterSamples < 1 || ShrinkAfterSamples < 1) throw new WorkerConfigException(nameof(ScaleLimits), $"{GrowAfterSamples}, {ShrinkAfterSamples}", "at least one sample");
+        if (Least < 1 || Least > Most || Most > MaxWorkers)
+            throw new WorkerConfigException(nameof(ScaleLimits), $"{Least} to {Most}", $"1 to {MaxWorkers}, the least first");
+        if (!(ShrinkBelow >= 0 && ShrinkBelow < GrowAbove && GrowAbove <= 1))
+            throw new WorkerConfigException(nameof(ScaleLimits), $"{ShrinkBelow} to {GrowAbove}", "0 to 1, the lower first");
+        if (GrowAfterSamples < 1 || ShrinkAfterSamples < 1)
+            throw new WorkerConfigException(nameof(ScaleLimits), $"{GrowAfterSamples}, {ShrinkAfterSamples}", "at least one sample");
     }
 }
 
@@ -38,7 +41,8 @@ public sealed record ScaleLimits(int Least, int Most)
 /// <param name="Draining">Partitions that accept no tasks any more, but have, or may have, some that are not over.</param>
 /// <param name="AtMs">Unix milliseconds.</param>
 /// <param name="Cause">Why it changed.</param>
-public sealed record ScaleRecorded(int Count, bool IsFixed, int MostEver, IReadOnlyList<int> Draining, long AtMs, string Cause) : IWorkerForm;
+public sealed record ScaleRecorded(int Count, bool IsFixed, int MostEver, IReadOnlyList<int> Draining, long AtMs, string Cause)
+    : IWorkerForm;
 
 /// <summary>
 /// Decides how many workers of a type accept tasks: one more or one fewer at a time, after the mean load has stayed beyond a threshold for some
@@ -64,8 +68,10 @@ public sealed class ScaleCore(ScaleLimits limits)
         above = load > limits.GrowAbove ? above + 1 : 0;
         below = load < limits.ShrinkBelow ? below + 1 : 0;
         if (State.IsFixed) return null;
-        if (State.Count > limits.Most || (below >= limits.ShrinkAfterSamples && State.Count > limits.Least)) return With(State.Count - 1, false, now, $"load {load:0.00}");
-        if (State.Count < limits.Least || (above >= limits.GrowAfterSamples && State.Count < limits.Most)) return With(State.Count + 1, false, now, $"load {load:0.00}");
+        if (State.Count > limits.Most || (below >= limits.ShrinkAfterSamples && State.Count > limits.Least))
+            return With(State.Count - 1, false, now, $"load {load:0.00}");
+        if (State.Count < limits.Least || (above >= limits.GrowAfterSamples && State.Count < limits.Most))
+            return With(State.Count + 1, false, now, $"load {load:0.00}");
         return null;
     }
 

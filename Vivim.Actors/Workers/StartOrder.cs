@@ -17,7 +17,8 @@ public static class StartOrder
         foreach (var (type, needed) in dependencies.OrderBy(d => d.Key, StringComparer.Ordinal))
         {
             if (needed.FirstOrDefault(name => !dependencies.ContainsKey(name)) is { } missing)
-                throw new DependencyException($"{type} depends on {missing}, which does not exist; there are: {string.Join(", ", dependencies.Keys.Order(StringComparer.Ordinal))}");
+                throw new DependencyException(
+                    $"{type} depends on {missing}, which does not exist; there are: {string.Join(", ", dependencies.Keys.Order(StringComparer.Ordinal))}");
         }
 
         var order = new List<string>();

@@ -35,5 +35,6 @@ public static class TaskPlacement
     }
 
     /// <summary>The partitions at which the task can have been placed while there were up to so many workers: about their logarithm.</summary>
-    public static IReadOnlyList<int> Ever(string taskId, int workers) => [.. Enumerable.Range(1, workers).Select(count => Of(taskId, count)).Distinct()];
+    public static IReadOnlyList<int> Ever(string taskId, int workers) =>
+        [.. Enumerable.Range(1, workers).Select(count => Of(taskId, count)).Distinct()];
 }

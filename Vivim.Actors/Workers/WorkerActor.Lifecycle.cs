@@ -67,11 +67,13 @@ public sealed partial class WorkerActor
         Context.System.EventStream.Publish(new WorkerStateChanged(Id, change));
         var failure = next == WorkerState.Failed ? new FailureCause(nameof(WorkerState.Failed), cause) : FailureCause.None;
         var (path, words) = (Self.Path.ToStringWithoutAddress(), $"{change.From} -> {next}".ToLowerInvariant());
-        Context.System.EventStream.Publish(new SupervisionNotice(SupervisionKind.WorkerChanged, path, failure, words) { IsRoutine = isFirstStart });
+        Context.System.EventStream.Publish(
+            new SupervisionNotice(SupervisionKind.WorkerChanged, path, failure, words) { IsRoutine = isFirstStart });
         Publish();
     }
 
-    private void Retry() => Timers.StartSingleTimer(nameof(RetryDue), new RetryDue(), config.RetryPolicy.DelayAfter(++failuresInRow, settings.Chance()));
+    private void Retry() =>
+        Timers.StartSingleTimer(nameof(RetryDue), new RetryDue(), config.RetryPolicy.DelayAfter(++failuresInRow, settings.Chance()));
 
     /// <summary>Another life begins: in the journal first.</summary>
     private void Launch()
@@ -310,7 +312,8 @@ public sealed partial class WorkerActor
     {
         isProbing = false;
         if (!ReferenceEquals(probed.Worker, worker)) return;
-        if (probed.Health.Status != health.Status && probed.Health.Status != HealthStatus.Healthy) log.Warning("worker {0} is {1}: {2}", Id, probed.Health.Status, probed.Health.Message);
+        if (probed.Health.Status != health.Status && probed.Health.Status != HealthStatus.Healthy)
+            log.Warning("worker {0} is {1}: {2}", Id, probed.Health.Status, probed.Health.Message);
         health = probed.Health;
         Publish();
     }

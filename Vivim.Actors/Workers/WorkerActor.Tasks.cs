@@ -53,7 +53,8 @@ public sealed partial class WorkerActor
     }
 
     private void Sleep(TimeSpan time) =>
-        Timers.StartSingleTimer(nameof(StepDue), new StepDue(), time < ShortestSleep ? ShortestSleep : time > LongestSleep ? LongestSleep : time);
+        Timers.StartSingleTimer(
+            nameof(StepDue), new StepDue(), time < ShortestSleep ? ShortestSleep : time > LongestSleep ? LongestSleep : time);
 
     private void OnTurn()
     {
@@ -82,11 +83,14 @@ public sealed partial class WorkerActor
     /// <summary>Carries out what the journal says is started.</summary>
     private void Run(WorkerTask task)
     {
-        var running = attempt = new Attempt(task.Id, core.Book.Incarnation, settings.Clock.GetTimestamp(), new CancellationTokenSource(config.Timeout, settings.Clock));
+        var running = attempt = new Attempt(
+            task.Id, core.Book.Incarnation, settings.Clock.GetTimestamp(), new CancellationTokenSource(config.Timeout, settings.Clock));
         var order = new TaskAttempt(core.KeyOf(task), running.Incarnation, task.Attempts, task.Job, task.Argument);
         // A thread of its own for what does not wait but works.
         var job = worker;
-        Task.Factory.StartNew(() => Attempted(job, running, order), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap().PipeTo(self);
+        Task.Factory
+            .StartNew(() => Attempted(job, running, order), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .Unwrap().PipeTo(self);
     }
 
     private async Task<AttemptOver> Attempted(ServiceWorker job, Attempt running, TaskAttempt order)
@@ -109,7 +113,8 @@ public sealed partial class WorkerActor
             return Over(AttemptEnd.Unknown, $"{e.GetType().Name}: {e.Message}");
         }
 
-        AttemptOver Over(AttemptEnd end, string outcome) => new(running, end, outcome, settings.Clock.GetElapsedTime(running.BegunTimestamp));
+        AttemptOver Over(AttemptEnd end, string outcome) =>
+            new(running, end, outcome, settings.Clock.GetElapsedTime(running.BegunTimestamp));
     }
 
     private void OnAttemptOver(AttemptOver over)
@@ -122,7 +127,8 @@ public sealed partial class WorkerActor
         var recorded = core.Finish(over.Attempt.TaskId, over.Attempt.Incarnation, over.End, over.Outcome, Now, settings.Chance());
         Record(recorded is null ? [] : [recorded], () =>
         {
-            if (recorded is { Task.Phase: TaskPhase.InDoubt }) log.Warning("task {0} of {1} is in doubt, an operator must decide: {2}", over.Attempt.TaskId, Id, over.Outcome);
+            if (recorded is { Task.Phase: TaskPhase.InDoubt })
+                log.Warning("task {0} of {1} is in doubt, an operator must decide: {2}", over.Attempt.TaskId, Id, over.Outcome);
             if (core.IsReady(Now)) throttled += budget.DelayAt(Now);
             Publish();
             if (state == WorkerState.Stopping) StopIfDrained();

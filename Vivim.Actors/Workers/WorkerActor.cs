@@ -12,7 +12,8 @@ namespace Vivim.Actors.Workers;
 /// <param name="Bus">The node's.</param>
 /// <param name="Region">Reaches every worker of the cluster by messages.</param>
 /// <param name="Chance">From 0 to 1, for jitter.</param>
-public sealed record WorkerSettings(WorkerRegistry Registry, IActorRef Turns, WorkerBus Bus, Func<IActorRef> Region, TimeProvider Clock, Func<double> Chance)
+public sealed record WorkerSettings(
+    WorkerRegistry Registry, IActorRef Turns, WorkerBus Bus, Func<IActorRef> Region, TimeProvider Clock, Func<double> Chance)
 {
     /// <summary>Tasks of one worker that are not over.</summary>
     public int MaxOpenTasks { get; init; } = 1_000;
@@ -70,7 +71,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         this.settings = settings;
         config = settings.Registry.ConfigOf(id) ?? throw new ArgumentException($"there is no worker {id}", nameof(id));
         worker = settings.Registry.Create(config);
-        core = new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemoryBytes, config.Timeout, config.RetryPolicy), worker.Jobs);
+        core =
+            new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemoryBytes, config.Timeout, config.RetryPolicy), worker.Jobs);
         budget = new CpuBudget(config.MaxCpuPercent, Now);
         since = Now;
         Recover<ITaskEvent>(Apply);
@@ -199,7 +201,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private void OnList(ListTasks list)
     {
         var limit = Math.Clamp(list.Limit, 1, ListTasks.MaxLimit);
-        var found = core.Book.Open.Concat(core.Book.Over).Where(task => (list.Phase is null || task.Phase == list.Phase) && StringComparer.Ordinal.Compare(task.Id, list.After) > 0)
+        var found = core.Book.Open.Concat(core.Book.Over).Where(task =>
+            (list.Phase is null || task.Phase == list.Phase) && StringComparer.Ordinal.Compare(task.Id, list.After) > 0)
             .OrderBy(task => task.Id, StringComparer.Ordinal).Take(limit + 1).ToList();
         Sender.Tell(new TaskList([.. found.Take(limit)], found.Count > limit));
     }
@@ -216,7 +219,14 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
             note,
             core.Book.Incarnation,
             health,
-            new WorkerMetrics(core.Book.Done, core.Book.Failed, inDoubt, open.Count - inDoubt, processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)), throttled, core.Book.Crashes),
+            new WorkerMetrics(
+                core.Book.Done,
+                core.Book.Failed,
+                inDoubt,
+                open.Count - inDoubt,
+                processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)),
+                throttled,
+                core.Book.Crashes),
             [.. core.Book.Schedules],
             [.. changes]);
     }

@@ -3,7 +3,8 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>A worker's configuration is not possible.</summary>
-public sealed class WorkerConfigException(string field, string value, string allowed) : Exception($"{field} = {value} is not possible; allowed: {allowed}")
+public sealed class WorkerConfigException(string field, string value, string allowed)
+    : Exception($"{field} = {value} is not possible; allowed: {allowed}")
 {
     /// <summary>The field, as <see cref="WorkerConfig"/> has it.</summary>
     public string Field { get; } = field;
@@ -55,15 +56,33 @@ public sealed record WorkerConfig
         Require(Priority is >= 1 and <= MaxPriority, nameof(Priority), $"{Priority}", $"1 to {MaxPriority}");
         Require(MaxMemoryBytes >= MinMemoryBytes, nameof(MaxMemoryBytes), $"{MaxMemoryBytes}", $"at least {MinMemoryBytes} bytes");
         Require(MaxCpuPercent is >= 1 and <= 100, nameof(MaxCpuPercent), $"{MaxCpuPercent}", "1 to 100 percent");
-        Require(Timeout > TimeSpan.Zero && Timeout <= MaxTimeout, nameof(Timeout), $"{Timeout}", $"more than nothing and at most {MaxTimeout}");
-        Require(RetryPolicy.Attempts is >= 1 and <= RetryPolicy.MaxAttempts, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.Attempts)}", $"{RetryPolicy.Attempts}", $"1 to {RetryPolicy.MaxAttempts}");
-        Require(RetryPolicy.First > TimeSpan.Zero, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.First)}", $"{RetryPolicy.First}", "more than nothing");
-        Require(RetryPolicy.Longest >= RetryPolicy.First && RetryPolicy.Longest <= MaxTimeout, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.Longest)}", $"{RetryPolicy.Longest}", $"{RetryPolicy.First} to {MaxTimeout}");
-        Require(RetryPolicy.JitterPercent is >= 0 and <= 100, $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.JitterPercent)}", $"{RetryPolicy.JitterPercent}", "0 to 100 percent");
+        Require(
+            Timeout > TimeSpan.Zero && Timeout <= MaxTimeout, nameof(Timeout), $"{Timeout}", $"more than nothing and at most {MaxTimeout}");
+        Require(
+            RetryPolicy.Attempts is >= 1 and <= RetryPolicy.MaxAttempts,
+            $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.Attempts)}",
+            $"{RetryPolicy.Attempts}",
+            $"1 to {RetryPolicy.MaxAttempts}");
+        Require(
+            RetryPolicy.First > TimeSpan.Zero,
+            $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.First)}",
+            $"{RetryPolicy.First}",
+            "more than nothing");
+        Require(
+            RetryPolicy.Longest >= RetryPolicy.First && RetryPolicy.Longest <= MaxTimeout,
+            $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.Longest)}",
+            $"{RetryPolicy.Longest}",
+            $"{RetryPolicy.First} to {MaxTimeout}");
+        Require(
+            RetryPolicy.JitterPercent is >= 0 and <= 100,
+            $"{nameof(RetryPolicy)}.{nameof(RetryPolicy.JitterPercent)}",
+            $"{RetryPolicy.JitterPercent}",
+            "0 to 100 percent");
         Require(Dependencies.All(IsName), nameof(Dependencies), string.Join(", ", Dependencies), "names of worker types");
     }
 
-    private static bool IsName(string text) => text.Length is > 0 and <= MaxIdLength && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+    private static bool IsName(string text) =>
+        text.Length is > 0 and <= MaxIdLength && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 
     private static void Require(bool isPossible, string field, string value, string allowed)
     {

@@ -72,7 +72,8 @@ public sealed record WorkerHealth(HealthStatus Status, string Message);
 /// <param name="InDoubt">Tasks that wait for an operator now.</param>
 /// <param name="Waiting">Open tasks that are not in doubt: the depth of its durable mailbox.</param>
 /// <param name="Crashes">Failures it has come back from, in all its lives, crashes of its node included.</param>
-public sealed record WorkerMetrics(ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes);
+public sealed record WorkerMetrics(
+    ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes);
 
 /// <summary>A change of state; published on the node's event stream as well.</summary>
 /// <param name="AtMs">Unix milliseconds.</param>

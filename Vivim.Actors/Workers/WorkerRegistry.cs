@@ -38,12 +38,15 @@ public sealed class WorkerRegistry
             type.Scale?.Validate();
             if (types.FirstOrDefault(other => type.Name.StartsWith($"{other.Name}-", StringComparison.Ordinal)) is { } shorter)
                 throw new WorkerConfigException(nameof(WorkerConfig.WorkerType), type.Name, $"no name that begins with {shorter.Name}-");
-            if (type.Scale is { } scale && scale.Most != type.Partitions) throw new WorkerConfigException(nameof(WorkerType.Partitions), $"{type.Partitions}", $"{scale.Most}, as it is scaled");
-            if (type.Scale is not null && type.FirstPartition != 0) throw new WorkerConfigException(nameof(WorkerType.FirstPartition), $"{type.FirstPartition}", "0, as it is scaled");
+            if (type.Scale is { } scale && scale.Most != type.Partitions)
+                throw new WorkerConfigException(nameof(WorkerType.Partitions), $"{type.Partitions}", $"{scale.Most}, as it is scaled");
+            if (type.Scale is not null && type.FirstPartition != 0)
+                throw new WorkerConfigException(nameof(WorkerType.FirstPartition), $"{type.FirstPartition}", "0, as it is scaled");
         }
 
         this.types = types.ToDictionary(type => type.Name, StringComparer.Ordinal);
-        Order = [.. StartOrder.Of(types.ToDictionary(type => type.Name, type => type.Template.Dependencies, StringComparer.Ordinal)).Select(name => this.types[name])];
+        Order = [.. StartOrder.Of(types.ToDictionary(type => type.Name, type => type.Template.Dependencies, StringComparer.Ordinal))
+            .Select(name => this.types[name])];
     }
 
     public string Host { get; }
@@ -53,7 +56,8 @@ public sealed class WorkerRegistry
 
     /// <summary>The ids of all workers whose number is fixed, in the order of their types.</summary>
     /// <param name="hosts">The nodes that are there.</param>
-    public IReadOnlyList<string> Ids(IReadOnlyList<string> hosts) => [.. Order.Where(type => type.Scale is null).SelectMany(type => Ids(type, hosts))];
+    public IReadOnlyList<string> Ids(IReadOnlyList<string> hosts) =>
+        [.. Order.Where(type => type.Scale is null).SelectMany(type => Ids(type, hosts))];
 
     /// <summary>The types that grow and shrink.</summary>
     public IEnumerable<string> Scalable => Order.Where(type => type.Scale is not null).Select(type => type.Name);
@@ -78,17 +82,21 @@ public sealed class WorkerRegistry
     /// <summary>The role of the member on which a worker runs while that is up; empty where it may run anywhere.</summary>
     /// <param name="hostRole">The role of a node to which workers are bound, by its name.</param>
     public string HomeOf(string id, Func<string, string> hostRole) =>
-        HostOf(id) is { } host ? hostRole(host) : TypeOf(id) is { HomeOf: { } home } type && NumberOf(type, id) is { } partition ? home(partition) : "";
+        HostOf(id) is { } host
+            ? hostRole(host)
+            : TypeOf(id) is { HomeOf: { } home } type && NumberOf(type, id) is { } partition ? home(partition) : "";
 
     /// <summary>Makes what a worker does.</summary>
     public ServiceWorker Create(WorkerConfig config) => types[config.WorkerType].Create(config);
 
     /// <summary>The workers that must run before one starts: of a host-bound type the one on the same node, of a scalable one those it always has.</summary>
-    public IReadOnlyList<string> DependenciesOf(WorkerConfig config) => [.. config.Dependencies.SelectMany(name => Ids(types[name], [Host]))];
+    public IReadOnlyList<string> DependenciesOf(WorkerConfig config) =>
+        [.. config.Dependencies.SelectMany(name => Ids(types[name], [Host]))];
 
     /// <summary>The number of a worker's partition; null where its type has no such partition, or none at all.</summary>
     private static int? NumberOf(WorkerType type, string id) =>
-        WorkerId.Parse(id, type.Name).Number is { } number && number >= type.FirstPartition && number < type.FirstPartition + type.Partitions
+        WorkerId.Parse(id, type.Name).Number is { } number && number >= type.FirstPartition
+            && number < type.FirstPartition + type.Partitions
             ? number
             : null;
 

@@ -63,7 +63,8 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     /// <param name="Count">By which the place was chosen, and the former places were looked for.</param>
     /// <param name="Known">The task as one of them knows it.</param>
     /// <param name="Silent">Which did not answer; null where all did.</param>
-    private sealed record Placed(SubmitTask Submit, IActorRef ReplyTo, int Count, TaskAnswer? Known, string? Silent) : INoSerializationVerificationNeeded;
+    private sealed record Placed(SubmitTask Submit, IActorRef ReplyTo, int Count, TaskAnswer? Known, string? Silent)
+        : INoSerializationVerificationNeeded;
 
     protected override void PreStart()
     {
@@ -106,9 +107,12 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     {
         var submit = placed.Submit;
         if (placed.Silent is { } silent)
-            placed.ReplyTo.Tell(new TaskAnswer(TaskRefusal.WorkerAway, $"{silent}, which may have task {submit.Id}, does not answer: try again", null));
+            placed.ReplyTo.Tell(
+                new TaskAnswer(TaskRefusal.WorkerAway, $"{silent}, which may have task {submit.Id}, does not answer: try again", null));
         else if (placed.Known is { Task: { } known } answer)
-            placed.ReplyTo.Tell(known.Job == submit.Job && known.Argument == submit.Argument ? answer : new TaskAnswer(TaskRefusal.IdTaken, $"{type} has another task {submit.Id}", null));
+            placed.ReplyTo.Tell(known.Job == submit.Job && known.Argument == submit.Argument
+                ? answer
+                : new TaskAnswer(TaskRefusal.IdTaken, $"{type} has another task {submit.Id}", null));
         else if (placed.Count != core.State.Count)
             self.Tell(submit, placed.ReplyTo);
         else
@@ -181,7 +185,8 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         Persist(changed, recorded =>
         {
             core.Apply(recorded);
-            if (recorded.Count != before) log.Info("{0} workers of type {1} accept tasks, before {2}: {3}", recorded.Count, type, before, recorded.Cause);
+            if (recorded.Count != before)
+                log.Info("{0} workers of type {1} accept tasks, before {2}: {3}", recorded.Count, type, before, recorded.Cause);
             for (var partition = before; partition < recorded.Count; partition++) settings.Region().Tell(new WakeWorker(IdOf(partition)));
             if (LastSequenceNr % KeepEntries == 0) DeleteMessages(LastSequenceNr - 1);
             then();

@@ -11,30 +11,92 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
-        Form<IncarnationBegun, V1.IncarnationBegun>("worker-begun/1", V1.IncarnationBegun.Parser, m => new V1.IncarnationBegun { Owner = m.Owner, Incarnation = m.Incarnation, AtMs = m.AtMs }, m => new IncarnationBegun(m.Owner, m.Incarnation, m.AtMs)),
-        Form<IncarnationEnded, V1.IncarnationEnded>("worker-ended/1", V1.IncarnationEnded.Parser, m => new V1.IncarnationEnded { Incarnation = m.Incarnation }, m => new IncarnationEnded(m.Incarnation)),
+        Form<IncarnationBegun, V1.IncarnationBegun>(
+            "worker-begun/1",
+            V1.IncarnationBegun.Parser,
+            m => new V1.IncarnationBegun { Owner = m.Owner, Incarnation = m.Incarnation, AtMs = m.AtMs },
+            m => new IncarnationBegun(m.Owner, m.Incarnation, m.AtMs)),
+        Form<IncarnationEnded, V1.IncarnationEnded>(
+            "worker-ended/1",
+            V1.IncarnationEnded.Parser,
+            m => new V1.IncarnationEnded { Incarnation = m.Incarnation },
+            m => new IncarnationEnded(m.Incarnation)),
         Form<TaskRecorded, V1.Task>("task/1", V1.Task.Parser, m => Write(m.Task), m => new TaskRecorded(Read(m))),
-        Form<ScheduleRecorded, V1.Schedule>("schedule/1", V1.Schedule.Parser, m => Write(new ScheduleState(m.Schedule, m.LastMs)), m => new ScheduleRecorded(Read(m).Schedule, m.LastMs)),
-        Form<ScheduleDropped, V1.ScheduleDropped>("schedule-dropped/1", V1.ScheduleDropped.Parser, m => new V1.ScheduleDropped { Name = m.Name }, m => new ScheduleDropped(m.Name)),
-        Form<TasksForgotten, V1.TasksForgotten>("tasks-forgotten/1", V1.TasksForgotten.Parser, m => new V1.TasksForgotten { BeforeMs = m.BeforeMs }, m => new TasksForgotten(m.BeforeMs)),
+        Form<ScheduleRecorded, V1.Schedule>(
+            "schedule/1",
+            V1.Schedule.Parser,
+            m => Write(new ScheduleState(m.Schedule, m.LastMs)),
+            m => new ScheduleRecorded(Read(m).Schedule, m.LastMs)),
+        Form<ScheduleDropped, V1.ScheduleDropped>(
+            "schedule-dropped/1",
+            V1.ScheduleDropped.Parser,
+            m => new V1.ScheduleDropped { Name = m.Name },
+            m => new ScheduleDropped(m.Name)),
+        Form<TasksForgotten, V1.TasksForgotten>(
+            "tasks-forgotten/1",
+            V1.TasksForgotten.Parser,
+            m => new V1.TasksForgotten { BeforeMs = m.BeforeMs },
+            m => new TasksForgotten(m.BeforeMs)),
         Form<TaskBookSaved, V1.TaskBook>("task-book/1", V1.TaskBook.Parser, m => Write(m.State), m => new TaskBookSaved(Read(m))),
-        Form<WakeWorker, V1.Worker>("wake-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new WakeWorker(m.Worker_)),
-        Form<SubmitTask, V1.SubmitTask>("submit-task/1", V1.SubmitTask.Parser, m => new V1.SubmitTask { Worker = m.Worker, Id = m.Id, Job = m.Job, Argument = m.Argument, DueAtMs = m.DueAtMs }, m => new SubmitTask(m.Worker, m.Id, m.Job, m.Argument, m.DueAtMs)),
-        Form<TaskAnswer, V1.TaskAnswer>("task-answer/1", V1.TaskAnswer.Parser, m => new V1.TaskAnswer { Refusal = (int)m.Refusal, Message = m.Message, Task = m.Task is null ? null : Write(m.Task) }, m => new TaskAnswer((TaskRefusal)m.Refusal, m.Message, m.Task is null ? null : Read(m.Task))),
-        Form<ReadWorker, V1.Worker>("read-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadWorker(m.Worker_)),
+        Form<WakeWorker, V1.Worker>(
+            "wake-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new WakeWorker(m.Worker_)),
+        Form<SubmitTask, V1.SubmitTask>(
+            "submit-task/1",
+            V1.SubmitTask.Parser,
+            m => new V1.SubmitTask { Worker = m.Worker, Id = m.Id, Job = m.Job, Argument = m.Argument, DueAtMs = m.DueAtMs },
+            m => new SubmitTask(m.Worker, m.Id, m.Job, m.Argument, m.DueAtMs)),
+        Form<TaskAnswer, V1.TaskAnswer>(
+            "task-answer/1",
+            V1.TaskAnswer.Parser,
+            m => new V1.TaskAnswer { Refusal = (int)m.Refusal, Message = m.Message, Task = m.Task is null ? null : Write(m.Task) },
+            m => new TaskAnswer((TaskRefusal)m.Refusal, m.Message, m.Task is null ? null : Read(m.Task))),
+        Form<ReadWorker, V1.Worker>(
+            "read-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadWorker(m.Worker_)),
         Form<WorkerReport, V1.WorkerReport>("worker-report/1", V1.WorkerReport.Parser, Write, Read),
-        Form<RestartWorker, V1.RestartWorker>("restart-worker/1", V1.RestartWorker.Parser, m => new V1.RestartWorker { Worker = m.Worker, By = m.By }, m => new RestartWorker(m.Worker, m.By)),
-        Form<CrashWorker, V1.CrashWorker>("crash-worker/1", V1.CrashWorker.Parser, m => new V1.CrashWorker { Worker = m.Worker, By = m.By }, m => new CrashWorker(m.Worker, m.By)),
-        Form<ListTasks, V1.ListTasks>("list-tasks/1", V1.ListTasks.Parser, m => new V1.ListTasks { Worker = m.Worker, Phase = m.Phase is { } phase ? (int)phase : 0, After = m.After, Limit = m.Limit }, m => new ListTasks(m.Worker, m.Phase == 0 ? null : (TaskPhase)m.Phase, m.After, m.Limit)),
-        Form<TaskList, V1.TaskList>("tasks/1", V1.TaskList.Parser, m => new V1.TaskList { Tasks = { m.Tasks.Select(Write) }, More = m.More }, m => new TaskList([.. m.Tasks.Select(Read)], m.More)),
-        Form<ResolveTask, V1.ResolveTask>("resolve-task/1", V1.ResolveTask.Parser, m => new V1.ResolveTask { Worker = m.Worker, Id = m.Id, Decision = (int)m.Decision, By = m.By }, m => new ResolveTask(m.Worker, m.Id, (TaskDecision)m.Decision, m.By)),
-        Form<RetireWorker, V1.Worker>("retire-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new RetireWorker(m.Worker_)),
-        Form<WorkerRetired, V1.Worker>("worker-retired/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new WorkerRetired(m.Worker_)),
-        Form<FindTask, V1.FindTask>("find-task/1", V1.FindTask.Parser, m => new V1.FindTask { Worker = m.Worker, Id = m.Id }, m => new FindTask(m.Worker, m.Id)),
-        Form<ReadScale, V1.Worker>("read-scale/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadScale(m.Worker_)),
-        Form<SetScale, V1.SetScale>("set-scale/1", V1.SetScale.Parser, m => new V1.SetScale { Worker = m.Worker, Count = m.Count, By = m.By }, m => new SetScale(m.Worker, m.Count, m.By)),
+        Form<RestartWorker, V1.RestartWorker>(
+            "restart-worker/1",
+            V1.RestartWorker.Parser,
+            m => new V1.RestartWorker { Worker = m.Worker, By = m.By },
+            m => new RestartWorker(m.Worker, m.By)),
+        Form<CrashWorker, V1.CrashWorker>(
+            "crash-worker/1",
+            V1.CrashWorker.Parser,
+            m => new V1.CrashWorker { Worker = m.Worker, By = m.By },
+            m => new CrashWorker(m.Worker, m.By)),
+        Form<ListTasks, V1.ListTasks>(
+            "list-tasks/1",
+            V1.ListTasks.Parser,
+            m => new V1.ListTasks { Worker = m.Worker, Phase = m.Phase is { } phase ? (int)phase : 0, After = m.After, Limit = m.Limit },
+            m => new ListTasks(m.Worker, m.Phase == 0 ? null : (TaskPhase)m.Phase, m.After, m.Limit)),
+        Form<TaskList, V1.TaskList>(
+            "tasks/1",
+            V1.TaskList.Parser,
+            m => new V1.TaskList { Tasks = { m.Tasks.Select(Write) }, More = m.More },
+            m => new TaskList([.. m.Tasks.Select(Read)], m.More)),
+        Form<ResolveTask, V1.ResolveTask>(
+            "resolve-task/1",
+            V1.ResolveTask.Parser,
+            m => new V1.ResolveTask { Worker = m.Worker, Id = m.Id, Decision = (int)m.Decision, By = m.By },
+            m => new ResolveTask(m.Worker, m.Id, (TaskDecision)m.Decision, m.By)),
+        Form<RetireWorker, V1.Worker>(
+            "retire-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new RetireWorker(m.Worker_)),
+        Form<WorkerRetired, V1.Worker>(
+            "worker-retired/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new WorkerRetired(m.Worker_)),
+        Form<FindTask, V1.FindTask>(
+            "find-task/1", V1.FindTask.Parser, m => new V1.FindTask { Worker = m.Worker, Id = m.Id }, m => new FindTask(m.Worker, m.Id)),
+        Form<ReadScale, V1.Worker>(
+            "read-scale/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadScale(m.Worker_)),
+        Form<SetScale, V1.SetScale>(
+            "set-scale/1",
+            V1.SetScale.Parser,
+            m => new V1.SetScale { Worker = m.Worker, Count = m.Count, By = m.By },
+            m => new SetScale(m.Worker, m.Count, m.By)),
         Form<ScaleRecorded, V1.Scale>("scale/1", V1.Scale.Parser, Write, Read),
-        Form<ScaleReport, V1.ScaleReport>("scale-report/1", V1.ScaleReport.Parser, m => new V1.ScaleReport { State = Write(m.State), Least = m.Least, Most = m.Most, Load = m.Load, Refusal = m.Refusal }, m => new ScaleReport(Read(m.State), m.Least, m.Most, m.Load, m.Refusal)),
+        Form<ScaleReport, V1.ScaleReport>(
+            "scale-report/1",
+            V1.ScaleReport.Parser,
+            m => new V1.ScaleReport { State = Write(m.State), Least = m.Least, Most = m.Most, Load = m.Load, Refusal = m.Refusal },
+            m => new ScaleReport(Read(m.State), m.Least, m.Most, m.Load, m.Refusal)),
     ];
 
     private static MessageForm Form<T, TProto>(string manifest, MessageParser<TProto> parser, Func<T, TProto> write, Func<TProto, T> read)
@@ -56,7 +118,9 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         Phase = (int)task.Phase,
         Outcome = task.Outcome,
         EndedAtMs = task.EndedAtMs,
-        Lease = task.Lease is { } lease ? new V1.Lease { Owner = lease.Owner, Incarnation = lease.Incarnation, UntilMs = lease.UntilMs } : null,
+        Lease = task.Lease is { } lease
+            ? new V1.Lease { Owner = lease.Owner, Incarnation = lease.Incarnation, UntilMs = lease.UntilMs }
+            : null,
     };
 
     private static WorkerTask Read(V1.Task task) => new()
@@ -87,7 +151,9 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     };
 
     private static ScheduleState Read(V1.Schedule schedule) =>
-        new(new Schedule(schedule.Name, schedule.Job, schedule.Argument, ScheduleTimes.Parse(schedule.When), (MissedRuns)schedule.Missed), schedule.LastMs);
+        new(
+            new Schedule(schedule.Name, schedule.Job, schedule.Argument, ScheduleTimes.Parse(schedule.When), (MissedRuns)schedule.Missed),
+            schedule.LastMs);
 
     private static V1.TaskBook Write(TaskBookState state) => new()
     {
@@ -102,7 +168,9 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
     };
 
     private static TaskBookState Read(V1.TaskBook book) =>
-        new(book.Incarnation, book.EndedInOrder, book.Crashes, book.Done, book.Failed, [.. book.Open.Select(Read)], [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)]);
+        new(
+            book.Incarnation, book.EndedInOrder, book.Crashes, book.Done, book.Failed, [.. book.Open.Select(Read)],
+            [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)]);
 
     private static V1.WorkerReport Write(WorkerReport report) => new()
     {
@@ -127,13 +195,26 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         },
         Config = Write(report.Config),
         Schedules = { report.Schedules.Select(Write) },
-        Changes = { report.Changes.Select(change => new V1.Change { From = (int)change.From, To = (int)change.To, AtMs = change.AtMs, Cause = change.Cause }) },
+        Changes =
+        {
+            report.Changes.Select(change =>
+                new V1.Change { From = (int)change.From, To = (int)change.To, AtMs = change.AtMs, Cause = change.Cause }),
+        },
     };
 
     private static V1.Scale Write(ScaleRecorded scale) =>
-        new() { Count = scale.Count, IsFixed = scale.IsFixed, MostEver = scale.MostEver, Draining = { scale.Draining }, AtMs = scale.AtMs, Cause = scale.Cause };
+        new()
+        {
+            Count = scale.Count,
+            IsFixed = scale.IsFixed,
+            MostEver = scale.MostEver,
+            Draining = { scale.Draining },
+            AtMs = scale.AtMs,
+            Cause = scale.Cause,
+        };
 
-    private static ScaleRecorded Read(V1.Scale scale) => new(scale.Count, scale.IsFixed, scale.MostEver, [.. scale.Draining], scale.AtMs, scale.Cause);
+    private static ScaleRecorded Read(V1.Scale scale) =>
+        new(scale.Count, scale.IsFixed, scale.MostEver, [.. scale.Draining], scale.AtMs, scale.Cause);
 
     private static WorkerReport Read(V1.WorkerReport report) => new(
         Read(report.Config, report.Worker, report.Type),
@@ -143,9 +224,17 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         report.Note,
         report.Incarnation,
         new WorkerHealth((HealthStatus)report.Health, report.HealthMessage),
-        new WorkerMetrics(report.Metrics.Done, report.Metrics.Failed, report.Metrics.InDoubt, report.Metrics.Waiting, new TimeSpan(report.Metrics.ProcessingTicks), new TimeSpan(report.Metrics.ThrottledTicks), report.Metrics.Crashes),
+        new WorkerMetrics(
+            report.Metrics.Done,
+            report.Metrics.Failed,
+            report.Metrics.InDoubt,
+            report.Metrics.Waiting,
+            new TimeSpan(report.Metrics.ProcessingTicks),
+            new TimeSpan(report.Metrics.ThrottledTicks),
+            report.Metrics.Crashes),
         [.. report.Schedules.Select(Read)],
-        [.. report.Changes.Select(change => new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))]);
+        [.. report.Changes.Select(change =>
+            new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))]);
 
     private static V1.Config Write(WorkerConfig config) => new()
     {
@@ -168,7 +257,8 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         MaxMemoryBytes = config.MaxMemoryBytes,
         MaxCpuPercent = config.MaxCpuPercent,
         Timeout = new TimeSpan(config.TimeoutTicks),
-        RetryPolicy = new RetryPolicy(config.Attempts, new TimeSpan(config.FirstPauseTicks), new TimeSpan(config.LongestPauseTicks), config.JitterPercent),
+        RetryPolicy = new RetryPolicy(
+            config.Attempts, new TimeSpan(config.FirstPauseTicks), new TimeSpan(config.LongestPauseTicks), config.JitterPercent),
         Dependencies = [.. config.Dependencies],
     };
 }

@@ -61,5 +61,6 @@ public static class WorkerLifecycle
     };
 
     /// <summary>The state that follows; null where the signal means nothing in this state, which then stays.</summary>
-    public static WorkerState? Next(WorkerState state, WorkerSignal signal) => Transitions.TryGetValue((state, signal), out var next) ? next : null;
+    public static WorkerState? Next(WorkerState state, WorkerSignal signal) =>
+        Transitions.TryGetValue((state, signal), out var next) ? next : null;
 }

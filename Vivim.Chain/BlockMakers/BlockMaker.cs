@@ -53,7 +53,9 @@ public sealed class BlockMaker : JournaledActor
     {
         if (height == 0) return "no block made or kept yet";
         var own = blocks.Values.Where(block => block.Header.Proposer == validator).MaxBy(block => block.Header.Round);
-        return own is null ? $"kept {blocks.Count} blocks of others for height {height}" : $"proposed height {height}, round {own.Header.Round}, with {own.Transactions.Count} transactions";
+        return own is null
+            ? $"kept {blocks.Count} blocks of others for height {height}"
+            : $"proposed height {height}, round {own.Header.Round}, with {own.Transactions.Count} transactions";
     }
 
     protected override void PostStop()
@@ -75,7 +77,8 @@ public sealed class BlockMaker : JournaledActor
         base.OnPersistRejected(cause, @event, sequenceNr);
     }
 
-    private sealed record Assembled(IActorRef ReplyTo, Block Block, IReadOnlyList<TracedTransaction> Traced, DateTimeOffset Begun) : INoSerializationVerificationNeeded;
+    private sealed record Assembled(IActorRef ReplyTo, Block Block, IReadOnlyList<TracedTransaction> Traced, DateTimeOffset Begun)
+        : INoSerializationVerificationNeeded;
 
     private sealed record AssemblyFailed(IActorRef ReplyTo, Exception Cause) : INoSerializationVerificationNeeded;
 
@@ -105,7 +108,8 @@ public sealed class BlockMaker : JournaledActor
 
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
             ? ledger.Assemble(candidates, request.Evidence, request.Round, request.TimeMs, validator)
-            : throw new InvalidOperationException($"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
+            : throw new InvalidOperationException(
+                $"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
         return new Assembled(replyTo, block, TracedIn(block, reaped), begun);
     }
 
@@ -138,7 +142,10 @@ public sealed class BlockMaker : JournaledActor
         }
         catch (AskTimeoutException)
         {
-            log.Info("pool partition {0} did not answer within {1}: its transactions wait for the next block", reap.Partition, settings.ReapDeadline);
+            log.Info(
+                "pool partition {0} did not answer within {1}: its transactions wait for the next block",
+                reap.Partition,
+                settings.ReapDeadline);
             return new Reaped([]);
         }
     }
@@ -164,7 +171,8 @@ public sealed class BlockMaker : JournaledActor
     {
         if (block.Header.Height < height)
         {
-            replyTo.Tell(new Status.Failure(new InvalidOperationException($"a block of height {block.Header.Height} came, but one of {height} is stored")));
+            replyTo.Tell(new Status.Failure(
+                new InvalidOperationException($"a block of height {block.Header.Height} came, but one of {height} is stored")));
             return;
         }
 
@@ -184,7 +192,8 @@ public sealed class BlockMaker : JournaledActor
         });
     }
 
-    private Block? OwnBlock(ulong wanted, uint round) => wanted != height ? null : blocks.Values.FirstOrDefault(block => block.Header.Round == round && block.Header.Proposer == validator);
+    private Block? OwnBlock(ulong wanted, uint round) =>
+        wanted != height ? null : blocks.Values.FirstOrDefault(block => block.Header.Round == round && block.Header.Proposer == validator);
 
     private void Remember(Block block)
     {

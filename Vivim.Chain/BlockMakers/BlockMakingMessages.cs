@@ -14,7 +14,8 @@ public interface IBlockMakerMessage
 /// <summary>Make and store a block on the tip; answered by <see cref="BlockBuilt"/>. Asked again for the same height and round, the same block is given.</summary>
 /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
 /// <param name="Evidence">What may be included of it is.</param>
-public sealed record BuildBlock(PublicKey Validator, ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence) : IBlockMakerMessage;
+public sealed record BuildBlock(PublicKey Validator, ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence)
+    : IBlockMakerMessage;
 
 /// <summary>The block, stored durably.</summary>
 public sealed record BlockBuilt(Block Block);

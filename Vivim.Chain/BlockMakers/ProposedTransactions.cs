@@ -24,9 +24,19 @@ internal sealed class ProposedTransactions(ILoggingAdapter log)
         foreach (var one in traced)
         {
             var span = TransactionTrace.Record(
-                "block include", one.TraceParent, begun, new("vivim.transaction", one.TransactionId.ToString()), new("vivim.height", (long)header.Height), new("vivim.round", (int)header.Round));
+                "block include",
+                one.TraceParent,
+                begun,
+                new("vivim.transaction", one.TransactionId.ToString()),
+                new("vivim.height", (long)header.Height),
+                new("vivim.round", (int)header.Round));
             waiting.Add((block.Id, one with { TraceParent = span }, TransactionTrace.Begin()));
-            log.Debug("transaction {TransactionId} is in the block proposed for height {Height}, round {Round}, correlation {CorrelationId}", one.TransactionId, header.Height, header.Round, TransactionTrace.CorrelationOf(span));
+            log.Debug(
+                "transaction {TransactionId} is in the block proposed for height {Height}, round {Round}, correlation {CorrelationId}",
+                one.TransactionId,
+                header.Height,
+                header.Round,
+                TransactionTrace.CorrelationOf(span));
         }
     }
 
@@ -35,8 +45,17 @@ internal sealed class ProposedTransactions(ILoggingAdapter log)
         if (committed.Tip.Height < height) return;
         foreach (var (_, one, since) in waiting.Where(proposed => proposed.BlockId == committed.Tip.BlockId))
         {
-            TransactionTrace.Record("block commit", one.TraceParent, since, new("vivim.transaction", one.TransactionId.ToString()), new("vivim.height", (long)committed.Tip.Height));
-            log.Debug("transaction {TransactionId} is committed at height {Height}, correlation {CorrelationId}", one.TransactionId, committed.Tip.Height, TransactionTrace.CorrelationOf(one.TraceParent));
+            TransactionTrace.Record(
+                "block commit",
+                one.TraceParent,
+                since,
+                new("vivim.transaction", one.TransactionId.ToString()),
+                new("vivim.height", (long)committed.Tip.Height));
+            log.Debug(
+                "transaction {TransactionId} is committed at height {Height}, correlation {CorrelationId}",
+                one.TransactionId,
+                committed.Tip.Height,
+                TransactionTrace.CorrelationOf(one.TraceParent));
         }
 
         waiting.Clear();

@@ -26,8 +26,12 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
         Receive<Tick>(_ =>
         {
             if (++quietTicks != ticks) return;
-            var said = reports.Count == 0 ? "no validator has reported" : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{r.Key.ToString()[..8]}: {r.Value}"));
-            Context.System.EventStream.Publish(new NodeFault($"nothing was committed for {limit.TotalSeconds:N0} s ({said}): see that more than two thirds of the validators run and reach each other, then start the node again"));
+            var said = reports.Count == 0
+                ? "no validator has reported"
+                : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{r.Key.ToString()[..8]}: {r.Value}"));
+            Context.System.EventStream.Publish(
+                new NodeFault(
+                    $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): see that more than two thirds of the validators run and reach each other, then start the node again"));
         });
     }
 

@@ -41,7 +41,8 @@ internal sealed class StepVotes(ValidatorSet validators)
         }
 
         if (before.BlockId == vote.BlockId) return null;
-        if (vote.BlockId is { } other && validators.IsOneCorrect(firstPower.GetValueOrDefault(other)) && further.TryAdd((index, other), vote))
+        if (vote.BlockId is { } other && validators.IsOneCorrect(firstPower.GetValueOrDefault(other))
+            && further.TryAdd((index, other), vote))
         {
             Count++;
             furtherPower[other] = furtherPower.GetValueOrDefault(other) + power;

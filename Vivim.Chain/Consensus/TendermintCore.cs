@@ -92,7 +92,8 @@ public sealed class TendermintCore
 
     private bool IsOfThisHeight(ConsensusInput input) => input switch
     {
-        ConsensusInput.ProposalReceived { Proposal: var proposal } => proposal.Height == Height && proposal.Proposer == proposerOf(proposal.Round),
+        ConsensusInput.ProposalReceived { Proposal: var proposal } =>
+            proposal.Height == Height && proposal.Proposer == proposerOf(proposal.Round),
         ConsensusInput.VoteReceived { Vote: var vote } => vote.Height == Height,
         _ => true,
     };
@@ -239,7 +240,9 @@ public sealed class TendermintCore
     // L36-43
     private void LockOnPolka()
     {
-        if (Step < Step.Prevote || locksSeen.Contains(Round) || votes.BlockWithQuorum(VoteType.Prevote, Round) is not { } value || !IsValid(Round, value)) return;
+        if (Step < Step.Prevote || locksSeen.Contains(Round) || votes.BlockWithQuorum(VoteType.Prevote, Round) is not { } value
+            || !IsValid(Round, value))
+            return;
         locksSeen.Add(Round);
         Valid = new RoundValue((int)Round, value); // L42-43
         if (Step != Step.Prevote) return;
@@ -265,7 +268,8 @@ public sealed class TendermintCore
         return true;
     }
 
-    internal bool HasQuorum(uint round, Hash256 value) => votes.HasQuorum(VoteType.Prevote, round, value) || votes.HasQuorum(VoteType.Precommit, round, value);
+    internal bool HasQuorum(uint round, Hash256 value) =>
+        votes.HasQuorum(VoteType.Prevote, round, value) || votes.HasQuorum(VoteType.Precommit, round, value);
 
     /// <summary>Proposed in that round, and valid.</summary>
     private bool IsValid(uint round, Hash256 value) => validity.GetValueOrDefault((round, value));

@@ -21,7 +21,8 @@ namespace Vivim.Chain.Consensus;
 /// <summary>What a validator needs of its node.</summary>
 /// <param name="BlockMakers">The shard region of <see cref="BlockMaker"/>.</param>
 /// <param name="Delivery">Takes <see cref="AddressedMessage"/>; what it delivers comes back as <see cref="DeliverMessage"/>.</param>
-public sealed record ValidatorSettings(IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock);
+public sealed record ValidatorSettings(
+    IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock);
 
 /// <summary>
 /// The shell of a <see cref="ValidatorCore"/>: feeds it messages, timers and the ledger's news, and does what it wants in order. A failure restarts
@@ -96,7 +97,9 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     {
         if (TryUseStore(store => store.Require(key.PublicKey), "the signer row cannot be read") is not { } row) return;
         core = new ValidatorCore(read.Tip.ChainId, key, row, Ed25519Scheme.Instance, settings.Timeouts);
-        if (read.Tip.NextValidators.IndexOf(key.PublicKey) < 0) log.Warning("{0} is no validator of height {1}: it takes no part until the authorities add it", key.PublicKey, read.Tip.Height + 2);
+        if (read.Tip.NextValidators.IndexOf(key.PublicKey) < 0)
+            log.Warning(
+                "{0} is no validator of height {1}: it takes no part until the authorities add it", key.PublicKey, read.Tip.Height + 2);
         Become(Running);
         Timers.StartPeriodicTimer(nameof(ValidatorInput.Tick), new ValidatorInput.Tick(), ValidatorCore.TickInterval);
         OnTip(new ValidatorInput.TipReached(read.Tip, read.HasUncertifiedState, []));
@@ -182,7 +185,10 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         foreach (var output in core.Apply(input, settings.Clock.GetUtcNow().ToUnixTimeMilliseconds()))
         {
             if (output is not ValidatorOutput.Record { Row: var row }) Do(output);
-            else if (TryUseStore(store => store.Record(key.PublicKey, row), $"the signer row of height {row.Height} cannot be recorded, so nothing of it is sent") is null) return;
+            else if (TryUseStore(
+                store => store.Record(key.PublicKey, row),
+                $"the signer row of height {row.Height} cannot be recorded, so nothing of it is sent") is null)
+                return;
         }
     }
 
@@ -240,7 +246,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     private async Task<ValidatorInput> Build(ValidatorOutput.Build build)
     {
-        var built = await settings.BlockMakers.Ask<BlockBuilt>(new BuildBlock(key.PublicKey, build.Height, build.Round, build.TimeMs, build.Evidence), AskTimeout);
+        var built = await settings.BlockMakers.Ask<BlockBuilt>(
+            new BuildBlock(key.PublicKey, build.Height, build.Round, build.TimeMs, build.Evidence), AskTimeout);
         return new ValidatorInput.Built(build.Round, built.Block);
     }
 
@@ -253,5 +260,6 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     }
 
     private async Task<ValidatorInput> Find(ulong height) =>
-        new ValidatorInput.Recovered(height, (await settings.BlockMakers.Ask<BlocksFound>(new FindBlocks(key.PublicKey, height), AskTimeout)).Blocks);
+        new ValidatorInput.Recovered(
+            height, (await settings.BlockMakers.Ask<BlocksFound>(new FindBlocks(key.PublicKey, height), AskTimeout)).Blocks);
 }

@@ -155,17 +155,22 @@ public sealed partial class ValidatorCore
         SendVotes(to, Engine.Votes.Missing(VoteType.Precommit, round, precommits));
     }
 
-    private void SendVotes(PublicKey to, IEnumerable<Vote> votes) => outputs.AddRange(votes.Select(vote => new ValidatorOutput.Send(to, new ConsensusMessage.Voted(vote))));
+    private void SendVotes(PublicKey to, IEnumerable<Vote> votes) =>
+        outputs.AddRange(votes.Select(vote => new ValidatorOutput.Send(to, new ConsensusMessage.Voted(vote))));
 
-    private void BroadcastVotes(IEnumerable<Vote> votes) => outputs.AddRange(votes.Select(vote => new ValidatorOutput.Broadcast(new ConsensusMessage.Voted(vote))));
+    private void BroadcastVotes(IEnumerable<Vote> votes) =>
+        outputs.AddRange(votes.Select(vote => new ValidatorOutput.Broadcast(new ConsensusMessage.Voted(vote))));
 
     /// <summary>The proposal of the round that a validator is in, with its block, and the polka that an old value needs (L28).</summary>
     private void SendProposal(PublicKey to, ConsensusMessage.Status status)
     {
         var round = status.Round;
         var settled = Engine.Votes.BlockWithQuorum(VoteType.Prevote, round) ?? Engine.Votes.BlockWithQuorum(VoteType.Precommit, round);
-        if ((settled ?? Engine.ProposalOf(round)?.BlockId) is not { } blockId || !judgedProposals.TryGetValue((round, blockId), out var proposal)) return;
-        if (status.Proposal != blockId && (status.Proposal is null || settled is not null) && BlockOf(blockId) is { } block && SendsBlocksTo(to, proposal))
+        if ((settled ?? Engine.ProposalOf(round)?.BlockId) is not { } blockId
+            || !judgedProposals.TryGetValue((round, blockId), out var proposal))
+            return;
+        if (status.Proposal != blockId && (status.Proposal is null || settled is not null) && BlockOf(blockId) is { } block
+            && SendsBlocksTo(to, proposal))
             outputs.Add(new ValidatorOutput.Send(to, new ConsensusMessage.Proposed(proposal, block)));
         if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0)
             SendVotes(to, Engine.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));

@@ -85,7 +85,8 @@ public sealed partial class ValidatorCore
     {
         if (!TakesPart || !blocks.TryGetValue(judged.BlockId, out var known) || known.IsValid is not null) return;
         blocks[judged.BlockId] = judged.Problem is null ? known with { IsValid = true } : new KnownBlock(null, false);
-        foreach (var (round, blockId) in waiting.Keys.Where(key => key.BlockId == judged.BlockId).OrderBy(key => key.Round).ToList()) Release(round, blockId);
+        foreach (var (round, blockId) in waiting.Keys.Where(key => key.BlockId == judged.BlockId).OrderBy(key => key.Round).ToList())
+            Release(round, blockId);
         Drain();
     }
 

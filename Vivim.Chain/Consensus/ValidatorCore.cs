@@ -102,7 +102,9 @@ public sealed partial class ValidatorCore
     public string Describe()
     {
         if (tip is null) return "the tip is not known yet";
-        if (engine is null) return $"height {Height}: this validator takes no part" + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
+        if (engine is null)
+            return $"height {Height}: this validator takes no part"
+                + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
         var count = Tip.Validators.Count;
         var ahead = Tip.AheadOf(now);
         return $"height {Height}, round {Round}, step {Step}: {Held(VoteType.Prevote)} prevotes and {Held(VoteType.Precommit)} precommits of {count} validators, "
@@ -144,7 +146,10 @@ public sealed partial class ValidatorCore
         if (signer.Row.Height > Height)
         {
             // Others have the blocks in between; alone, nobody has.
-            if (Tip.Validators.Count == 1) outputs.Add(new ValidatorOutput.Fault($"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: blocks were lost; restore the chain database, it must not be older than the signer's"));
+            if (Tip.Validators.Count == 1)
+                outputs.Add(
+                    new ValidatorOutput.Fault(
+                        $"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: blocks were lost; restore the chain database, it must not be older than the signer's"));
             return;
         }
 
@@ -171,7 +176,9 @@ public sealed partial class ValidatorCore
         if (Tip.Validators.Count == 1 && row.Proposals.Any(proposal => BlockOf(proposal.BlockId) is null))
         {
             engine = null;
-            outputs.Add(new ValidatorOutput.Fault($"a block that this validator has proposed at height {Height} is not in its journal: put the journal back, it must not be older than the signer's row"));
+            outputs.Add(
+                new ValidatorOutput.Fault(
+                    $"a block that this validator has proposed at height {Height} is not in its journal: put the journal back, it must not be older than the signer's row"));
             return;
         }
 
@@ -241,7 +248,8 @@ public sealed partial class ValidatorCore
                 inputs.Enqueue(new ConsensusInput.VoteReceived(vote));
                 break;
             case ConsensusOutput.ScheduleTimeout timeout:
-                outputs.Add(new ValidatorOutput.Schedule(new ConsensusTimer.StepTimeout(Height, timeout.Round, timeout.Step), timeouts.Of(timeout.Step, timeout.Round)));
+                outputs.Add(new ValidatorOutput.Schedule(
+                    new ConsensusTimer.StepTimeout(Height, timeout.Round, timeout.Step), timeouts.Of(timeout.Step, timeout.Round)));
                 break;
             case ConsensusOutput.Decided { Certificate: var certificate }:
                 // Where the block was given up for others, it comes by synchronisation.

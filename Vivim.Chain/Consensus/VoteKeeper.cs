@@ -58,7 +58,8 @@ internal sealed class VoteKeeper(ValidatorSet validators)
     }
 
     /// <summary>Whose votes of a step are held.</summary>
-    public VoteBits Bits(VoteType type, uint round) => Step(type, round) is { } step ? VoteBits.Of(validators.Count, i => step.First(i) is not null) : default;
+    public VoteBits Bits(VoteType type, uint round) =>
+        Step(type, round) is { } step ? VoteBits.Of(validators.Count, i => step.First(i) is not null) : default;
 
     /// <summary>The first votes of a step, but for those of validators in <paramref name="except"/>.</summary>
     public IEnumerable<Vote> Missing(VoteType type, uint round, VoteBits except)
@@ -82,7 +83,12 @@ internal sealed class VoteKeeper(ValidatorSet validators)
 
     /// <summary>The precommits for a block, as a certificate.</summary>
     public CommitCertificate Certificate(ulong height, uint round, Hash256 block) =>
-        new(height, round, block, [.. For(VoteType.Precommit, round, block).Select(vote => new CommitSignature((ushort)validators.IndexOf(vote.Validator), vote.Signature))]);
+        new(
+            height,
+            round,
+            block,
+            [.. For(VoteType.Precommit, round, block).Select(vote =>
+                new CommitSignature((ushort)validators.IndexOf(vote.Validator), vote.Signature))]);
 
     private StepVotes? Step(VoteType type, uint round) => steps.GetValueOrDefault((round, type));
 

@@ -41,7 +41,8 @@ internal sealed class CatchUp(ActorSystem system, ChainActors actors, bool hasPe
     public static string Describe(SyncProgress progress, StateSyncStatus snapshots)
     {
         var behind = $"this node is at height {progress.Height} of {progress.NetworkHeight}";
-        if (!progress.IsCutOff) return progress.Remaining is { } left ? $"{behind}, about {left.TotalSeconds:N0} s to go" : $"{behind} and catches up";
+        if (!progress.IsCutOff)
+            return progress.Remaining is { } left ? $"{behind}, about {left.TotalSeconds:N0} s to go" : $"{behind} and catches up";
         var next = $"{behind}, and no other node keeps block {progress.Height + 1} any more";
         if (!snapshots.Fetches) return $"{next}: set vivim.state-sync.enabled = true on this node, so that it takes a snapshot";
         return snapshots.Phase is StateSyncPhase.Asking or StateSyncPhase.Ended

@@ -149,7 +149,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
 
     private Func<WorkerConfig, ServiceWorker> Worker(string region, string kind, Func<int, string> entityOf) => config =>
     {
-        var number = WorkerId.Parse(config.WorkerId, config.WorkerType).Number ?? throw new BrokenInvariantException("the worker of an entity has a number");
+        var number = WorkerId.Parse(config.WorkerId, config.WorkerType).Number
+            ?? throw new BrokenInvariantException("the worker of an entity has a number");
         return new ChainWorker(() => new ChainEntity(ShardRegions.WhileRunning(system, region), entityOf(number), $"{kind} {number}"));
     };
 

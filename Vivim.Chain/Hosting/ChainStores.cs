@@ -55,7 +55,9 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var (files, folder) = (new NetworkFolder(settings.Network), node.Folder);
         if (node.Cluster.IsAlone && !files.HasGenesis)
         {
-            if (File.Exists(folder.ChainDatabase)) throw new StartException($"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: put it back, or start in an empty data folder");
+            if (File.Exists(folder.ChainDatabase))
+                throw new StartException(
+                    $"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: put it back, or start in an empty data folder");
             CreateNetwork(settings, signers, node.Clock);
         }
 
@@ -64,7 +66,11 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         {
             var restored = files.Read(settings.Genesis, isRestored: true).OnlyWithRows(signers, out var silent);
             var log = node.Loggers.CreateLogger<ChainStores>();
-            foreach (var key in silent) log.LogWarning("the validator {Validator} has no signer row in {Place} and does not sign: what it signed after the backup nobody knows; replace its key", key, signerPlace);
+            foreach (var key in silent)
+                log.LogWarning(
+                    "the validator {Validator} has no signer row in {Place} and does not sign: what it signed after the backup nobody knows; replace its key",
+                    key,
+                    signerPlace);
             if (restored.Validators.Count == 0)
                 log.LogWarning("this node was restored and signs nothing: it serves the chain and follows others");
             return restored;

@@ -26,5 +26,7 @@ internal sealed record StateSyncNodeSettings(bool IsEnabled, ulong LeastAheadHei
 
     /// <summary>For the node with this folder; one that has no others to talk to neither takes nor makes any.</summary>
     public StateSyncSettings Of(GenesisFile genesis, NodeFolder folder, bool hasPeers) =>
-        new(genesis, IsEnabled && hasPeers, LeastAheadHeights, hasPeers ? EveryHeights : 0, Keep, folder.Snapshots, folder.Staging, folder.StateDatabase);
+        new(
+            genesis, IsEnabled && hasPeers, LeastAheadHeights, hasPeers ? EveryHeights : 0, Keep, folder.Snapshots, folder.Staging,
+            folder.StateDatabase);
 }

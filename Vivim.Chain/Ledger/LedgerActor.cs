@@ -85,11 +85,17 @@ public sealed class LedgerActor : ReceiveActor
         }
 
         if (!HasNextRules()) return;
-        var committed = new BlockCommitted(ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence);
+        var committed = new BlockCommitted(
+            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence);
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
-        log.Info("committed height {Height}: {Transactions} transactions, state root {StateRoot}", ledger.Tip.Height, receipts.Count, ledger.Tip.StateRoot);
-        if (keepBlocks > 0 && ledger.Tip.Height % RetentionIntervalHeights == 0 && ledger.Tip.Height > keepBlocks) ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
+        log.Info(
+            "committed height {Height}: {Transactions} transactions, state root {StateRoot}",
+            ledger.Tip.Height,
+            receipts.Count,
+            ledger.Tip.StateRoot);
+        if (keepBlocks > 0 && ledger.Tip.Height % RetentionIntervalHeights == 0 && ledger.Tip.Height > keepBlocks)
+            ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
         if (ledger.FlushIsDue || (snapshotEvery > 0 && ledger.Tip.Height % snapshotEvery == 0)) StartFlush();
     }
 
@@ -97,7 +103,8 @@ public sealed class LedgerActor : ReceiveActor
     {
         if (isFlushing || message.Manifest.Height <= ledger.Tip.Height)
         {
-            Sender.Tell(new SnapshotInstalled(isFlushing ? "the state database is being written" : $"the chain has come to height {ledger.Tip.Height} by itself"));
+            Sender.Tell(new SnapshotInstalled(
+                isFlushing ? "the state database is being written" : $"the chain has come to height {ledger.Tip.Height} by itself"));
             return;
         }
 
@@ -107,15 +114,21 @@ public sealed class LedgerActor : ReceiveActor
         }
         catch (Exception e)
         {
-            Fail($"the snapshot of height {message.Manifest.Height} cannot be installed: {Cause(e)}: start the node again, it begins with an empty chain");
+            Fail(
+                $"the snapshot of height {message.Manifest.Height} cannot be installed: {Cause(e)}: start the node again, it begins with an empty chain");
             throw;
         }
 
         if (!HasNextRules()) return;
         var block = Block.FromBytes(message.Manifest.Base.Block);
         var receipts = StoredReceipts.Decode(message.Manifest.Base.Receipts);
-        Context.System.EventStream.Publish(new BlockCommitted(ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(block), ledger.RegistrationsLeft, block.Evidence));
-        log.Info("installed the state of height {0} from a snapshot: {1} keys, state root {2}", ledger.Tip.Height, ledger.KeyCount, ledger.Tip.StateRoot);
+        Context.System.EventStream.Publish(new BlockCommitted(
+            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(block), ledger.RegistrationsLeft, block.Evidence));
+        log.Info(
+            "installed the state of height {0} from a snapshot: {1} keys, state root {2}",
+            ledger.Tip.Height,
+            ledger.KeyCount,
+            ledger.Tip.StateRoot);
         Sender.Tell(new SnapshotInstalled(null));
     }
 

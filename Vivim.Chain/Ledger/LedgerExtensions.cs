@@ -14,7 +14,8 @@ public static class LedgerExtensions
         (await ledger.Ask<Box<T>>(new ReadLedger(l => new Box<T>(read(l))), AskTimeout, cancellation)).Value;
 
     /// <summary>Whether a block may follow the tip: null, or why not.</summary>
-    public static async Task<string?> Judge(this IActorRef ledger, Block block) => (await ledger.Ask<BlockJudged>(new JudgeBlock(block), AskTimeout)).Problem;
+    public static async Task<string?> Judge(this IActorRef ledger, Block block) =>
+        (await ledger.Ask<BlockJudged>(new JudgeBlock(block), AskTimeout)).Problem;
 
     // A commit of the largest block comes before the answer in the worst case.
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);

@@ -26,11 +26,19 @@ public sealed record CommitBlock(Block Block, CommitCertificate Certificate) : I
 /// <param name="NextNonces">The next nonce of every sender in the block.</param>
 /// <param name="RegistrationsLeft">How many registrations the next block may include.</param>
 /// <param name="Evidence">The evidence in the block.</param>
-public sealed record BlockCommitted(ChainTip Tip, bool HasUncertifiedState, IReadOnlyList<Receipt> Receipts, IReadOnlyDictionary<Did, ulong> NextNonces, uint RegistrationsLeft, IReadOnlyList<Evidence> Evidence) : INoSerializationVerificationNeeded;
+public sealed record BlockCommitted(
+    ChainTip Tip,
+    bool HasUncertifiedState,
+    IReadOnlyList<Receipt> Receipts,
+    IReadOnlyDictionary<Did, ulong> NextNonces,
+    uint RegistrationsLeft,
+    IReadOnlyList<Evidence> Evidence)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>Put a verified snapshot in the place of the chain; answered by <see cref="SnapshotInstalled"/>.</summary>
 /// <param name="Rows">Keys and values of its chunks, which are read on the ledger's thread.</param>
-public sealed record InstallSnapshot(SnapshotManifest Manifest, IEnumerable<KeyValuePair<byte[], byte[]>> Rows) : INoSerializationVerificationNeeded;
+public sealed record InstallSnapshot(SnapshotManifest Manifest, IEnumerable<KeyValuePair<byte[], byte[]>> Rows)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>Answer to <see cref="InstallSnapshot"/>: null when it is durable, else why it was not begun.</summary>
 public sealed record SnapshotInstalled(string? Problem) : INoSerializationVerificationNeeded;

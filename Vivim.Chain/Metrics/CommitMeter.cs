@@ -9,8 +9,10 @@ namespace Vivim.Chain.Metrics;
 /// <summary>Counts what is committed on this node since it started.</summary>
 internal sealed class CommitInstruments(Meter meter, TimeProvider clock)
 {
-    private readonly Counter<long> blocks = meter.CreateCounter<long>("vivim.committed.blocks", description: "Blocks committed on this node since it started");
-    private readonly Counter<long> transactions = meter.CreateCounter<long>("vivim.committed.transactions", description: "Transactions in these blocks, by the code of their receipt");
+    private readonly Counter<long> blocks =
+        meter.CreateCounter<long>("vivim.committed.blocks", description: "Blocks committed on this node since it started");
+    private readonly Counter<long> transactions = meter.CreateCounter<long>(
+        "vivim.committed.transactions", description: "Transactions in these blocks, by the code of their receipt");
     private readonly Histogram<double> interval = meter.CreateHistogram(
         "vivim.commit.interval",
         "s",
@@ -34,7 +36,8 @@ internal sealed class CommitInstruments(Meter meter, TimeProvider clock)
             if (accepted.Commit(receipt.TransactionId) is { } waited) latency.Record(waited.TotalSeconds);
         }
 
-        foreach (var (code, count) in committed.Receipts.CountBy(receipt => receipt.CodeName)) transactions.Add(count, new KeyValuePair<string, object?>("code", code));
+        foreach (var (code, count) in committed.Receipts.CountBy(receipt => receipt.CodeName))
+            transactions.Add(count, new KeyValuePair<string, object?>("code", code));
         var now = clock.GetTimestamp();
         if (last is { } before) interval.Record(clock.GetElapsedTime(before, now).TotalSeconds);
         last = now;

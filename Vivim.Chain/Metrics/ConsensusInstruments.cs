@@ -21,10 +21,15 @@ internal sealed class ConsensusInstruments
             "rounds",
             "Rounds that a committed height has needed; 1 is the least",
             advice: new InstrumentAdvice<long> { HistogramBucketBoundaries = [1, 2, 3, 5, 8, 13, 21] });
-        meter.CreateObservableGauge("vivim.consensus.round", Highest, description: "The highest round that a validator on this node was in when it last reported, every second or so; 0 is the first");
+        meter.CreateObservableGauge(
+            "vivim.consensus.round",
+            Highest,
+            description: "The highest round that a validator on this node was in when it last reported, every second or so; 0 is the first");
         meter.CreateObservableGauge(
             "vivim.chain.time.ahead",
-            () => tip is { } last ? [new Measurement<double>(last.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalSeconds)] : Array.Empty<Measurement<double>>(),
+            () => tip is { } last
+                ? [new Measurement<double>(last.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalSeconds)]
+                : Array.Empty<Measurement<double>>(),
             "s",
             "How far the time of the last block is ahead of this node's clock; 0 where it is not");
     }

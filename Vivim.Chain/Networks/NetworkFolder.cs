@@ -19,7 +19,8 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
     public void RequireSignerRows(ISignerStore signers, string place)
     {
         if (Validators.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
-            throw new StartException($"the signer row of the validator {rowless.PublicKey} is missing from {place}: without it the key could sign twice; put the row back, or replace the validator's key");
+            throw new StartException(
+                $"the signer row of the validator {rowless.PublicKey} is missing from {place}: without it the key could sign twice; put the row back, or replace the validator's key");
     }
 
     /// <summary>
@@ -65,7 +66,8 @@ internal sealed class NetworkFolder(string folder)
         MakeKeyFolder();
         var validators = Enumerable.Range(1, settings.Validators).Select(number => Key(ValidatorFile(number), mayCreate: true)).ToList();
         Key("operator.key", mayCreate: true).Dispose();
-        foreach (var validator in validators.Where(v => signers.Load(v.PublicKey) is null)) signers.Create(validator.PublicKey, SignerRow.Initial);
+        foreach (var validator in validators.Where(v => signers.Load(v.PublicKey) is null))
+            signers.Create(validator.PublicKey, SignerRow.Initial);
         DurableFile.Create(GenesisFilePath, NewGenesis(settings, validators, clock).ToJson(), Readable);
         validators.ForEach(validator => validator.Dispose());
     }
@@ -87,7 +89,8 @@ internal sealed class NetworkFolder(string folder)
     {
         var genesis = ReadGenesis();
         if (settings.Validators > 1 && settings.Validators != genesis.Validators.Count)
-            throw new StartException($"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: --validators counts at a first start only; leave it out, or start with another --data");
+            throw new StartException(
+                $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: --validators counts at a first start only; leave it out, or start with another --data");
         if (isRestored) MakeKeyFolder();
         var numbers = Numbers().Where(number => !isRestored || File.Exists(Path.Combine(path, "keys", ValidatorFile(number))));
         var validators = numbers.Select(number => Key(ValidatorFile(number), mayCreate: false)).ToList();
@@ -159,7 +162,9 @@ internal sealed class NetworkFolder(string folder)
 
     private static GenesisFile NewGenesis(GenesisSettings settings, IEnumerable<SigningKey> validators, TimeProvider clock) => new()
     {
-        ChainId = settings.ChainId.Length > 0 ? settings.ChainId : $"vivim-dev-{RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyz23456789", 4)}",
+        ChainId = settings.ChainId.Length > 0
+            ? settings.ChainId
+            : $"vivim-dev-{RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyz23456789", 4)}",
         Time = clock.GetUtcNow().ToUnixTimeMilliseconds(),
         RulesVersion = ExecutionRules.Newest,
         Validators = [.. validators.Select(v => new GenesisValidator(Did.OfKey(v.PublicKey).ToString(), 1))],

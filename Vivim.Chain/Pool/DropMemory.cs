@@ -47,7 +47,8 @@ internal sealed class DropMemory
     /// <returns>What is remembered by journal entries up to a number, the oldest first.</returns>
     public IReadOnlyList<DroppedTransaction> UpTo(long sequenceNr, ulong height)
     {
-        foreach (var (transaction, _) in order.Where(known => known.Transaction.ExpiryHeight <= height).ToList()) Remove(transaction.TransactionId);
+        foreach (var (transaction, _) in order.Where(known => known.Transaction.ExpiryHeight <= height).ToList())
+            Remove(transaction.TransactionId);
         return [.. order.Where(known => known.SequenceNr <= sequenceNr).Select(known => known.Transaction)];
     }
 

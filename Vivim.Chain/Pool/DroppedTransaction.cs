@@ -10,9 +10,12 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
     /// <summary>The answer for a caller that waits for the transaction.</summary>
     public Refusal Refusal => new(Reason, Reason switch
     {
-        RefusalReason.NonceGap => "the pool needed its place, since an earlier nonce was missing: send that nonce, then the same bytes again",
-        RefusalReason.QuotaExceeded => "the pool needed its place, since its sender had no actions left: send the same bytes in the next window",
-        RefusalReason.RegistrationsExceeded => "the pool needed its place, since the window was full: send the same bytes in the next window",
+        RefusalReason.NonceGap =>
+            "the pool needed its place, since an earlier nonce was missing: send that nonce, then the same bytes again",
+        RefusalReason.QuotaExceeded =>
+            "the pool needed its place, since its sender had no actions left: send the same bytes in the next window",
+        RefusalReason.RegistrationsExceeded =>
+            "the pool needed its place, since the window was full: send the same bytes in the next window",
         RefusalReason.NotAnAuthority => "the pool needed its place, since its sender is no validator any more: do not send it again",
         RefusalReason.RegistrationUnpaid => "the price of a registration has risen, or its work is too old: do new work, and sign again",
         RefusalReason.TooLarge => "the chain has lowered its limit for the size of a transaction: sign a smaller one",

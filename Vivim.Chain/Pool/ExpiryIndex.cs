@@ -19,5 +19,6 @@ internal sealed class ExpiryIndex
     }
 
     /// <summary>What no block above a height could include.</summary>
-    public IReadOnlyList<WaitingTransaction> UpTo(ulong height) => [.. byHeight.TakeWhile(at => at.Key <= height).SelectMany(at => at.Value)];
+    public IReadOnlyList<WaitingTransaction> UpTo(ulong height) =>
+        [.. byHeight.TakeWhile(at => at.Key <= height).SelectMany(at => at.Value)];
 }

@@ -48,7 +48,8 @@ internal sealed class OriginShares
     /// <summary>The name under which an address has its share.</summary>
     public static string CountedAs(string origin)
     {
-        if (IPAddress.TryParse(origin, out var address) && Loopback.Contains(address) && !address.Equals(IPAddress.Loopback)) return $"{Loopback}";
+        if (IPAddress.TryParse(origin, out var address) && Loopback.Contains(address) && !address.Equals(IPAddress.Loopback))
+            return $"{Loopback}";
         if (!IPNetwork.TryParse(origin, out var network) || network.PrefixLength <= LineBits) return origin;
         if (network.BaseAddress.AddressFamily != AddressFamily.InterNetworkV6) return origin;
         var bytes = network.BaseAddress.GetAddressBytes();

@@ -51,7 +51,8 @@ public sealed partial class PoolCore
         foreach (var transaction in transactions)
         {
             if (byId.TryGetValue(transaction.TransactionId, out var waiting)) TakeOut(waiting);
-            else if (leaving.Remove(transaction.TransactionId, out waiting)) surplus.RemoveAll(one => one.TransactionId == transaction.TransactionId);
+            else if (leaving.Remove(transaction.TransactionId, out waiting))
+                surplus.RemoveAll(one => one.TransactionId == transaction.TransactionId);
             if (waiting is not null) Settle(waiting);
 
             if (transaction.ExpiryHeight > Height) dropped.Add(transaction, sequenceNr);
@@ -165,11 +166,13 @@ public sealed partial class PoolCore
     {
         if (!isParked)
         {
-            var full = $"this partition of the pool holds {Count} transactions and is full, and no sender has enough more of it than this one";
+            var full =
+                $"this partition of the pool holds {Count} transactions and is full, and no sender has enough more of it than this one";
             return new Refusal(RefusalReason.PoolFull, $"{full}: send again after the next block");
         }
 
-        var gap = $"nonce {transaction.Nonce} does not follow what is known, the next on the chain is {account.Nonce}, and no more can wait";
+        var gap =
+            $"nonce {transaction.Nonce} does not follow what is known, the next on the chain is {account.Nonce}, and no more can wait";
         return new Refusal(RefusalReason.NonceGap, $"{gap}: send the missing nonce first");
     }
 

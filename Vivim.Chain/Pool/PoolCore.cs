@@ -210,7 +210,8 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
 
         if (queue?.Contains(nonce) == true)
         {
-            var conflict = $"another transaction with nonce {nonce} is waiting: use the next free nonce, or wait until it is committed or expires";
+            var conflict =
+                $"another transaction with nonce {nonce} is waiting: use the next free nonce, or wait until it is committed or expires";
             return new Refusal(RefusalReason.NonceConflict, conflict);
         }
 

@@ -16,7 +16,8 @@ public static class PoolExtensions
     /// </summary>
     /// <param name="patience">The time between two questions; 3 s by default, which a busy partition may need.</param>
     /// <exception cref="AskTimeoutException">It has not answered within the limit.</exception>
-    public static async Task<T> AskPool<T>(this IActorRef pool, IPoolMessage message, TimeSpan limit, CancellationToken cancellation, TimeSpan? patience = null)
+    public static async Task<T> AskPool<T>(
+        this IActorRef pool, IPoolMessage message, TimeSpan limit, CancellationToken cancellation, TimeSpan? patience = null)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var questions = new List<Task<T>>();
@@ -33,7 +34,8 @@ public static class PoolExtensions
     }
 
     /// <summary>What one kind of message gets from every partition; those that do not answer in a second are left out.</summary>
-    public static async Task<IReadOnlyList<T>> AskAnswering<T>(this IActorRef pool, Func<int, IPoolMessage> message, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<T>> AskAnswering<T>(
+        this IActorRef pool, Func<int, IPoolMessage> message, CancellationToken cancellation)
         where T : class
     {
         var answers = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(partition => Ask(message(partition))));

@@ -20,7 +20,8 @@ public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> a
         cancellation.ThrowIfCancellationRequested();
         lock (gate)
         {
-            if (!wanted.TryGetValue(id, out var found)) wanted[id] = found = new TaskCompletionSource<PoolTransactionState>(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (!wanted.TryGetValue(id, out var found))
+                wanted[id] = found = new TaskCompletionSource<PoolTransactionState>(TaskCreationOptions.RunContinuationsAsynchronously);
             if (!isLooking)
             {
                 isLooking = true;
@@ -39,7 +40,8 @@ public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> a
             try
             {
                 List<Hash256> ids = [.. batch.Select(entry => entry.Key)];
-                var answers = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(partition => ask(new FindTransactions(partition, ids))));
+                var answers = await Task.WhenAll(
+                    Enumerable.Range(0, PoolPartitions.Count).Select(partition => ask(new FindTransactions(partition, ids))));
                 for (var i = 0; i < batch.Count; i++) batch[i].Value.SetResult(OfAll(answers.Select(answer => answer.States[i])));
             }
             catch (Exception e)
@@ -51,13 +53,17 @@ public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> a
 
     /// <summary>At most one partition knows it; the others may have heard of more blocks.</summary>
     private static PoolTransactionState OfAll(IEnumerable<PoolTransactionState> states) =>
-        states.Aggregate((known, other) => (other.State > known.State ? other : known) with { Height = Math.Max(known.Height, other.Height) });
+        states.Aggregate((known, other) =>
+            (other.State > known.State ? other : known) with { Height = Math.Max(known.Height, other.Height) });
 
     private List<KeyValuePair<Hash256, TaskCompletionSource<PoolTransactionState>>> Take()
     {
         lock (gate)
         {
-            List<KeyValuePair<Hash256, TaskCompletionSource<PoolTransactionState>>> batch = [.. wanted.Take(FindTransactions.MaxTransactions)];
+            List<KeyValuePair<Hash256, TaskCompletionSource<PoolTransactionState>>> batch =
+            [
+                .. wanted.Take(FindTransactions.MaxTransactions),
+            ];
             foreach (var (id, _) in batch) wanted.Remove(id);
             isLooking = batch.Count > 0;
             return batch;

@@ -45,7 +45,8 @@ public sealed partial class PoolPartition
         SenderView View,
         IReadOnlyDictionary<Hash256, Receipt> Committed) : INoSerializationVerificationNeeded;
 
-    private sealed record CheckFailed(string Incarnation, long Number, IActorRef ReplyTo, string Origin, Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record CheckFailed(string Incarnation, long Number, IActorRef ReplyTo, string Origin, Exception Cause)
+        : INoSerializationVerificationNeeded;
 
     /// <summary>What is to be told when it is durable.</summary>
     private sealed record Answer(IActorRef To, SubmitOutcomes Outcomes, string TraceParent, DateTimeOffset Begun);
@@ -59,14 +60,17 @@ public sealed partial class PoolPartition
     {
         if (request.Transactions.Count > SubmitTransactions.MaxTransactions)
         {
-            var tooMany = $"{request.Transactions.Count} transactions in one request, at most {SubmitTransactions.MaxTransactions} are allowed";
+            var tooMany =
+                $"{request.Transactions.Count} transactions in one request, at most {SubmitTransactions.MaxTransactions} are allowed";
             Sender.Tell(new Status.Failure(new ArgumentException(tooMany, nameof(request))));
             return;
         }
 
         if (checkingByOrigin.HasHadItsShare(request.Origin, MaxChecking - checking))
         {
-            var busy = checking < MaxChecking ? "the pool is busy verifying signatures from your address" : "the pool is busy verifying signatures";
+            var busy = checking < MaxChecking
+                ? "the pool is busy verifying signatures from your address"
+                : "the pool is busy verifying signatures";
             var refusal = new Refusal(RefusalReason.PoolFull, $"{busy}: send again shortly");
             Sender.Tell(new SubmitOutcomes([.. request.Transactions.Select(t => new SubmitOutcome(t.IdOn(chainId), null, refusal))]));
             return;
@@ -93,7 +97,8 @@ public sealed partial class PoolPartition
 
     /// <summary>Reads the senders again, and verifies nothing again: signatures stay as they are.</summary>
     private void ReadAgain(long number, Checked message) =>
-        TellSelf(number, message.Request, message.ReplyTo, Read(number, message.Request, message.ReplyTo, message.Begun, message.Transactions));
+        TellSelf(
+            number, message.Request, message.ReplyTo, Read(number, message.Request, message.ReplyTo, message.Begun, message.Transactions));
 
     private void TellSelf(long number, SubmitTransactions request, IActorRef replyTo, Task<Checked> check)
     {
@@ -196,7 +201,8 @@ public sealed partial class PoolPartition
         var outcomes = message.Transactions.Select(checkedOne => Admit(checkedOne, message)).ToList();
         answers.Add(new Answer(message.ReplyTo, new SubmitOutcomes(outcomes), message.Request.TraceParent, message.Begun));
         if (batch.Count >= MaxBatch) Flush();
-        else if (!Timers.IsTimerActive(nameof(FlushBatch))) Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), settings.BatchDelay);
+        else if (!Timers.IsTimerActive(nameof(FlushBatch)))
+            Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), settings.BatchDelay);
     }
 
     private SubmitOutcome Admit(CheckedTransaction checkedOne, Checked message)
@@ -261,7 +267,8 @@ public sealed partial class PoolPartition
     private void Trace(Answer answer)
     {
         var outcomes = answer.Outcomes.Outcomes;
-        var admitted = outcomes.Where(outcome => outcome.Refusal is null && outcome.Receipt is null).Select(outcome => outcome.TransactionId).ToList();
+        var admitted = outcomes.Where(outcome => outcome.Refusal is null && outcome.Receipt is null)
+            .Select(outcome => outcome.TransactionId).ToList();
         var span = TransactionTrace.Record(
             "pool admit", answer.TraceParent, answer.Begun,
             new("vivim.partition", partition), new("vivim.admitted", admitted.Count), new("vivim.submitted", outcomes.Count));

@@ -134,7 +134,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         }
 
         var surplus = core.EndRecovery();
-        if (surplus.Count > 0) log.Warning("pool partition {Partition} held more than it may: {Count} transactions go", partition, surplus.Count);
+        if (surplus.Count > 0)
+            log.Warning("pool partition {Partition} held more than it may: {Count} transactions go", partition, surplus.Count);
         List<object> events = [PartitionStarted.Instance, .. TransactionsDropped.Of(surplus)];
         var left = events.Count;
         PersistAll(events, e =>
@@ -187,7 +188,12 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         // A question that comes twice, because the journal is slow, gets the count again.
         var count = core.LeavingOf(drop.Sender);
         if (gone.Count > 0)
-            log.Warning("{Operator} drops {Count} transactions of {Sender} from pool partition {Partition}", drop.By, gone.Count, drop.Sender, partition);
+            log.Warning(
+                "{Operator} drops {Count} transactions of {Sender} from pool partition {Partition}",
+                drop.By,
+                gone.Count,
+                drop.Sender,
+                partition);
         dropped.AddRange(gone);
         Flush();
         DeferAsync((ReplyTo: Sender, Count: count), answer => answer.ReplyTo.Tell(new SenderDropped(answer.Count)));
@@ -225,7 +231,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         if (isMoving || LastSequenceNr - core.SettledUpTo <= tail) return;
         List<TransactionsAdmitted> events =
         [
-            .. core.WaitingUpTo(LastSequenceNr - (tail / 2)).Select(t => t.Envelope).Chunk(MaxBatch).Select(chunk => new TransactionsAdmitted(chunk)),
+            .. core.WaitingUpTo(LastSequenceNr - (tail / 2)).Select(t => t.Envelope).Chunk(MaxBatch)
+            .Select(chunk => new TransactionsAdmitted(chunk)),
         ];
         var left = events.Count;
         if (left == 0) return;

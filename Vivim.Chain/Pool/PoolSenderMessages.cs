@@ -17,7 +17,8 @@ public sealed record PoolSender(Did Sender, int Transactions, int Parked, int Pl
 
     /// <summary>The order of lists.</summary>
     public static readonly Comparer<PoolSender> MostPlacesFirst =
-        Comparer<PoolSender>.Create(static (a, b) => a.Places != b.Places ? b.Places.CompareTo(a.Places) : SenderQueue.Compare(b.Sender, a.Sender));
+        Comparer<PoolSender>.Create(static (a, b) =>
+            a.Places != b.Places ? b.Places.CompareTo(a.Places) : SenderQueue.Compare(b.Sender, a.Sender));
 }
 
 /// <summary>Which senders have transactions here? Answered by <see cref="SendersListed"/>.</summary>

@@ -6,8 +6,10 @@ namespace Vivim.Chain.Pool;
 /// </summary>
 internal sealed class PoolSpace(PoolLimits limits)
 {
-    private readonly SortedSet<SenderQueue> byPlaces = new(Comparer<SenderQueue>.Create(static (a, b) => Compare(a.Places, b.Places, a, b)));
-    private readonly SortedSet<SenderQueue> byParked = new(Comparer<SenderQueue>.Create(static (a, b) => Compare(a.ParkedPlaces, b.ParkedPlaces, a, b)));
+    private readonly SortedSet<SenderQueue> byPlaces =
+        new(Comparer<SenderQueue>.Create(static (a, b) => Compare(a.Places, b.Places, a, b)));
+    private readonly SortedSet<SenderQueue> byParked =
+        new(Comparer<SenderQueue>.Create(static (a, b) => Compare(a.ParkedPlaces, b.ParkedPlaces, a, b)));
     private int working;
 
     /// <summary>Places taken.</summary>
@@ -77,7 +79,8 @@ internal sealed class PoolSpace(PoolLimits limits)
 
     // Fewer places than are missing are parked. So one of this many senders with the most places has nothing parked, and nobody behind has more.
     private SenderQueue? MostReady(int missing) =>
-        byPlaces.Reverse().Take(missing).MaxBy(queue => queue, Comparer<SenderQueue>.Create(static (a, b) => Compare(a.ReadyPlaces, b.ReadyPlaces, a, b)));
+        byPlaces.Reverse().Take(missing)
+            .MaxBy(queue => queue, Comparer<SenderQueue>.Create(static (a, b) => Compare(a.ReadyPlaces, b.ReadyPlaces, a, b)));
 
     private void Count(SenderQueue queue, int sign)
     {

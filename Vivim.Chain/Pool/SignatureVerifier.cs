@@ -21,15 +21,22 @@ public sealed class SignatureVerifier : ReceiveActor
     public const string Dispatcher = "vivim-dispatchers.verification";
 
     public SignatureVerifier(string chainId, VerifiedSignatures verified) =>
-        Receive<CheckTransactions>(message => Sender.Tell(new TransactionsChecked([.. message.Transactions.Select(envelope => Check(envelope, chainId, verified))])));
+        Receive<CheckTransactions>(message =>
+            Sender.Tell(new TransactionsChecked([.. message.Transactions.Select(envelope => Check(envelope, chainId, verified))])));
 
     private static CheckedTransaction Check(TransactionEnvelope envelope, string chainId, VerifiedSignatures verified)
     {
         var id = envelope.IdOn(chainId);
         if (!Transaction.TryDecode(envelope, out var transaction, out var refusal)) return new CheckedTransaction(id, null, refusal);
-        if (transaction.ChainId != chainId) return new CheckedTransaction(id, null, new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'"));
+        if (transaction.ChainId != chainId)
+            return new CheckedTransaction(
+                id,
+                null,
+                new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'"));
         if (verified.Contains(envelope)) return new CheckedTransaction(id, transaction, null);
-        if (!envelope.SignatureVerifies(chainId)) return new CheckedTransaction(id, null, new Refusal(RefusalReason.BadSignature, "the signature does not verify for this signer, body and chain"));
+        if (!envelope.SignatureVerifies(chainId))
+            return new CheckedTransaction(
+                id, null, new Refusal(RefusalReason.BadSignature, "the signature does not verify for this signer, body and chain"));
         verified.Add(envelope);
         return new CheckedTransaction(id, transaction, null);
     }

@@ -9,7 +9,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Queries;
 
 /// <summary>A subscription asks for an event that there is not yet.</summary>
-public sealed class CursorInFutureException(EventCursor cursor, ulong newest) : Exception($"there is no event at {cursor} yet; the chain is at height {newest}");
+public sealed class CursorInFutureException(EventCursor cursor, ulong newest)
+    : Exception($"there is no event at {cursor} yet; the chain is at height {newest}");
 
 /// <summary>What a subscription gets: an event, or the cursor before which everything has been looked at. Exactly one is set.</summary>
 public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progress);
@@ -30,7 +31,8 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
     /// <param name="from">Inclusive.</param>
     /// <exception cref="EventsPrunedException">The events at the cursor, or where the scan has come to, are not kept.</exception>
     /// <exception cref="CursorInFutureException">There is nothing at the cursor yet.</exception>
-    public async IAsyncEnumerable<EventItem> Read(string caller, EventFilter filter, EventCursor from, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<EventItem> Read(
+        string caller, EventFilter filter, EventCursor from, bool watch, [EnumeratorCancellation] CancellationToken cancellation)
     {
         // Where there is nothing yet at this height or in the next block, another node may have it already.
         if (from.Height > 0) await known.Reach(from.Index > 0 ? from.Height : from.Height - 1, cancellation);
@@ -72,7 +74,8 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
         if (oldest > 1 && from.Height < oldest) throw new EventsPrunedException(oldest);
         var isFuture = from.Height > newest + 1
             || (from.Height == newest + 1 && from.Index > 0)
-            || (from.Index > 0 && from.Height > 0 && from.Height <= newest && from.Index > StoredEvents.Count(chain.ReadEvents(from.Height)));
+            || (from.Index > 0 && from.Height > 0 && from.Height <= newest
+                && from.Index > StoredEvents.Count(chain.ReadEvents(from.Height)));
         if (isFuture) throw new CursorInFutureException(from, newest);
     }
 }

@@ -47,7 +47,8 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             var patience = isUnknown ? UnknownLimit - clock.GetElapsedTime(begun) : LookPause;
             var isOver = found.State is PoolState.Expired or PoolState.Dropped || (isUnknown && patience <= TimeSpan.Zero);
             if (isOver || !wait) return new TransactionOutcome(null, null, found);
-            if (await Settled(watch, patience, cancellation) is { } receipt) return new TransactionOutcome(new TransactionPosition(receipt.Height, receipt.Index), receipt, null);
+            if (await Settled(watch, patience, cancellation) is { } receipt)
+                return new TransactionOutcome(new TransactionPosition(receipt.Height, receipt.Index), receipt, null);
         }
     }
 

@@ -64,11 +64,13 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     /// <summary>Answered by <see cref="Served"/>.</summary>
     internal sealed record ReadServed : INoSerializationVerificationNeeded;
 
-    internal sealed record Served((ulong Height, int Chunks, long Bytes)? Newest, long Chunks, long Bytes, string? Problem) : INoSerializationVerificationNeeded;
+    internal sealed record Served((ulong Height, int Chunks, long Bytes)? Newest, long Chunks, long Bytes, string? Problem)
+        : INoSerializationVerificationNeeded;
 
     private sealed record Made(SnapshotDraft? Draft, string? Problem) : INoSerializationVerificationNeeded;
 
-    private sealed record Read(PeerId To, SyncMessage.Snapshot? Answer, long ChunkBytes, string? Damage = null) : INoSerializationVerificationNeeded;
+    private sealed record Read(PeerId To, SyncMessage.Snapshot? Answer, long ChunkBytes, string? Damage = null)
+        : INoSerializationVerificationNeeded;
 
     private sealed record ForgetServed : INoSerializationVerificationNeeded;
 

@@ -19,7 +19,16 @@ namespace Vivim.Chain.StateSync;
 /// <param name="Keep">How many it keeps.</param>
 /// <param name="SnapshotFolder">Where.</param>
 /// <param name="StagingFolder">Where chunks are that have come.</param>
-public sealed record StateSyncSettings(GenesisFile Genesis, bool Fetches, ulong LeastAheadHeights, ulong EveryHeights, int Keep, string SnapshotFolder, string StagingFolder, string StateDatabase) : INoSerializationVerificationNeeded;
+public sealed record StateSyncSettings(
+    GenesisFile Genesis,
+    bool Fetches,
+    ulong LeastAheadHeights,
+    ulong EveryHeights,
+    int Keep,
+    string SnapshotFolder,
+    string StagingFolder,
+    string StateDatabase)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// The shell of a node's <see cref="StateSyncCore"/>: once at its start, and again where blocks cannot bring the node up. The node's
@@ -54,7 +63,9 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         this.peers = peers;
         this.clock = clock;
         staging = new ChunkStaging(settings.StagingFolder);
-        server = settings.EveryHeights == 0 ? ActorRefs.Nobody : Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers)), "server");
+        server = settings.EveryHeights == 0
+            ? ActorRefs.Nobody
+            : Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers)), "server");
         Receive<BeginStateSync>(_ => ReadTip(isNeeded: false));
         Receive<NeedSnapshot>(_ => ended is not null && settings.Fetches, _ => ReadTip(isNeeded: true));
         Receive<NeedSnapshot>(_ => { });
@@ -89,7 +100,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (tip.IsNeeded) log.Warning("no other node keeps block {0} any more: this node waits for a snapshot of the state", tip.Height + 1);
+        if (tip.IsNeeded)
+            log.Warning("no other node keeps block {0} any more: this node waits for a snapshot of the state", tip.Height + 1);
         ended = null;
         core = new StateSyncCore(settings.Genesis, tip.Height, tip.Height + (tip.IsNeeded ? 1 : settings.LeastAheadHeights), tip.IsNeeded);
         Timers.StartPeriodicTimer(nameof(StateSyncInput.Tick), new StateSyncInput.Tick(), SyncCore.TickInterval);
@@ -156,7 +168,12 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         begunAt = clock.GetTimestamp();
         var found = staging.Find(manifest.Chunks);
         reused = found.Count;
-        log.Info("getting the state of height {0} in {1} chunks, {2} bytes; {3} chunks are here from before", manifest.Height, manifest.Chunks.Count, manifest.Chunks.Bytes, reused);
+        log.Info(
+            "getting the state of height {0} in {1} chunks, {2} bytes; {3} chunks are here from before",
+            manifest.Height,
+            manifest.Chunks.Count,
+            manifest.Chunks.Bytes,
+            reused);
         Feed(new StateSyncInput.Found(found));
     }
 
@@ -164,7 +181,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     {
         Timers.Cancel(nameof(StateSyncInput.Tick));
         ended = why;
-        if (core?.Installed is { } manifest) result = new StateSyncResult(manifest.Height, manifest.Chunks.Count, reused, bytes, clock.GetElapsedTime(begunAt));
+        if (core?.Installed is { } manifest)
+            result = new StateSyncResult(manifest.Height, manifest.Chunks.Count, reused, bytes, clock.GetElapsedTime(begunAt));
         staging.Clear();
         if (settings.Fetches) log.Info("state sync: {0}", why);
         Context.System.EventStream.Publish(new StateSyncEnded(why));
@@ -174,7 +192,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     {
         var (phase, missing, newest) = (core?.Phase ?? StateSyncPhase.Asking, core?.Missing ?? 0, chain.Heights().Newest);
         if (ended is not null) phase = StateSyncPhase.Ended;
-        var own = new StateSyncStatus(settings.Fetches, phase, ended, missing, result, [.. refused], settings.EveryHeights, null, 0, 0, 0, null);
+        var own = new StateSyncStatus(
+            settings.Fetches, phase, ended, missing, result, [.. refused], settings.EveryHeights, null, 0, 0, 0, null);
         if (server.IsNobody())
         {
             Sender.Tell(own);
@@ -183,6 +202,13 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
 
         server.Ask<SnapshotServer.Served>(new SnapshotServer.ReadServed(), AnswerLimit).PipeTo(
             Sender,
-            success: served => own with { Newest = served.Newest, Behind = newest - Math.Min(newest, served.Newest?.Height ?? 0), ChunksServed = served.Chunks, BytesServed = served.Bytes, Problem = served.Problem });
+            success: served => own with
+            {
+                Newest = served.Newest,
+                Behind = newest - Math.Min(newest, served.Newest?.Height ?? 0),
+                ChunksServed = served.Chunks,
+                BytesServed = served.Bytes,
+                Problem = served.Problem,
+            });
     }
 }

@@ -122,7 +122,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 StartAgain();
                 break;
             case StateSyncPhase.Fetching:
-                foreach (var (index, (name, _)) in open.Where(request => ticks - request.Value.Since >= AnswerTicks).ToList()) Miss(index, name);
+                foreach (var (index, (name, _)) in open.Where(request => ticks - request.Value.Since >= AnswerTicks).ToList())
+                    Miss(index, name);
                 AskForChunks();
                 break;
         }
@@ -139,7 +140,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 peer.Offers = [.. snapshots.Items.Take(SyncMessage.MaxOffers)];
                 firstAnswer ??= ticks;
                 break;
-            case SyncMessage.Manifest answer when Phase == StateSyncPhase.AwaitingManifest && chosen is { } choice && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
+            case SyncMessage.Manifest answer when Phase == StateSyncPhase.AwaitingManifest && chosen is { } choice
+                && choice.Peer == from.Value && choice.Offer.Id == answer.Id:
                 OnManifest(from, peer, answer.Bytes.Span);
                 break;
             case SyncMessage.Chunk chunk when Phase == StateSyncPhase.Fetching && chunk.Id == Chosen.Offer.Id
@@ -200,7 +202,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         try
         {
             var read = SnapshotManifest.FromBytes(bytes);
-            if (read.Id != offer.Id || read.Height != offer.Height) throw new SnapshotException($"its manifest is not that of the snapshot {offer.Id} of height {offer.Height} it offers");
+            if (read.Id != offer.Id || read.Height != offer.Height)
+                throw new SnapshotException($"its manifest is not that of the snapshot {offer.Id} of height {offer.Height} it offers");
             read.Verify(genesis);
             manifest = read;
         }
@@ -262,7 +265,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             return;
         }
 
-        while (missing.Count > 0 && open.Count < MaxOpen && able.Where(peer => peer.Value.Open < MaxOpenOfPeer).OrderBy(peer => peer.Value.Open).ThenBy(peer => peer.Value.AskedAtTick).FirstOrDefault() is { Value: { } peer, Key: var name })
+        while (missing.Count > 0 && open.Count < MaxOpen && able.Where(peer => peer.Value.Open < MaxOpenOfPeer)
+            .OrderBy(peer => peer.Value.Open).ThenBy(peer => peer.Value.AskedAtTick).FirstOrDefault() is { Value: { } peer, Key: var name })
         {
             var index = missing.Min;
             missing.Remove(index);
@@ -292,7 +296,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     {
         peer.IsRefused = true;
         peer.Offers = [];
-        foreach (var index in open.Where(request => request.Value.Peer == from.Value).Select(request => request.Key).ToList()) Close(index, peer);
+        foreach (var index in open.Where(request => request.Value.Peer == from.Value).Select(request => request.Key).ToList())
+            Close(index, peer);
         outputs.Add(new StateSyncOutput.Blame(from, reason));
     }
 

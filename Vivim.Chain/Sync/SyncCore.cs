@@ -61,7 +61,12 @@ public sealed class SyncCore(ISignatureScheme scheme)
             // One block is always about to come by consensus.
             if (tip is not null && network <= height + 1) return new SyncProgress(height, network, peers.Count, TimeSpan.Zero, false);
             var gained = heights.Count > 1 ? height - heights.Peek() : 0;
-            return new SyncProgress(height, network, peers.Count, gained == 0 ? null : TickInterval * ((double)(network - height) * (heights.Count - 1) / gained), IsCutOff);
+            return new SyncProgress(
+                height,
+                network,
+                peers.Count,
+                gained == 0 ? null : TickInterval * ((double)(network - height) * (heights.Count - 1) / gained),
+                IsCutOff);
         }
     }
 
@@ -168,7 +173,8 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private void Ask()
     {
         if (isHeld || request is not null || received.Count > 0 || committing > Tip.Height) return;
-        var able = peers.Where(peer => peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
+        var able = peers.Where(peer =>
+            peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
             .OrderBy(peer => peer.Value.AskedAtTick).ToList();
         if (able.Count == 0) return;
         var (name, state) = able[0];
@@ -223,7 +229,8 @@ public sealed class SyncCore(ISignatureScheme scheme)
     {
         var (block, certificate) = item;
         if (block.Header.Height != parent.Height + 1) return $"it sent height {block.Header.Height}, asked for was {parent.Height + 1}";
-        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id) return $"the certificate it sent with height {block.Header.Height} is for another block";
+        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
+            return $"the certificate it sent with height {block.Header.Height} is for another block";
         return certificate.Verify(parent.ChainId, parent.Validators, scheme) ?? block.BodyProblem();
     }
 

@@ -32,7 +32,8 @@ public sealed class TurnRing<T>(int atOnce)
     /// <exception cref="InvalidOperationException">It waits already, or has its turn.</exception>
     public void Ask(string caller, T member)
     {
-        if (waiting.ContainsKey(member) || working.Contains(member)) throw new InvalidOperationException($"a member of {caller} asks twice");
+        if (waiting.ContainsKey(member) || working.Contains(member))
+            throw new InvalidOperationException($"a member of {caller} asks twice");
         if (!lines.TryGetValue(caller, out var line))
         {
             lines[caller] = line = new Line(caller);

@@ -9,7 +9,8 @@ namespace Vivim.Chain.Workers;
 /// <param name="Keep">How many of this node are kept.</param>
 /// <param name="Check">How far each is verified after it was made.</param>
 /// <param name="OldAfter">A newest backup older than this makes the worker's health degraded.</param>
-internal sealed record BackupSettings(string Directory, int Keep, BackupCheck Check, TimeSpan OldAfter, WorkerConfig Config, Schedule Schedule)
+internal sealed record BackupSettings(
+    string Directory, int Keep, BackupCheck Check, TimeSpan OldAfter, WorkerConfig Config, Schedule Schedule)
 {
     private const int MaxKeep = 10_000;
 

@@ -28,7 +28,9 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {
         var made = await backups.Make(attempt.Key, cancellationToken);
-        return string.Create(CultureInfo.InvariantCulture, $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, {made.Manifest.Size} bytes, verified by restoring");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, {made.Manifest.Size} bytes, verified by restoring");
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
@@ -40,7 +42,8 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
         var age = backups.Age(newest);
         var health = newest is null
             ? $"there is no backup yet in {backups.Directory.Path}"
-            : string.Create(CultureInfo.InvariantCulture, $"the newest backup is of height {newest.Height}, {age.TotalHours:0.0} hours old");
+            : string.Create(
+                CultureInfo.InvariantCulture, $"the newest backup is of height {newest.Height}, {age.TotalHours:0.0} hours old");
         return Task.FromResult(new WorkerHealth(age > backups.Settings.OldAfter ? HealthStatus.Degraded : HealthStatus.Healthy, health));
     }
 }

@@ -33,7 +33,8 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <exception cref="TimeoutException">The entity has not answered.</exception>
-    public override Task Initialize(CancellationToken cancellationToken) => InTime("has not answered", asked => Answer(asked, null, cancellationToken));
+    public override Task Initialize(CancellationToken cancellationToken) =>
+        InTime("has not answered", asked => Answer(asked, null, cancellationToken));
 
     public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
@@ -78,7 +79,8 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     /// <summary>Waits until the entity answers in another life than the former, or at all.</summary>
     private async Task Answer(ChainEntity asked, string? former, CancellationToken cancellationToken)
     {
-        while (await Check(asked, cancellationToken) is not { } status || status.Incarnation == former) await Task.Delay(Pause, cancellationToken);
+        while (await Check(asked, cancellationToken) is not { } status || status.Incarnation == former)
+            await Task.Delay(Pause, cancellationToken);
     }
 
     /// <summary>How the entity is; null where it does not answer.</summary>

@@ -56,6 +56,8 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings)
         var freed = new List<(string File, long Bytes)>();
         foreach (var file in files) freed.Add((file, await SqliteSpace.Free(file, cancellationToken)));
         var parts = freed.Where(f => f.Bytes > 0).Select(f => $"{Path.GetFileName(f.File)} {f.Bytes}").ToList();
-        return parts.Count == 0 ? $"nothing to free in {files.Count} files" : $"freed {freed.Sum(f => f.Bytes)} bytes: {string.Join(", ", parts)}";
+        return parts.Count == 0
+            ? $"nothing to free in {files.Count} files"
+            : $"freed {freed.Sum(f => f.Bytes)} bytes: {string.Join(", ", parts)}";
     }
 }

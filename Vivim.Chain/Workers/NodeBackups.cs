@@ -12,7 +12,8 @@ namespace Vivim.Chain.Workers;
 /// <summary>What of a node goes into its backups.</summary>
 /// <param name="Journals">Paths of the journals, by their names in a backup; none where they are in the database of the cluster.</param>
 /// <param name="NotIncluded">What does not; a sentence for people.</param>
-internal sealed record BackupSource(string Genesis, string Chain, string State, IReadOnlyDictionary<string, string> Journals, string NotIncluded)
+internal sealed record BackupSource(
+    string Genesis, string Chain, string State, IReadOnlyDictionary<string, string> Journals, string NotIncluded)
 {
     private static readonly string[] Groups = ["pool", "consensus"];
 
@@ -35,7 +36,8 @@ internal sealed record BackupSource(string Genesis, string Chain, string State, 
 /// <summary>
 /// Makes the backups of a running node. What of it belongs together is taken at one moment; the node goes on meanwhile.
 /// </summary>
-internal sealed class NodeBackups(BackupSettings settings, BackupSource source, string node, Network network, IActorRef ledger, TimeProvider clock)
+internal sealed class NodeBackups(
+    BackupSettings settings, BackupSource source, string node, Network network, IActorRef ledger, TimeProvider clock)
 {
     private readonly long since = clock.GetTimestamp();
 

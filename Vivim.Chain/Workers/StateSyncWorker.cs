@@ -26,7 +26,11 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {
         var status = await Read(cancellationToken);
-        return string.Join("; ", [Got(status), Offers(status), .. Problems(status), .. status.Refused.Select(refused => $"refused {refused.Peer}: {refused.Reason}")]);
+        return string.Join("; ",
+        [
+            Got(status), Offers(status), .. Problems(status),
+            .. status.Refused.Select(refused => $"refused {refused.Peer}: {refused.Reason}"),
+        ]);
     }
 
     public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
@@ -34,7 +38,8 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
         var status = await Read(cancellationToken);
         if (status.Problem is { } problem) return new WorkerHealth(HealthStatus.Degraded, problem);
         // One interval passes until the next, the other is for making it.
-        if (status.EveryHeights > 0 && status.Behind > 2 * status.EveryHeights) return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights}");
+        if (status.EveryHeights > 0 && status.Behind > 2 * status.EveryHeights)
+            return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights}");
         return new WorkerHealth(HealthStatus.Healthy, $"{Offers(status)}; {Got(status)}");
     }
 
@@ -42,7 +47,9 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
 
     private static string Got(StateSyncStatus status)
     {
-        var refused = status.Refused.Count == 0 ? "" : $", {status.Refused.Count} peers refused: {string.Join(", ", status.Refused.Select(r => r.Peer))}";
+        var refused = status.Refused.Count == 0
+            ? ""
+            : $", {status.Refused.Count} peers refused: {string.Join(", ", status.Refused.Select(r => r.Peer))}";
         return status.Result is { } result
             ? $"came up from height {result.Height} in {result.Took.TotalSeconds:F1} s: {result.Chunks} chunks, {result.Reused} of them from before, {result.Bytes} bytes received{refused}"
             : $"came up by blocks: {status.Ended ?? "not yet"}{refused}";
@@ -53,5 +60,6 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
         : status.Newest is not { } newest ? $"offers none yet: the first is made at a multiple of {status.EveryHeights}"
         : $"offers height {newest.Height} ({newest.Chunks} chunks, {newest.Bytes} bytes), {status.Behind} heights ago; served {status.ChunksServed} chunks, {status.BytesServed} bytes";
 
-    private Task<StateSyncStatus> Read(CancellationToken cancellationToken) => stateSync.Ask<StateSyncStatus>(new ReadStateSync(), AnswerLimit, cancellationToken);
+    private Task<StateSyncStatus> Read(CancellationToken cancellationToken) =>
+        stateSync.Ask<StateSyncStatus>(new ReadStateSync(), AnswerLimit, cancellationToken);
 }

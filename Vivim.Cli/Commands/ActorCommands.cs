@@ -10,11 +10,17 @@ internal static class ActorCommands
     public static Command Actor(CommandRunner vivim)
     {
         var depth = new Option<uint>("-d", "--depth") { Description = "Levels below the start; 0 for all", HelpName = "DEPTH" };
-        var start = new Option<string?>("-s", "--start") { Description = "The path to start at, e.g. /user; the root where it is left out", HelpName = "PATH" };
+        var start = new Option<string?>("-s", "--start")
+        {
+            Description = "The path to start at, e.g. /user; the root where it is left out",
+            HelpName = "PATH",
+        };
         var hierarchy = ClusterCommands.Operate(vivim, "hierarchy", "List the paths of the node's actors", async (operation, context, cancellationToken) =>
         {
-            var answer = await operation.GetActorHierarchyAsync(context.Arguments.GetValue(depth), context.Arguments.GetValue(start) ?? "", cancellationToken);
-            context.Terminal.ShowLines(new { paths = answer.Paths.ToArray(), cut = answer.Cut }, [.. answer.Paths.Select(path => (PrintableLine)$"{path}")]);
+            var answer = await operation.GetActorHierarchyAsync(
+                context.Arguments.GetValue(depth), context.Arguments.GetValue(start) ?? "", cancellationToken);
+            context.Terminal.ShowLines(
+                new { paths = answer.Paths.ToArray(), cut = answer.Cut }, [.. answer.Paths.Select(path => (PrintableLine)$"{path}")]);
             if (answer.Cut) context.Terminal.Remark($"There are more: the node tells {answer.Paths.Count}. Give -s or -d.");
         });
         hierarchy.Options.Add(depth);
@@ -24,7 +30,12 @@ internal static class ActorCommands
 
     public static Command ClusterSharding(CommandRunner vivim)
     {
-        var type = new Option<string>("-r", "--region") { Description = "The type of the shard region: pool, block-makers, validators, workers", HelpName = "TYPE", Required = true };
+        var type = new Option<string>("-r", "--region")
+        {
+            Description = "The type of the shard region: pool, block-makers, validators, workers",
+            HelpName = "TYPE",
+            Required = true,
+        };
         var stats = ClusterCommands.Operate(vivim, "region-stats", "Show where the shards of a type are, and how many entities each has", async (operation, context, cancellationToken) =>
             Show(context.Terminal, await operation.GetRegionStatsAsync(context.Arguments.GetRequiredValue(type), cancellationToken)));
         stats.Options.Add(type);
@@ -39,7 +50,8 @@ internal static class ActorCommands
 
     private static void Show(Terminal terminal, RegionStatsResponse answer)
     {
-        if (answer.Nodes.Count == 0) terminal.Remark($"No answer: the shard coordinator or one of the nodes has not said in time what it has. Try again.");
+        if (answer.Nodes.Count == 0)
+            terminal.Remark($"No answer: the shard coordinator or one of the nodes has not said in time what it has. Try again.");
         terminal.Show(
             new
             {

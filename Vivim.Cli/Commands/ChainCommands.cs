@@ -44,9 +44,16 @@ internal static class ChainCommands
         };
         context.Terminal.Show(
             view,
-            ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"), ("health", Health(status)), ("chain", status.ChainId), ("genesis", status.GenesisHash),
-            ("height", $"{status.Height} ({Time(status.BlockTimeMs)}){CatchUp(status)}"), ("clock", Clock(status)), ("block", status.BlockId), ("state root", status.StateRoot),
-            ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"), ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
+            ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"),
+            ("health", Health(status)),
+            ("chain", status.ChainId),
+            ("genesis", status.GenesisHash),
+            ("height", $"{status.Height} ({Time(status.BlockTimeMs)}){CatchUp(status)}"),
+            ("clock", Clock(status)),
+            ("block", status.BlockId),
+            ("state root", status.StateRoot),
+            ("certified", $"{status.CertifiedStateRoot} at {status.CertifiedHeight}"),
+            ("pool", $"{status.PoolPending} waiting{(status.PoolSilent > 0 ? $", {status.PoolSilent} partitions silent" : "")}"),
             ("rules",
                 $"version {status.RulesVersion}{(status.NextRulesHeight > 0 ? $", the next from height {status.NextRulesHeight}" : "")}"),
             ("validators", status.Validators), ("state", $"{status.StateKeys} keys"), ("oldest height", status.OldestHeight));
@@ -55,7 +62,9 @@ internal static class ChainCommands
 
     /// <summary>Said only where clocks differ by more than they should.</summary>
     private static string? Clock(V1.GetStatusResponse status) =>
-        status.TimeAheadMs < MostClocksDifferMs ? null : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; blocks go on, and it catches up in that time if it is right";
+        status.TimeAheadMs < MostClocksDifferMs
+            ? null
+            : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; blocks go on, and it catches up in that time if it is right";
 
     private static string Health(V1.GetStatusResponse status) =>
         status.Problems.Count == 0 ? "ready" : $"not ready: {string.Join("; ", status.Problems)}";
@@ -75,13 +84,27 @@ internal static class ChainCommands
         {
             var wanted = context.Arguments.GetValue(id);
             var answer = await context.Client.GetTransactionAsync(wanted, cancellationToken);
-            if (answer.State == V1.TransactionState.Unknown) throw new CommandFailedException("TRANSACTION_UNKNOWN", $"the node does not know transaction {wanted}; check the id and the chain");
+            if (answer.State == V1.TransactionState.Unknown)
+                throw new CommandFailedException(
+                    "TRANSACTION_UNKNOWN", $"the node does not know transaction {wanted}; check the id and the chain");
             var state = UpperSnakeCase.Of(answer.State.ToString());
             var receipt = answer.Receipt;
             var dropped = answer.Dropped;
             context.Terminal.Show(
-                new { id = wanted.ToString(), state, receipt = receipt is null ? null : View(receipt), dropped = dropped is null ? null : new { reason = dropped.Reason, message = dropped.Message } },
-                ("transaction", wanted), ("state", state), ("dropped", dropped is null ? null : $"{dropped.Reason}: {dropped.Message}"), ("result", receipt?.Code), ("block", receipt?.Height), ("index", receipt?.Index), ("events", receipt?.EventCount));
+                new
+                {
+                    id = wanted.ToString(),
+                    state,
+                    receipt = receipt is null ? null : View(receipt),
+                    dropped = dropped is null ? null : new { reason = dropped.Reason, message = dropped.Message },
+                },
+                ("transaction", wanted),
+                ("state", state),
+                ("dropped", dropped is null ? null : $"{dropped.Reason}: {dropped.Message}"),
+                ("result", receipt?.Code),
+                ("block", receipt?.Height),
+                ("index", receipt?.Index),
+                ("events", receipt?.EventCount));
             return ExitCodes.Success;
         });
         return new Command("tx", "Transactions") { show };
@@ -135,14 +158,35 @@ internal static class ChainCommands
         var results = string.Join(", ", receipts.CountBy(r => r.CodeName).Select(c => $"{c.Value} {c.Key}"));
         terminal.Show(
             view,
-            ("height", header.Height), ("block", block.Id), ("time", Time(header.TimeMs)), ("round", certificate.Round), ("proposer", proposer), ("parent", header.Parent),
-            ("parent's state root", header.StateRoot), ("transactions", $"{block.Transactions.Count} in {answer.Block.Length} bytes"), ("results", results),
+            ("height", header.Height),
+            ("block", block.Id),
+            ("time", Time(header.TimeMs)),
+            ("round", certificate.Round),
+            ("proposer", proposer),
+            ("parent", header.Parent),
+            ("parent's state root", header.StateRoot),
+            ("transactions", $"{block.Transactions.Count} in {answer.Block.Length} bytes"),
+            ("results", results),
             ("signatures", certificate.Signatures.Count));
     }
 
-    private static object View(Protocol.Transactions.Receipt receipt) => new { transactionId = receipt.TransactionId.ToString(), height = receipt.Height, index = receipt.Index, code = receipt.CodeName, eventCount = receipt.EventCount };
+    private static object View(Protocol.Transactions.Receipt receipt) => new
+    {
+        transactionId = receipt.TransactionId.ToString(),
+        height = receipt.Height,
+        index = receipt.Index,
+        code = receipt.CodeName,
+        eventCount = receipt.EventCount,
+    };
 
-    private static object View(V1.Receipt receipt) => new { transactionId = receipt.TransactionId, height = receipt.Height, index = receipt.Index, code = receipt.Code, eventCount = receipt.EventCount };
+    private static object View(V1.Receipt receipt) => new
+    {
+        transactionId = receipt.TransactionId,
+        height = receipt.Height,
+        index = receipt.Index,
+        code = receipt.Code,
+        eventCount = receipt.EventCount,
+    };
 
     private static string Time(long milliseconds) => $"{DateTimeOffset.FromUnixTimeMilliseconds(milliseconds):yyyy-MM-dd HH:mm:ss} UTC";
 }

@@ -22,14 +22,16 @@ internal static class ChainVerifyCommand
             var file = context.Arguments.GetValue(trusted);
             var genesis = await GenesisCommand.TrustedOrNodesAsync(context, file, cancellationToken);
             var clock = System.Diagnostics.Stopwatch.StartNew();
-            var verified = await ProgressBars.RunAsync(context.Terminal, report => VerifyAsync(context, genesis, report, cancellationToken));
+            var verified = await ProgressBars.RunAsync(context.Terminal, report =>
+                VerifyAsync(context, genesis, report, cancellationToken));
             return Show(context.Terminal, genesis, file is null ? "node" : "file", verified, Math.Round(clock.Elapsed.TotalSeconds, 3));
         });
         return new Command("chain", "The whole chain") { verify };
     }
 
     /// <summary>Verifies up to a height whose state root the node states too.</summary>
-    private static async Task<Verified> VerifyAsync(CommandContext context, GenesisFile genesis, LoadProgress report, CancellationToken cancellationToken)
+    private static async Task<Verified> VerifyAsync(
+        CommandContext context, GenesisFile genesis, LoadProgress report, CancellationToken cancellationToken)
     {
         var verifier = new ChainVerifier(genesis);
         long transactions = 0;
@@ -38,7 +40,8 @@ internal static class ChainVerifyCommand
         while (true)
         {
             if (status.Height == verifier.Height) return new Verified(verifier, transactions, status.StateRoot);
-            if (status.CertifiedHeight == verifier.Height && verifier.Height > 0) return new Verified(verifier, transactions, status.CertifiedStateRoot);
+            if (status.CertifiedHeight == verifier.Height && verifier.Height > 0)
+                return new Verified(verifier, transactions, status.CertifiedStateRoot);
             await foreach (var answer in context.Client.BlocksAsync(verifier.Height + 1, watch: false, cancellationToken))
             {
                 transactions += Add(verifier, answer);
@@ -97,10 +100,19 @@ internal static class ChainVerifyCommand
         };
         terminal.Show(
             view,
-            ("chain", genesis.ChainId), ("genesis", $"{genesis.Hash} (from the {genesisFrom})"), ("height", chain.Height), ("block", chain.BlockId), ("state root", chain.StateRoot),
-            ("node's root", $"{verified.NodeStateRoot} ({(matches ? "the same" : "NOT the same")})"), ("transactions", verified.Transactions), ("state", $"{chain.KeyCount} keys"), ("seconds", seconds));
+            ("chain", genesis.ChainId),
+            ("genesis", $"{genesis.Hash} (from the {genesisFrom})"),
+            ("height", chain.Height),
+            ("block", chain.BlockId),
+            ("state root", chain.StateRoot),
+            ("node's root", $"{verified.NodeStateRoot} ({(matches ? "the same" : "NOT the same")})"),
+            ("transactions", verified.Transactions),
+            ("state", $"{chain.KeyCount} keys"),
+            ("seconds", seconds));
         if (matches) return ExitCodes.Success;
-        terminal.Fail("STATE_ROOT_DIFFERS", $"the blocks give state root {chain.StateRoot} at height {chain.Height}, the node says {verified.NodeStateRoot}; do not trust this node");
+        terminal.Fail(
+            "STATE_ROOT_DIFFERS",
+            $"the blocks give state root {chain.StateRoot} at height {chain.Height}, the node says {verified.NodeStateRoot}; do not trust this node");
         return ExitCodes.Failure;
     }
 }

@@ -13,9 +13,15 @@ internal static class ClusterCommands
 {
     public static Command Build(CommandRunner vivim) => new("cluster", "The members of a cluster, for its operators")
     {
-        Operate(vivim, "show", "List the members", async (operation, context, cancellationToken) => Show(context.Terminal, await operation.ShowAsync(cancellationToken))),
-        Operate(vivim, "status", "Show how the node sees itself and the others", async (operation, context, cancellationToken) => ShowStatus(context.Terminal, await operation.GetStatusAsync(cancellationToken))),
-        Operate(vivim, "leader", "Show who leads", async (operation, context, cancellationToken) => ShowLeader(context.Terminal, await operation.GetLeaderAsync(cancellationToken))),
+        Operate(
+            vivim,
+            "show",
+            "List the members",
+            async (operation, context, cancellationToken) => Show(context.Terminal, await operation.ShowAsync(cancellationToken))),
+        Operate(vivim, "status", "Show how the node sees itself and the others", async (operation, context, cancellationToken) =>
+            ShowStatus(context.Terminal, await operation.GetStatusAsync(cancellationToken))),
+        Operate(vivim, "leader", "Show who leads", async (operation, context, cancellationToken) =>
+            ShowLeader(context.Terminal, await operation.GetLeaderAsync(cancellationToken))),
         Leave(vivim),
         Down(vivim),
         Operate(vivim, "down-unreachable", "Declare dead whoever cannot be reached", async (operation, context, cancellationToken) =>
@@ -51,7 +57,8 @@ internal static class ClusterCommands
         var leave = Operate(vivim, "leave", "Make a member leave in order, and wait until it is gone", async (operation, context, cancellationToken) =>
         {
             var departure = new Departure(operation, context.Terminal);
-            var member = await departure.WaitAsync((await operation.LeaveAsync(context.Arguments.GetRequiredValue(address), cancellationToken)).Member, cancellationToken);
+            var member = await departure.WaitAsync(
+                (await operation.LeaveAsync(context.Arguments.GetRequiredValue(address), cancellationToken)).Member, cancellationToken);
             ShowMember(context.Terminal, member);
         });
         leave.Arguments.Add(address);
@@ -64,7 +71,8 @@ internal static class ClusterCommands
         var force = new Option<bool>("--force") { Description = "Even a member that is up and can be reached" };
         var down = Operate(vivim, "down", "Declare a member dead, so that others take over what it ran", async (operation, context, cancellationToken) =>
         {
-            var answer = await operation.DownAsync(context.Arguments.GetRequiredValue(address), context.Arguments.GetValue(force), cancellationToken);
+            var answer = await operation.DownAsync(
+                context.Arguments.GetRequiredValue(address), context.Arguments.GetValue(force), cancellationToken);
             ShowMember(context.Terminal, answer.Member);
         });
         down.Arguments.Add(address);
@@ -72,10 +80,12 @@ internal static class ClusterCommands
         return down;
     }
 
-    private static Argument<string> Address() => new("ADDRESS") { Description = "The member, as 'vivim cluster show' prints it: akka.tcp://vivim@host:4053" };
+    private static Argument<string> Address() =>
+        new("ADDRESS") { Description = "The member, as 'vivim cluster show' prints it: akka.tcp://vivim@host:4053" };
 
     private static void Show(Terminal terminal, V1.ClusterShowResponse answer) => terminal.ShowLines(
-        new { members = answer.Members.Select(View).ToList(), leader = Name(answer.Leader) }, [.. answer.Members.Select(Line), Count(answer.Members.Count)]);
+        new { members = answer.Members.Select(View).ToList(), leader = Name(answer.Leader) },
+        [.. answer.Members.Select(Line), Count(answer.Members.Count)]);
 
     private static void ShowStatus(Terminal terminal, V1.ClusterStatusResponse answer)
     {
@@ -89,13 +99,20 @@ internal static class ClusterCommands
                 unreachable = answer.Unreachable.ToArray(),
                 upTimeSeconds = Math.Round(upTime.TotalSeconds, 3),
             },
-            ("address", answer.Self.Address), ("roles", string.Join(", ", answer.Self.Roles)), ("status", StatusOf(answer.Self)), ("version", answer.Self.AppVersion),
-            ("leader", answer.Leader), ("members", answer.Members), ("unreachable", answer.Unreachable.Count == 0 ? "none" : string.Join(", ", answer.Unreachable)),
+            ("address", answer.Self.Address),
+            ("roles", string.Join(", ", answer.Self.Roles)),
+            ("status", StatusOf(answer.Self)),
+            ("version", answer.Self.AppVersion),
+            ("leader", answer.Leader),
+            ("members", answer.Members),
+            ("unreachable", answer.Unreachable.Count == 0 ? "none" : string.Join(", ", answer.Unreachable)),
             ("up for", $"{upTime:d\\.hh\\:mm\\:ss}"));
     }
 
     private static void ShowLeader(Terminal terminal, V1.ClusterLeaderResponse answer) =>
-        terminal.ShowLine(new { leader = Name(answer.Leader), isSelf = answer.IsSelf }, $"{Name(answer.Leader) ?? "none: the members do not agree on who is there"}");
+        terminal.ShowLine(
+            new { leader = Name(answer.Leader), isSelf = answer.IsSelf },
+            $"{Name(answer.Leader) ?? "none: the members do not agree on who is there"}");
 
     private static void ShowMember(Terminal terminal, V1.Member member) => terminal.ShowLine(View(member), Line(member));
 

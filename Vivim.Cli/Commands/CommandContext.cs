@@ -50,7 +50,8 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
-    public SigningKey OpenKey() => KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
+    public SigningKey OpenKey() =>
+        KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
 
     /// <summary>
     /// Reads the operator's key: the one that --key names, else the file of VIVIM_OPERATOR_KEY, else the one of VIVIM_KEY, else the one named

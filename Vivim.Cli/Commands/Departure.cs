@@ -31,7 +31,9 @@ internal sealed class Departure(ClusterOperator operation, Terminal terminal)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new CommandFailedException("STILL_LEAVING", $"{leaving.Address} has not left within {Limit.TotalSeconds} s: look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Address}");
+            throw new CommandFailedException(
+                "STILL_LEAVING",
+                $"{leaving.Address} has not left within {Limit.TotalSeconds} s: look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Address}");
         }
     }
 

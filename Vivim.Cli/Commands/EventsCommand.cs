@@ -33,7 +33,11 @@ internal static class EventsCommand
         };
         var watch = new Option<bool>("--watch", "--follow") { Description = "Go on with new events" };
         var authors = new Option<string[]>("--author") { Description = "Only events of this person; may be repeated", HelpName = "WHO" };
-        var types = new Option<string[]>("--type") { Description = $"Only events of this type: {string.Join(", ", TypeNames)}; may be repeated", HelpName = "TYPE" };
+        var types = new Option<string[]>("--type")
+        {
+            Description = $"Only events of this type: {string.Join(", ", TypeNames)}; may be repeated",
+            HelpName = "TYPE",
+        };
         types.Validators.Add(static result =>
         {
             foreach (var unknown in result.Tokens.Select(t => t.Value).Except(TypeNames, StringComparer.Ordinal))

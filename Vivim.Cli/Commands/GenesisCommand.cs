@@ -32,7 +32,8 @@ internal static class GenesisCommand
     }
 
     /// <summary>The option that names the genesis to verify against.</summary>
-    public static Option<FileInfo?> Trusted() => new("--genesis") { Description = "The genesis file to trust (save one with: vivim genesis show -o FILE)", HelpName = "FILE" };
+    public static Option<FileInfo?> Trusted() =>
+        new("--genesis") { Description = "The genesis file to trust (save one with: vivim genesis show -o FILE)", HelpName = "FILE" };
 
     /// <summary>The genesis of a file, else the node's, saying so.</summary>
     /// <exception cref="CommandFailedException">The file cannot be read, or is not a genesis.</exception>

@@ -9,7 +9,11 @@ internal static class GlobalOptions
 {
     private const string DefaultKey = "default";
 
-    public static readonly Option<bool> Json = new("--json") { Description = "Print JSON: one object, or one a line for streams", Recursive = true };
+    public static readonly Option<bool> Json = new("--json")
+    {
+        Description = "Print JSON: one object, or one a line for streams",
+        Recursive = true,
+    };
 
     public static readonly Option<Uri> Node = new("--node")
     {
@@ -34,11 +38,14 @@ internal static class GlobalOptions
     private static Uri? ParseNode(ArgumentResult result) => ParseNode(result.Tokens[0].Value, result);
 
     private static Uri NodeOfEnvironment(ArgumentResult result) =>
-        Environment.GetEnvironmentVariable("VIVIM_NODE") is { Length: > 0 } text ? ParseNode(text, result) ?? VivimClient.DefaultNode : VivimClient.DefaultNode;
+        Environment.GetEnvironmentVariable("VIVIM_NODE") is { Length: > 0 } text
+            ? ParseNode(text, result) ?? VivimClient.DefaultNode
+            : VivimClient.DefaultNode;
 
     private static Uri? ParseNode(string text, ArgumentResult result)
     {
-        var isAddress = Uri.TryCreate(text, UriKind.Absolute, out var uri) && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps);
+        var isAddress = Uri.TryCreate(text, UriKind.Absolute, out var uri)
+            && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps);
         if (isAddress && uri!.UserInfo.Length == 0) return uri;
         if (isAddress)
         {

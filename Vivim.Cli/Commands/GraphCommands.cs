@@ -17,17 +17,28 @@ internal static class GraphCommands
     public static Command Followers(CommandRunner vivim)
     {
         var who = IdentityCommands.Who();
-        var limit = new Option<uint>("--limit") { Description = $"Followers a page, 1 to {LargestPage}", HelpName = "N", DefaultValueFactory = static _ => 100 };
+        var limit = new Option<uint>("--limit")
+        {
+            Description = $"Followers a page, 1 to {LargestPage}",
+            HelpName = "N",
+            DefaultValueFactory = static _ => 100,
+        };
         limit.Validators.Add(static result =>
         {
             if (result.GetValueOrDefault<uint>() is 0 or > LargestPage) result.AddError($"--limit must be 1 to {LargestPage}");
         });
-        var page = new Option<string>("--page") { Description = "The next page, as the last one named it", HelpName = "TOKEN", DefaultValueFactory = static _ => "" };
+        var page = new Option<string>("--page")
+        {
+            Description = "The next page, as the last one named it",
+            HelpName = "TOKEN",
+            DefaultValueFactory = static _ => "",
+        };
         var command = new Command("followers", "List who follows somebody") { who, limit, page };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var answer = await context.Client.ListFollowersAsync(did, context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
+            var answer = await context.Client.ListFollowersAsync(
+                did, context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
             ShowFollowers(context.Terminal, did, answer);
             return ExitCodes.Success;
         });
@@ -41,10 +52,21 @@ internal static class GraphCommands
             using var key = context.OpenKey();
             var person = context.Client.As(key);
             var followee = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var receipt = follow ? await person.FollowAsync(followee, cancellationToken) : await person.UnfollowAsync(followee, cancellationToken);
+            var receipt = follow
+                ? await person.FollowAsync(followee, cancellationToken)
+                : await person.UnfollowAsync(followee, cancellationToken);
             context.Terminal.Show(
-                new { follower = person.Did.ToString(), followee = followee.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
-                ("follower", person.Did), (follow ? "follows" : "no longer follows", followee), ("height", receipt.Height), ("transaction", receipt.TransactionId));
+                new
+                {
+                    follower = person.Did.ToString(),
+                    followee = followee.ToString(),
+                    height = receipt.Height,
+                    transactionId = receipt.TransactionId,
+                },
+                ("follower", person.Did),
+                (follow ? "follows" : "no longer follows", followee),
+                ("height", receipt.Height),
+                ("transaction", receipt.TransactionId));
             return ExitCodes.Success;
         });
     }
@@ -61,7 +83,8 @@ internal static class GraphCommands
         };
         terminal.Show(view, text =>
         {
-            if (page.Followers.Count > 0) text.Table(["follower", "since"], page.Followers.Select(follower => (string[])[follower.Did, follower.Since]));
+            if (page.Followers.Count > 0)
+                text.Table(["follower", "since"], page.Followers.Select(follower => (string[])[follower.Did, follower.Since]));
             text.Line($"{page.Total} in all");
             if (view.nextPage is not null) text.Line($"more: --page {view.nextPage}");
         });

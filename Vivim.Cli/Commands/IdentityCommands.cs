@@ -49,7 +49,13 @@ internal static class IdentityCommands
         var person = context.Client.As(key);
         var receipt = await person.RegisterAsync(cancellationToken);
         context.Terminal.Show(
-            new { did = person.Did.ToString(), keyDid = person.KeyDid.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
+            new
+            {
+                did = person.Did.ToString(),
+                keyDid = person.KeyDid.ToString(),
+                height = receipt.Height,
+                transactionId = receipt.TransactionId,
+            },
             ("did", person.Did), ("key", person.KeyDid), ("height", receipt.Height), ("transaction", receipt.TransactionId));
         return ExitCodes.Success;
     }
@@ -58,7 +64,9 @@ internal static class IdentityCommands
     {
         var did = context.People.Find(who);
         var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
-        if (!identity.Found) throw new CommandFailedException("NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
+        if (!identity.Found)
+            throw new CommandFailedException(
+                "NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
         var account = await context.Client.GetAccountAsync(Did.Parse(identity.Did), cancellationToken);
         context.Terminal.Show(
             new
@@ -75,7 +83,9 @@ internal static class IdentityCommands
                 height = account.Height,
             },
             ("did", identity.Did), ("signing key", identity.SigningKey), ("rotation keys", identity.RotationKeys),
-            ("registered at", identity.RegistrationHeight), ("nonce", account.Nonce), ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewalHeight}"),
+            ("registered at", identity.RegistrationHeight),
+            ("nonce", account.Nonce),
+            ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewalHeight}"),
             ("followers", account.Followers), ("following", account.Following));
         return ExitCodes.Success;
     }

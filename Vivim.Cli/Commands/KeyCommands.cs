@@ -22,7 +22,11 @@ internal static class KeyCommands
             return Task.FromResult(ExitCodes.Success);
         });
 
-        var shownName = new Argument<string?>("NAME") { Description = "The key's name; without it, the one --key names", Arity = ArgumentArity.ZeroOrOne };
+        var shownName = new Argument<string?>("NAME")
+        {
+            Description = "The key's name; without it, the one --key names",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var show = new Command("show", "Show a key's DIDs") { shownName };
         vivim.Run(show, (context, _) =>
         {
@@ -42,7 +46,8 @@ internal static class KeyCommands
     private static void Show(CommandContext context, string name)
     {
         var view = View(context, name);
-        context.Terminal.Show(view, ("name", view.Name), ("did", view.Did), ("key", view.KeyDid), ("file", Path.Combine(context.Keys.Folder, name)));
+        context.Terminal.Show(
+            view, ("name", view.Name), ("did", view.Did), ("key", view.KeyDid), ("file", Path.Combine(context.Keys.Folder, name)));
     }
 
     private static void List(CommandContext context)

@@ -13,7 +13,11 @@ internal static class LoadCommand
 
     public static Command Build(CommandRunner vivim)
     {
-        var file = new Argument<FileInfo?>("FILE") { Description = "An edge list: each line 'a b' is one follow, a follows b", Arity = ArgumentArity.ZeroOrOne };
+        var file = new Argument<FileInfo?>("FILE")
+        {
+            Description = "An edge list: each line 'a b' is one follow, a follows b",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var generate = new Option<SmallWorldGraph?>("--generate")
         {
             Description = "Make a small-world graph instead: people=4039,edges=88234,seed=1",
@@ -31,10 +35,14 @@ internal static class LoadCommand
                 }
             },
         };
-        var graph = new Command("graph", "Load a graph; run it again to go on after an interruption. The people's keys are derived from the graph, so they are for trying things out only.") { file, generate };
+        var graph = new Command("graph", "Load a graph; run it again to go on after an interruption. The people's keys are derived from the graph, so they are for trying things out only.")
+        {
+            file, generate,
+        };
         graph.Validators.Add(result =>
         {
-            if (result.GetResult(file)?.Tokens.Count > 0 == (result.GetResult(generate) is not null)) result.AddError("Name a graph FILE or --generate NUMBERS, one of the two");
+            if (result.GetResult(file)?.Tokens.Count > 0 == (result.GetResult(generate) is not null))
+                result.AddError("Name a graph FILE or --generate NUMBERS, one of the two");
         });
         vivim.Run(graph, async (context, cancellationToken) =>
         {
@@ -53,7 +61,8 @@ internal static class LoadCommand
         }
         catch (FileNotFoundException e)
         {
-            throw new CommandFailedException("FILE_NOT_FOUND", $"there is no file {file}; name an edge list, or use --generate people=4039,edges=88234,seed=1", e);
+            throw new CommandFailedException(
+                "FILE_NOT_FOUND", $"there is no file {file}; name an edge list, or use --generate people=4039,edges=88234,seed=1", e);
         }
         catch (InvalidDataException e)
         {
@@ -69,10 +78,20 @@ internal static class LoadCommand
         var result = await ProgressBars.RunAsync(context.Terminal, report => load.RunAsync(report, cancellationToken));
         context.Terminal.Show(
             result,
-            ("identities", result.Identities), ("submitted", result.Submitted), ("committed", result.Committed), ("rejected", result.Rejections is { } reasons ? $"{result.Rejected}: {string.Join(", ", reasons.Select(r => $"{r.Key} {r.Value}"))}" : result.Rejected), ("lost", result.Lost),
-            ("seconds", result.Seconds), ("transactions/s", result.TxPerSecond), ("height", result.Height), ("state root", result.StateRoot));
+            ("identities", result.Identities),
+            ("submitted", result.Submitted),
+            ("committed", result.Committed),
+            ("rejected", result.Rejections is { } reasons
+                ? $"{result.Rejected}: {string.Join(", ", reasons.Select(r => $"{r.Key} {r.Value}"))}"
+                : result.Rejected),
+            ("lost", result.Lost),
+            ("seconds", result.Seconds),
+            ("transactions/s", result.TxPerSecond),
+            ("height", result.Height),
+            ("state root", result.StateRoot));
         if (result.IsComplete) return ExitCodes.Success;
-        context.Terminal.Fail("NO_PROGRESS", "the node has committed nothing for five minutes; look at its log, then run the same command again to go on");
+        context.Terminal.Fail(
+            "NO_PROGRESS", "the node has committed nothing for five minutes; look at its log, then run the same command again to go on");
         return ExitCodes.Failure;
     }
 }

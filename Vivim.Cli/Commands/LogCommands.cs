@@ -21,13 +21,38 @@ internal static class LogCommands
 
     private static Command Tail(CommandRunner vivim)
     {
-        var node = new Option<string?>("--node-name") { Description = "Only records of this node, by its name in 'vivim nodes list'; by default of all nodes", HelpName = "NAME" };
-        var level = new Option<string?>("--level") { Description = $"Only records of this level or above: {string.Join(", ", LevelNames)}", HelpName = "LEVEL" };
+        var node = new Option<string?>("--node-name")
+        {
+            Description = "Only records of this node, by its name in 'vivim nodes list'; by default of all nodes",
+            HelpName = "NAME",
+        };
+        var level = new Option<string?>("--level")
+        {
+            Description = $"Only records of this level or above: {string.Join(", ", LevelNames)}",
+            HelpName = "LEVEL",
+        };
         level.AcceptOnlyFromAmong(LevelNames);
-        var source = new Option<string?>("--source") { Description = "Only records whose source begins like this, e.g. /user/ledger or /system/sharding/pool", HelpName = "PREFIX" };
-        var correlation = new Option<string?>("--correlation") { Description = "Only records of this request, by its vivim-correlation-id", HelpName = "ID" };
-        var since = new Option<DateTimeOffset?>("--since") { Description = "Only records from then on: a time such as 2026-01-31T12:00:00Z, or how long ago: 90s, 5m, 2h", HelpName = "WHEN", CustomParser = ParseSince };
-        var count = new Option<uint?>("--last", "-n") { Description = $"So many of the newest records, at most 1,000; by default {DefaultCount}, with --since 1,000", HelpName = "N" };
+        var source = new Option<string?>("--source")
+        {
+            Description = "Only records whose source begins like this, e.g. /user/ledger or /system/sharding/pool",
+            HelpName = "PREFIX",
+        };
+        var correlation = new Option<string?>("--correlation")
+        {
+            Description = "Only records of this request, by its vivim-correlation-id",
+            HelpName = "ID",
+        };
+        var since = new Option<DateTimeOffset?>("--since")
+        {
+            Description = "Only records from then on: a time such as 2026-01-31T12:00:00Z, or how long ago: 90s, 5m, 2h",
+            HelpName = "WHEN",
+            CustomParser = ParseSince,
+        };
+        var count = new Option<uint?>("--last", "-n")
+        {
+            Description = $"So many of the newest records, at most 1,000; by default {DefaultCount}, with --since 1,000",
+            HelpName = "N",
+        };
         var watch = new Option<bool>("--watch", "--follow", "-f") { Description = "Go on with what comes, until stopped" };
         var tail = ClusterCommands.Operate(vivim, "tail", "Show the newest log records, and with --watch what comes", async (operation, context, cancellationToken) =>
         {
@@ -44,7 +69,10 @@ internal static class LogCommands
                 Watch = arguments.GetValue(watch),
             };
             await context.ShowAsync(
-                reading => operation.TailLogAsync(request, reading), item => Show(context.Terminal, item), request.Watch, cancellationToken);
+                reading => operation.TailLogAsync(request, reading),
+                item => Show(context.Terminal, item),
+                request.Watch,
+                cancellationToken);
         });
         foreach (var option in (Option[])[node, level, source, correlation, since, count, watch]) tail.Options.Add(option);
         return tail;
@@ -60,8 +88,10 @@ internal static class LogCommands
 
     private static DateTimeOffset? TimeOf(string text)
     {
-        TimeSpan? unit = text[^1..] switch { "s" => TimeSpan.FromSeconds(1), "m" => TimeSpan.FromMinutes(1), "h" => TimeSpan.FromHours(1), _ => null };
-        if (unit is { } one && uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MaxAgo)
+        TimeSpan? unit = text[^1..] switch { "s" =>
+            TimeSpan.FromSeconds(1), "m" => TimeSpan.FromMinutes(1), "h" => TimeSpan.FromHours(1), _ => null };
+        if (unit is { } one && uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && number <= MaxAgo)
             return TimeProvider.System.GetUtcNow() - (number * one);
         var isTime = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
         return isTime && time >= DateTimeOffset.UnixEpoch ? time : null;
@@ -71,7 +101,8 @@ internal static class LogCommands
     {
         if (item.Record is not { } record)
         {
-            terminal.Show(new { node = item.Node, lost = item.Lost }, text => text.Line($"", $"{item.Node} has dropped {item.Lost} records before they could be shown", $"", Color.Red));
+            terminal.Show(new { node = item.Node, lost = item.Lost }, text =>
+                text.Line($"", $"{item.Node} has dropped {item.Lost} records before they could be shown", $"", Color.Red));
             return;
         }
 
@@ -88,11 +119,16 @@ internal static class LogCommands
                 source = record.Source,
                 message = record.Message,
                 template = record.Template.Length > 0 ? record.Template : record.Message,
-                properties = record.Properties.GroupBy(property => property.Name, StringComparer.Ordinal).ToDictionary(same => same.Key, same => same.First().Value, StringComparer.Ordinal),
+                properties = record.Properties.GroupBy(property => property.Name, StringComparer.Ordinal)
+                    .ToDictionary(same => same.Key, same => same.First().Value, StringComparer.Ordinal),
                 correlationId = record.CorrelationId.Length > 0 ? record.CorrelationId : null,
                 error = record.FailureType.Length > 0 ? new { type = record.FailureType, message = record.FailureMessage } : null,
             },
-            text => text.Line($"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ", $"{level,-7}", $" {record.Source} {record.Message}{failure}", ColorOf(record.Level)));
+            text => text.Line(
+                $"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ",
+                $"{level,-7}",
+                $" {record.Source} {record.Message}{failure}",
+                ColorOf(record.Level)));
     }
 
     private static Color ColorOf(LogLevel level) => level switch

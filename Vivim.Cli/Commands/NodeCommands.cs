@@ -24,11 +24,13 @@ internal static class NodeCommands
                 height = node.HasHeight ? node.Height : (ulong?)null,
             }).ToList(),
         },
-        text => text.Table(["name", "address", "roles", "status", "reachable", "version", "height", "validators"], answer.Nodes.Select(Row)));
+        text =>
+            text.Table(["name", "address", "roles", "status", "reachable", "version", "height", "validators"], answer.Nodes.Select(Row)));
 
     private static object[] Row(ClusterNode node) =>
     [
-        node.Name, node.Member.Address, string.Join(", ", node.Member.Roles), ClusterCommands.StatusOf(node.Member), node.Member.Unreachable ? "no" : "yes", node.Member.AppVersion,
+        node.Name, node.Member.Address, string.Join(", ", node.Member.Roles), ClusterCommands.StatusOf(node.Member),
+        node.Member.Unreachable ? "no" : "yes", node.Member.AppVersion,
         node.HasHeight ? $"{node.Height}" : "", node.Answered ? node.Validators : "no answer",
     ];
 }

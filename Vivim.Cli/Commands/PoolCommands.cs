@@ -20,7 +20,11 @@ internal static class PoolCommands
 
     private static Command Senders(CommandRunner vivim)
     {
-        var limit = new Option<int>("--limit", "-n") { Description = "Senders to list, those with the most places", DefaultValueFactory = _ => 50 };
+        var limit = new Option<int>("--limit", "-n")
+        {
+            Description = "Senders to list, those with the most places",
+            DefaultValueFactory = _ => 50,
+        };
         limit.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() < 1) result.AddError("--limit is at least 1");
@@ -33,7 +37,8 @@ internal static class PoolCommands
             var page = new V1.ListSendersResponse();
             do
             {
-                page = await operation.ListSendersAsync((uint)Math.Min(wanted - senders.Count, LargestPage), page.NextPageToken, cancellationToken);
+                page = await operation.ListSendersAsync(
+                    (uint)Math.Min(wanted - senders.Count, LargestPage), page.NextPageToken, cancellationToken);
                 senders.AddRange(page.Senders);
             }
             while (page.NextPageToken.Length > 0 && page.Senders.Count > 0 && senders.Count < wanted);
@@ -70,7 +75,10 @@ internal static class PoolCommands
     }
 
     private static object?[] Row(V1.PoolSender sender) =>
-        [sender.Did, sender.Places, sender.Transactions, sender.Parked, sender.ParkedReason, sender.Bytes, sender.NextNonce, sender.Partition];
+        [
+            sender.Did, sender.Places, sender.Transactions, sender.Parked, sender.ParkedReason, sender.Bytes, sender.NextNonce,
+            sender.Partition,
+        ];
 
     private static object View(V1.PoolSender sender) => new
     {

@@ -61,7 +61,8 @@ internal static class ProofCommands
         }
         catch (FileNotFoundException e)
         {
-            throw new CommandFailedException("FILE_NOT_FOUND", $"there is no file {file}; fetch a proof with: vivim proof follow A B -o {file}", e);
+            throw new CommandFailedException(
+                "FILE_NOT_FOUND", $"there is no file {file}; fetch a proof with: vivim proof follow A B -o {file}", e);
         }
     }
 
@@ -108,15 +109,20 @@ internal static class ProofCommands
         });
     }
 
-    private sealed record Claim(string Kind, bool Exists, string Text, string? Follower = null, string? Followee = null, string? Since = null);
+    private sealed record Claim(
+        string Kind, bool Exists, string Text, string? Follower = null, string? Followee = null, string? Since = null);
 
     private static Claim ClaimOf(ProofEntry entry) => entry switch
     {
         ProofEntry.Included { Receipt: var receipt } =>
-            new Claim("receipt", Exists: true, $"transaction {receipt.TransactionId} is in block {receipt.Height} at {receipt.Index} with the result {receipt.CodeName}"),
+            new Claim(
+                "receipt",
+                Exists: true,
+                $"transaction {receipt.TransactionId} is in block {receipt.Height} at {receipt.Index} with the result {receipt.CodeName}"),
         ProofEntry.State { Proof: var proof } when StateKey.IsEdge(proof.Key.Span) => EdgeClaim(proof),
         ProofEntry.State { Proof: StateProof.Existence existence } =>
-            new Claim("state", Exists: true, $"{StateKey.Describe(existence.Key.Span)} is {Convert.ToHexStringLower(existence.Leaf.Value.Span)}"),
+            new Claim(
+                "state", Exists: true, $"{StateKey.Describe(existence.Key.Span)} is {Convert.ToHexStringLower(existence.Leaf.Value.Span)}"),
         ProofEntry.State { Proof: var proof } => new Claim("state", Exists: false, $"there is no {StateKey.Describe(proof.Key.Span)}"),
         _ => throw new InvalidOperationException($"a proof of unknown kind {entry.GetType().Name}"),
     };
@@ -124,7 +130,8 @@ internal static class ProofCommands
     private static Claim EdgeClaim(StateProof proof)
     {
         var (follower, followee) = StateKey.ParseEdge(proof.Key.Span);
-        if (proof is not StateProof.Existence existence) return new Claim("follow", Exists: false, $"{follower} does not follow {followee}", $"{follower}", $"{followee}");
+        if (proof is not StateProof.Existence existence)
+            return new Claim("follow", Exists: false, $"{follower} does not follow {followee}", $"{follower}", $"{followee}");
         var since = EdgeRecord.FromBytes(existence.Leaf.Value.Span).Since;
         return new Claim("follow", Exists: true, $"{follower} follows {followee} since {since}", $"{follower}", $"{followee}", $"{since}");
     }

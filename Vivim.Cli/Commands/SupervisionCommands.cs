@@ -9,7 +9,10 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim supervision watch</c>: what happens to the actors, shards and members of the cluster, as it happens.</summary>
 internal static class SupervisionCommands
 {
-    private static readonly SupervisionKind[] Kinds = [.. Enum.GetValues<SupervisionKind>().Where(kind => kind != SupervisionKind.Unspecified)];
+    private static readonly SupervisionKind[] Kinds =
+    [
+        .. Enum.GetValues<SupervisionKind>().Where(kind => kind != SupervisionKind.Unspecified),
+    ];
 
     private static readonly string[] KindNames = [.. Kinds.Select(NameOf)];
 
@@ -21,33 +24,57 @@ internal static class SupervisionCommands
 
     private static Command Watch(CommandRunner vivim)
     {
-        var kinds = new Option<string[]>("--kind") { Description = $"Only events of this kind: {string.Join(", ", KindNames)}; may be repeated", HelpName = "KIND" };
+        var kinds = new Option<string[]>("--kind")
+        {
+            Description = $"Only events of this kind: {string.Join(", ", KindNames)}; may be repeated",
+            HelpName = "KIND",
+        };
         kinds.CompletionSources.Add([.. KindNames]);
         kinds.Validators.Add(static result =>
         {
             foreach (var unknown in result.Tokens.Select(t => t.Value).Except(KindNames, StringComparer.Ordinal))
                 result.AddError($"'{unknown}' is not a kind of supervision event: it is one of {string.Join(", ", KindNames)}");
         });
-        var path = new Option<string?>("--path") { Description = "Only events whose path begins like this, e.g. /system/sharding/pool", HelpName = "PATH" };
-        var node = new Option<string?>("--node-name") { Description = "Only events of this node, by its name in 'vivim nodes list'", HelpName = "NAME" };
+        var path = new Option<string?>("--path")
+        {
+            Description = "Only events whose path begins like this, e.g. /system/sharding/pool",
+            HelpName = "PATH",
+        };
+        var node = new Option<string?>("--node-name")
+        {
+            Description = "Only events of this node, by its name in 'vivim nodes list'",
+            HelpName = "NAME",
+        };
         var last = new Option<uint>("--last")
         {
             Description = "Begin with this many events from before, at most 1,000",
             HelpName = "N",
             DefaultValueFactory = _ => DefaultLast,
         };
-        var all = new Option<bool>("--all") { Description = "Also what is routine: actors that start, stop or rest, workers that come up with their node" };
+        var all = new Option<bool>("--all")
+        {
+            Description = "Also what is routine: actors that start, stop or rest, workers that come up with their node",
+        };
         var watch = ClusterCommands.Operate(vivim, "watch", "Show supervision events as they happen", async (operation, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
-            var request = new WatchSupervisionRequest { PathPrefix = arguments.GetValue(path) ?? "", Node = arguments.GetValue(node) ?? "", Last = arguments.GetValue(last) };
+            var request = new WatchSupervisionRequest
+            {
+                PathPrefix = arguments.GetValue(path) ?? "",
+                Node = arguments.GetValue(node) ?? "",
+                Last = arguments.GetValue(last),
+            };
             request.Kinds.AddRange((arguments.GetValue(kinds) ?? []).Select(name => Kinds[Array.IndexOf(KindNames, name)]));
             // Who asks for a kind gets all of it.
             request.SkipRoutine = request.Kinds.Count == 0 && !arguments.GetValue(all);
             if (request.SkipRoutine)
-                context.Terminal.Remark($"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every start and stop too.");
+                context.Terminal.Remark(
+                    $"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every start and stop too.");
             await context.ShowAsync(
-                reading => operation.WatchSupervisionAsync(request, reading), item => Show(context.Terminal, item), isEndless: true, cancellationToken);
+                reading => operation.WatchSupervisionAsync(request, reading),
+                item => Show(context.Terminal, item),
+                isEndless: true,
+                cancellationToken);
         });
         foreach (var option in (Option[])[kinds, path, node, last, all]) watch.Options.Add(option);
         return watch;
@@ -59,7 +86,8 @@ internal static class SupervisionCommands
     {
         if (item.Event is not { } e)
         {
-            terminal.Show(new { node = item.Node, address = item.Address, lost = item.Lost }, text => text.Line($"", $"{item.Node} has dropped {item.Lost} events before they could be shown", $"", Color.Red));
+            terminal.Show(new { node = item.Node, address = item.Address, lost = item.Lost }, text =>
+                text.Line($"", $"{item.Node} has dropped {item.Lost} events before they could be shown", $"", Color.Red));
             return;
         }
 
@@ -80,7 +108,8 @@ internal static class SupervisionCommands
                 cause = e.CauseType.Length > 0 ? new { type = e.CauseType, message = e.CauseMessage } : null,
                 detail = NullIfEmpty(e.Detail),
             },
-            text => text.Line($"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ", $"{NameOf(e.Kind),-14}", $" {e.Path}{cause}{detail}", ColorOf(e)));
+            text => text.Line(
+                $"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ", $"{NameOf(e.Kind),-14}", $" {e.Path}{cause}{detail}", ColorOf(e)));
     }
 
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;

@@ -16,12 +16,21 @@ internal static class ValidatorCommands
             Show(context.Terminal, await context.Client.ListValidatorsAsync(cancellationToken));
             return ExitCodes.Success;
         });
-        return new Command("validators", "The validators and their authorities") { list, Propose(vivim), Approve(vivim), ActivateRules(vivim) };
+        return new Command("validators", "The validators and their authorities")
+        {
+            list, Propose(vivim), Approve(vivim), ActivateRules(vivim),
+        };
     }
 
     private static Command Propose(CommandRunner vivim)
     {
-        var validator = new Option<Did>("--validator") { Description = "The validator's did:key", HelpName = "DID", Required = true, CustomParser = static result => ParseKey(result.Tokens[0].Value, result) };
+        var validator = new Option<Did>("--validator")
+        {
+            Description = "The validator's did:key",
+            HelpName = "DID",
+            Required = true,
+            CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
+        };
         var power = new Option<ulong>("--power") { Description = "Its voting power to be; 0 removes it", HelpName = "N", Required = true };
         return vivim.Run(new Command("propose", "Propose, with a validator's key, another voting power for a validator") { validator, power }, async (context, cancellationToken) =>
         {
@@ -30,16 +39,32 @@ internal static class ValidatorCommands
             var (subject, wanted) = (context.Arguments.GetValue(validator), context.Arguments.GetValue(power));
             var receipt = await authority.ProposeValidatorChangeAsync(subject, wanted, cancellationToken);
             context.Terminal.Show(
-                new { proposer = authority.KeyDid.ToString(), proposalId = receipt.TransactionId, validator = subject.ToString(), power = wanted, height = receipt.Height },
-                ("proposer", authority.KeyDid), ("proposal", receipt.TransactionId), ("validator", subject), ("power", wanted), ("height", receipt.Height));
-            context.Terminal.Remark($"the other validators approve it with: vivim validators approve {authority.KeyDid} {receipt.TransactionId}");
+                new
+                {
+                    proposer = authority.KeyDid.ToString(),
+                    proposalId = receipt.TransactionId,
+                    validator = subject.ToString(),
+                    power = wanted,
+                    height = receipt.Height,
+                },
+                ("proposer", authority.KeyDid),
+                ("proposal", receipt.TransactionId),
+                ("validator", subject),
+                ("power", wanted),
+                ("height", receipt.Height));
+            context.Terminal.Remark(
+                $"the other validators approve it with: vivim validators approve {authority.KeyDid} {receipt.TransactionId}");
             return ExitCodes.Success;
         });
     }
 
     private static Command Approve(CommandRunner vivim)
     {
-        var proposer = new Argument<Did>("PROPOSER") { Description = "The did:key of the authority that has proposed", CustomParser = static result => ParseKey(result.Tokens[0].Value, result) };
+        var proposer = new Argument<Did>("PROPOSER")
+        {
+            Description = "The did:key of the authority that has proposed",
+            CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
+        };
         var proposal = ChainCommands.Id("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
         return vivim.Run(new Command("approve", "Approve, with a validator's key, what another one has proposed") { proposer, proposal }, async (context, cancellationToken) =>
         {
@@ -48,7 +73,13 @@ internal static class ValidatorCommands
             var id = context.Arguments.GetValue(proposal);
             var receipt = await authority.ApproveValidatorChangeAsync(context.Arguments.GetValue(proposer), id, cancellationToken);
             context.Terminal.Show(
-                new { approver = authority.KeyDid.ToString(), proposalId = id.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
+                new
+                {
+                    approver = authority.KeyDid.ToString(),
+                    proposalId = id.ToString(),
+                    height = receipt.Height,
+                    transactionId = receipt.TransactionId,
+                },
                 ("approver", authority.KeyDid), ("proposal", id), ("height", receipt.Height), ("transaction", receipt.TransactionId));
             return ExitCodes.Success;
         });
@@ -83,7 +114,14 @@ internal static class ValidatorCommands
         var view = new
         {
             height = answer.Height,
-            validators = answer.Validators.Select(v => new { validator = v.Validator, power = v.Power, nextPower = v.NextPower, isNextProposer = v.IsNextProposer, jailedAt = v.JailHeight == 0 ? (ulong?)null : v.JailHeight }).ToList(),
+            validators = answer.Validators.Select(v => new
+            {
+                validator = v.Validator,
+                power = v.Power,
+                nextPower = v.NextPower,
+                isNextProposer = v.IsNextProposer,
+                jailedAt = v.JailHeight == 0 ? (ulong?)null : v.JailHeight,
+            }).ToList(),
             proposals = answer.Proposals.Select(p => new
             {
                 proposer = p.Proposer,
@@ -100,10 +138,15 @@ internal static class ValidatorCommands
         {
             text.Table(
                 ["validator", $"power at {answer.Height}", $"at {answer.Height + 1}", ""],
-                answer.Validators.Select(v => (string[])[v.Validator, $"{v.Power}", $"{v.NextPower}", v.IsNextProposer ? "next proposer" : v.JailHeight > 0 ? $"jailed at {v.JailHeight}" : ""]));
+                answer.Validators.Select(v => (string[])
+                [
+                    v.Validator, $"{v.Power}", $"{v.NextPower}",
+                    v.IsNextProposer ? "next proposer" : v.JailHeight > 0 ? $"jailed at {v.JailHeight}" : "",
+                ]));
             foreach (var p in answer.Proposals)
             {
-                text.Line($"{p.Proposer} proposes power {p.Power} for {p.Validator}: approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiryHeight}");
+                text.Line(
+                    $"{p.Proposer} proposes power {p.Power} for {p.Validator}: approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiryHeight}");
                 // Somebody will paste this into a shell: it holds nothing that the node has made up.
                 if (Did.TryParse(p.Proposer, out var proposer) && p.ProposalId.All(char.IsAsciiHexDigit))
                     text.Line($"  vivim validators approve {proposer} {p.ProposalId}");

@@ -16,9 +16,13 @@ internal static class WorkerCommands
 
     private static readonly Argument<string> Worker = new("WORKER") { Description = "The worker, as 'vivim workers list' prints it" };
 
-    public static Command Build(CommandRunner vivim) => new("workers", "The service workers of a cluster and their tasks, for its operators")
+    public static Command Build(
+        CommandRunner vivim) => new("workers", "The service workers of a cluster and their tasks, for its operators")
     {
-        Operate(vivim, new Command("list", "List the workers and how they are"), async (operation, context, cancellationToken) => List(context.Terminal, await operation.ListAsync(cancellationToken))),
+        Operate(
+            vivim,
+            new Command("list", "List the workers and how they are"),
+            async (operation, context, cancellationToken) => List(context.Terminal, await operation.ListAsync(cancellationToken))),
         Operate(vivim, new Command("show", "Show a worker with its limits, schedules and last changes") { Worker }, async (operation, context, cancellationToken) =>
             Show(context.Terminal, await operation.ShowAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken))),
         Operate(vivim, new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker }, async (operation, context, cancellationToken) =>
@@ -29,7 +33,8 @@ internal static class WorkerCommands
         Operate(vivim, new Command("crash", "Make a worker fail on purpose, to see what supervision and durable tasks are worth") { Worker }, async (operation, context, cancellationToken) =>
         {
             var worker = (await operation.CrashAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-            context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
+            context.Terminal.ShowLine(
+                View(worker), $"{worker.WorkerId} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
         }),
         Operate(vivim, new Command("ping", "Ask a worker over the workers' bus whether it hears") { Worker }, async (operation, context, cancellationToken) =>
         {
@@ -52,14 +57,27 @@ internal static class WorkerCommands
         });
         return Operate(vivim, new Command("scale", "Fix how many workers of a type accept tasks, or leave it to the load") { type, count }, async (operation, context, cancellationToken) =>
         {
-            var answer = await operation.ScaleAsync(context.Arguments.GetRequiredValue(type), CountOf(context.Arguments.GetRequiredValue(count))!.Value, cancellationToken);
-            var view = new { type = answer.Type, count = answer.Count, least = answer.Least, most = answer.Most, @fixed = answer.Fixed, load = answer.Load, draining = answer.Draining.ToArray() };
-            context.Terminal.ShowLine(view, $"{answer.Count} of {answer.Least} to {answer.Most} workers of type {answer.Type} accept tasks, {(answer.Fixed ? "fixed" : $"by their load, now {answer.Load:0.00}")}; {answer.Draining.Count} end what they have");
+            var answer = await operation.ScaleAsync(
+                context.Arguments.GetRequiredValue(type), CountOf(context.Arguments.GetRequiredValue(count))!.Value, cancellationToken);
+            var view = new
+            {
+                type = answer.Type,
+                count = answer.Count,
+                least = answer.Least,
+                most = answer.Most,
+                @fixed = answer.Fixed,
+                load = answer.Load,
+                draining = answer.Draining.ToArray(),
+            };
+            context.Terminal.ShowLine(
+                view,
+                $"{answer.Count} of {answer.Least} to {answer.Most} workers of type {answer.Type} accept tasks, {(answer.Fixed ? "fixed" : $"by their load, now {answer.Load:0.00}")}; {answer.Draining.Count} end what they have");
         });
     }
 
     /// <summary>0 for what the load asks; null for what is no count.</summary>
-    private static uint? CountOf(string? text) => text == Automatic ? 0 : uint.TryParse(text, CultureInfo.InvariantCulture, out var count) && count > 0 ? count : null;
+    private static uint? CountOf(string? text) =>
+        text == Automatic ? 0 : uint.TryParse(text, CultureInfo.InvariantCulture, out var count) && count > 0 ? count : null;
 
     private static Command Tasks(CommandRunner vivim)
     {
@@ -77,13 +95,16 @@ internal static class WorkerCommands
         return Operate(vivim, new Command("tasks", "List a worker's open tasks, and the last that are over") { Worker, phase, limit }, async (operation, context, cancellationToken) =>
         {
             var most = context.Arguments.GetValue(limit);
-            var wanted = context.Arguments.GetValue(phase) is { } word ? Enum.GetValues<V1.TaskPhase>().First(p => Word(p) == word) : V1.TaskPhase.Unspecified;
+            var wanted = context.Arguments.GetValue(phase) is { } word
+                ? Enum.GetValues<V1.TaskPhase>().First(p => Word(p) == word)
+                : V1.TaskPhase.Unspecified;
             var tasks = new List<V1.WorkerTask>();
             var page = new V1.ListTasksResponse();
             do
             {
                 var size = (uint)Math.Min(most - tasks.Count, LargestPage);
-                page = await operation.ListTasksAsync(context.Arguments.GetRequiredValue(Worker), wanted, page.NextPageToken, size, cancellationToken);
+                page = await operation.ListTasksAsync(
+                    context.Arguments.GetRequiredValue(Worker), wanted, page.NextPageToken, size, cancellationToken);
                 tasks.AddRange(page.Tasks);
             }
             while (page.NextPageToken.Length > 0 && page.Tasks.Count > 0 && tasks.Count < most);
@@ -91,19 +112,26 @@ internal static class WorkerCommands
                 context.Terminal.Remark($"There are more than these {tasks.Count}: give a higher --limit, or --phase.");
             context.Terminal.Show(new { tasks = tasks.Select(View).ToList() }, text => text.Table(
                 ["task", "job", "phase", "attempts", "due", "ended", "outcome"],
-                tasks.Select(task => (string[])[task.Id, task.Job, Word(task.Phase), $"{task.Attempts}", Time(task.DueAtMs), Time(task.EndedAtMs), task.Outcome])));
+                tasks.Select(task => (string[])
+                [
+                    task.Id, task.Job, Word(task.Phase), $"{task.Attempts}", Time(task.DueAtMs), Time(task.EndedAtMs), task.Outcome,
+                ])));
         });
     }
 
     private static Command Resolve(CommandRunner vivim)
     {
         var task = new Argument<string>("TASK") { Description = "The task, as 'vivim workers tasks' prints it" };
-        var decision = new Argument<string>("DECISION") { Description = "done: its effect has taken place; again: it has not, or does no harm twice" };
+        var decision = new Argument<string>("DECISION")
+        {
+            Description = "done: its effect has taken place; again: it has not, or does no harm twice",
+        };
         decision.AcceptOnlyFromAmong("done", "again");
         return Operate(vivim, new Command("resolve", "Decide about a task in doubt, or have a failed one tried again") { Worker, task, decision }, async (operation, context, cancellationToken) =>
         {
             var decided = context.Arguments.GetRequiredValue(decision) == "done" ? V1.TaskDecision.Done : V1.TaskDecision.Again;
-            var answer = await operation.ResolveTaskAsync(context.Arguments.GetRequiredValue(Worker), context.Arguments.GetRequiredValue(task), decided, cancellationToken);
+            var answer = await operation.ResolveTaskAsync(
+                context.Arguments.GetRequiredValue(Worker), context.Arguments.GetRequiredValue(task), decided, cancellationToken);
             context.Terminal.ShowLine(View(answer.Task), $"{answer.Task.Id} is {Word(answer.Task.Phase)}");
         });
     }
@@ -118,7 +146,8 @@ internal static class WorkerCommands
             ["worker", "node", "state", "health", "done", "failed", "in doubt", "waiting", "crashes", "note"],
             answer.Workers.Select(worker => worker.Answered
                 ? (string[])[
-                    worker.WorkerId, worker.Node, Word(worker.State), Word(worker.Health), $"{worker.Metrics.Done}", $"{worker.Metrics.Failed}", $"{worker.Metrics.InDoubt}", $"{worker.Metrics.Waiting}",
+                    worker.WorkerId, worker.Node, Word(worker.State), Word(worker.Health), $"{worker.Metrics.Done}",
+                    $"{worker.Metrics.Failed}", $"{worker.Metrics.InDoubt}", $"{worker.Metrics.Waiting}",
                     $"{worker.Metrics.Crashes}", worker.Note]
                 : [worker.WorkerId, "", "no answer", "", "", "", "", "", "", worker.Note])));
 
@@ -134,29 +163,52 @@ internal static class WorkerCommands
                 maxMemoryBytes = config.MaxMemoryBytes,
                 maxCpuPercent = config.MaxCpuPercent,
                 timeoutMs = config.TimeoutMs,
-                retryPolicy = new { attempts = config.Attempts, firstPauseMs = config.FirstPauseMs, longestPauseMs = config.LongestPauseMs, jitterPercent = config.JitterPercent },
+                retryPolicy = new
+                {
+                    attempts = config.Attempts,
+                    firstPauseMs = config.FirstPauseMs,
+                    longestPauseMs = config.LongestPauseMs,
+                    jitterPercent = config.JitterPercent,
+                },
                 dependencies = config.Dependencies.ToArray(),
             },
-            schedules = answer.Schedules.Select(schedule => new { name = schedule.Name, job = schedule.Job, when = schedule.When, missed = schedule.SkipsMissed ? "skip" : "run-once", nextMs = schedule.NextMs }).ToList(),
-            changes = answer.Changes.Select(change => new { from = Word(change.From), to = Word(change.To), atMs = change.AtMs, cause = change.Cause }).ToList(),
+            schedules = answer.Schedules.Select(schedule => new
+            {
+                name = schedule.Name,
+                job = schedule.Job,
+                when = schedule.When,
+                missed = schedule.SkipsMissed ? "skip" : "run-once",
+                nextMs = schedule.NextMs,
+            }).ToList(),
+            changes = answer.Changes
+                .Select(change => new { from = Word(change.From), to = Word(change.To), atMs = change.AtMs, cause = change.Cause })
+                .ToList(),
         };
         terminal.Show(view, text =>
         {
             text.Fields(Fields(worker, config));
             if (answer.Schedules.Count > 0)
-                text.Table(["schedule", "job", "when", "missed runs", "next"], answer.Schedules.Select(s => (string[])[s.Name, s.Job, s.When, s.SkipsMissed ? "skip" : "run once", Time(s.NextMs)]));
-            text.Table(["at", "from", "to", "cause"], answer.Changes.Select(c => (string[])[Time(c.AtMs), Word(c.From), Word(c.To), c.Cause]));
+                text.Table(
+                    ["schedule", "job", "when", "missed runs", "next"],
+                    answer.Schedules.Select(s => (string[])[s.Name, s.Job, s.When, s.SkipsMissed ? "skip" : "run once", Time(s.NextMs)]));
+            text.Table(
+                ["at", "from", "to", "cause"], answer.Changes.Select(c => (string[])[Time(c.AtMs), Word(c.From), Word(c.To), c.Cause]));
         });
     }
 
     private static IEnumerable<(string Name, object? Value)> Fields(V1.Worker worker, V1.WorkerConfig config) =>
     [
-        ("worker", worker.WorkerId), ("node", worker.Node), ("state", worker.Note.Length > 0 ? $"{Word(worker.State)}: {worker.Note}" : Word(worker.State)), ("since", Time(worker.SinceMs)),
-        ("incarnation", $"{worker.Incarnation}, {worker.Metrics.Crashes} after a failure"), ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
-        ("tasks", $"{worker.Metrics.Done} done, {worker.Metrics.Failed} failed, {worker.Metrics.InDoubt} in doubt, {worker.Metrics.Waiting} waiting"),
+        ("worker", worker.WorkerId), ("node", worker.Node),
+        ("state", worker.Note.Length > 0 ? $"{Word(worker.State)}: {worker.Note}" : Word(worker.State)), ("since", Time(worker.SinceMs)),
+        ("incarnation", $"{worker.Incarnation}, {worker.Metrics.Crashes} after a failure"),
+        ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
+        ("tasks",
+            $"{worker.Metrics.Done} done, {worker.Metrics.Failed} failed, {worker.Metrics.InDoubt} in doubt, {worker.Metrics.Waiting} waiting"),
         ("time", $"{Span(worker.Metrics.ProcessingMs)} at work, {Span(worker.Metrics.ThrottledMs)} held back"),
-        ("priority", $"{config.Priority}"), ("limits", $"{config.MaxCpuPercent} % of a processor, {config.MaxMemoryBytes} bytes of tasks, {Span(config.TimeoutMs)} a task"),
-        ("retry", $"{config.Attempts} attempts, {Span(config.FirstPauseMs)} to {Span(config.LongestPauseMs)} apart, less up to {config.JitterPercent} %"),
+        ("priority", $"{config.Priority}"),
+        ("limits", $"{config.MaxCpuPercent} % of a processor, {config.MaxMemoryBytes} bytes of tasks, {Span(config.TimeoutMs)} a task"),
+        ("retry",
+            $"{config.Attempts} attempts, {Span(config.FirstPauseMs)} to {Span(config.LongestPauseMs)} apart, less up to {config.JitterPercent} %"),
         ("depends on", config.Dependencies.Count == 0 ? "nothing" : string.Join(", ", config.Dependencies)),
     ];
 
@@ -201,12 +253,15 @@ internal static class WorkerCommands
 
     private static string Word(V1.WorkerState state) => state.ToString().ToLowerInvariant();
 
-    private static string Word(V1.WorkerHealth health) => health == V1.WorkerHealth.Unspecified ? "unknown" : health.ToString().ToLowerInvariant();
+    private static string Word(V1.WorkerHealth health) =>
+        health == V1.WorkerHealth.Unspecified ? "unknown" : health.ToString().ToLowerInvariant();
 
     private static string Word(V1.TaskPhase phase) => phase == V1.TaskPhase.InDoubt ? "in-doubt" : phase.ToString().ToLowerInvariant();
 
     private static string Span(ulong milliseconds) => milliseconds < 1_000 ? $"{milliseconds} ms" : $"{milliseconds / 1_000.0:0.#} s";
 
     private static string Time(ulong milliseconds) =>
-        milliseconds == 0 ? "" : DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds).ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+        milliseconds == 0
+            ? ""
+            : DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds).ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -66,17 +66,33 @@ internal sealed class DemoRun : IDisposable
         var people = new GraphPeople(SmallWorldGraph.Parse("people=250,edges=5000,seed=1").Generate());
         var (a, b, c) = (people.DidOf(0), people.DidOf(1), people.DidOf(People / 2));
         return await StepAsync("start a node", node.CommandLine, () => StartAsync(cancellationToken))
-            && await StepAsync("keep its genesis", $"vivim genesis show -o {GenesisPath}", () => ExpectAsync(["genesis", "show", "-o", GenesisPath], cancellationToken))
+            && await StepAsync(
+                "keep its genesis",
+                $"vivim genesis show -o {GenesisPath}",
+                () => ExpectAsync(["genesis", "show", "-o", GenesisPath], cancellationToken))
             && await StepAsync("load 5,000 follows, and in the middle", $"vivim {Load}", () => LoadUntilPendingAsync(cancellationToken))
             && await StepAsync("kill the node", $"kill -9 {node.ProcessId}", () => KillAsync(cancellationToken))
             && await StepAsync("start it again", node.CommandLine, () => StartAsync(cancellationToken))
             && await StepAsync("the load ends with nothing lost", "(the same load, still running)", FinishLoadAsync)
             && await StepAsync("load again: nothing is left to do", $"vivim {Load}", () => LoadAgainAsync(cancellationToken))
-            && await StepAsync("prove a follow", $"vivim proof follow {a} {b} -o {ProofPath}", () => ProveAsync(a.ToString(), b.ToString(), ProofPath, exists: true, cancellationToken))
-            && await StepAsync("verify it without the node", $"vivim proof verify {ProofPath} --genesis {GenesisPath}", () => ExpectAsync(["proof", "verify", ProofPath, "--genesis", GenesisPath], cancellationToken))
-            && await StepAsync("flip one byte: refused", $"vivim proof verify {TamperedPath} --genesis {GenesisPath}", () => TamperAsync(cancellationToken))
-            && await StepAsync("prove that somebody does not follow", $"vivim proof follow {a} {c} -o {AbsencePath}", () => ProveAsync(a.ToString(), c.ToString(), AbsencePath, exists: false, cancellationToken))
-            && await StepAsync("re-execute the whole chain", $"vivim chain verify --genesis {GenesisPath}", () => VerifyChainAsync(cancellationToken));
+            && await StepAsync(
+                "prove a follow",
+                $"vivim proof follow {a} {b} -o {ProofPath}",
+                () => ProveAsync(a.ToString(), b.ToString(), ProofPath, exists: true, cancellationToken))
+            && await StepAsync(
+                "verify it without the node",
+                $"vivim proof verify {ProofPath} --genesis {GenesisPath}",
+                () => ExpectAsync(["proof", "verify", ProofPath, "--genesis", GenesisPath], cancellationToken))
+            && await StepAsync(
+                "flip one byte: refused",
+                $"vivim proof verify {TamperedPath} --genesis {GenesisPath}",
+                () => TamperAsync(cancellationToken))
+            && await StepAsync(
+                "prove that somebody does not follow",
+                $"vivim proof follow {a} {c} -o {AbsencePath}",
+                () => ProveAsync(a.ToString(), c.ToString(), AbsencePath, exists: false, cancellationToken))
+            && await StepAsync(
+                "re-execute the whole chain", $"vivim chain verify --genesis {GenesisPath}", () => VerifyChainAsync(cancellationToken));
     }
 
     public void Dispose()
@@ -151,12 +167,15 @@ internal sealed class DemoRun : IDisposable
         var result = Succeeded(await CommandAsync(Load.Split(' '), cancellationToken)).Json;
         var (submitted, root) = (result.GetProperty("submitted").GetInt64(), result.GetProperty("stateRoot").GetString());
         if (submitted != 0) throw new CommandFailedException("NOT_IDEMPOTENT", $"{submitted} follows were submitted again");
-        return root == stateRoot ? "0 submitted, the same state root" : throw new CommandFailedException("STATE_CHANGED", $"the state root was {stateRoot} and is {root}");
+        return root == stateRoot
+            ? "0 submitted, the same state root"
+            : throw new CommandFailedException("STATE_CHANGED", $"the state root was {stateRoot} and is {root}");
     }
 
     private async Task<string> ProveAsync(string follower, string followee, string path, bool exists, CancellationToken cancellationToken)
     {
-        var proof = Succeeded(await CommandAsync(["proof", "follow", follower, followee, "-o", path, "--genesis", GenesisPath], cancellationToken)).Json;
+        var proof = Succeeded(
+            await CommandAsync(["proof", "follow", follower, followee, "-o", path, "--genesis", GenesisPath], cancellationToken)).Json;
         var claim = proof.GetProperty("claims")[0];
         return claim.GetProperty("exists").GetBoolean() == exists
             ? $"{new FileInfo(path).Length} bytes: {claim.GetProperty("text").GetString()}"

@@ -47,9 +47,15 @@ internal sealed class GatewayProcess : IDisposable
     public static string Find()
     {
         var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
-        string[] folders = [own.FullName, .. ((string[])[own.Name, "release", "debug"]).Select(c => Path.Combine(own.FullName, "..", "..", "Vivim.Gateway", c))];
+        string[] folders =
+        [
+            own.FullName,
+            .. ((string[])[own.Name, "release", "debug"]).Select(c => Path.Combine(own.FullName, "..", "..", "Vivim.Gateway", c)),
+        ];
         return folders.Select(f => Path.GetFullPath(Path.Combine(f, Assembly))).FirstOrDefault(File.Exists)
-            ?? throw new CommandFailedException("GATEWAY_NOT_FOUND", "the gateway is not built beside this program; build it with: dotnet build Vivim.Gateway, or name it with --gateway PATH");
+            ?? throw new CommandFailedException(
+                "GATEWAY_NOT_FOUND",
+                "the gateway is not built beside this program; build it with: dotnet build Vivim.Gateway, or name it with --gateway PATH");
     }
 
     /// <summary>Starts it and waits until it is ready.</summary>
@@ -65,7 +71,8 @@ internal sealed class GatewayProcess : IDisposable
         var clock = Stopwatch.StartNew();
         while (clock.Elapsed < StartTimeout)
         {
-            if (process.HasExited) throw new CommandFailedException("NODE_FAILED", $"the node ended with exit code {process.ExitCode}: {LastLines()}");
+            if (process.HasExited)
+                throw new CommandFailedException("NODE_FAILED", $"the node ended with exit code {process.ExitCode}: {LastLines()}");
             if (await IsReadyAsync(http, cancellationToken)) return;
             await Task.Delay(Poll, cancellationToken);
         }

@@ -17,7 +17,9 @@ public sealed class KeyStore(string folder)
     public static KeyStore OfUser()
     {
         var configured = Environment.GetEnvironmentVariable("XDG_CONFIG_HOME");
-        var home = string.IsNullOrEmpty(configured) ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".config") : configured;
+        var home = string.IsNullOrEmpty(configured)
+            ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".config")
+            : configured;
         return new KeyStore(Path.Combine(home, "vivim", "keys"));
     }
 
@@ -30,7 +32,8 @@ public sealed class KeyStore(string folder)
     public SigningKey Create(string name)
     {
         var path = PathOf(name);
-        if (File.Exists(path)) throw new CommandFailedException("KEY_EXISTS", $"a key named '{name}' exists already at {path}; choose another name");
+        if (File.Exists(path))
+            throw new CommandFailedException("KEY_EXISTS", $"a key named '{name}' exists already at {path}; choose another name");
         CreateFolder();
         var key = SigningKey.Generate();
         try
@@ -61,7 +64,9 @@ public sealed class KeyStore(string folder)
 
     /// <summary>All names, in order.</summary>
     public IReadOnlyList<string> Names() =>
-        Directory.Exists(Folder) ? [.. Directory.EnumerateFiles(Folder).Select(f => Path.GetFileName(f)).Where(IsName).Order(StringComparer.Ordinal)] : [];
+        Directory.Exists(Folder)
+            ? [.. Directory.EnumerateFiles(Folder).Select(f => Path.GetFileName(f)).Where(IsName).Order(StringComparer.Ordinal)]
+            : [];
 
     private static SigningKey Read(string path, string name, string absent)
     {
@@ -80,7 +85,8 @@ public sealed class KeyStore(string folder)
     }
 
     private string PathOf(string name) =>
-        IsName(name) ? Path.Combine(Folder, name) : throw new CommandFailedException("BAD_KEY_NAME", $"'{name}' is not a key name: use {ChosenName.FormOf(MaxNameLength)}, and not '.' first");
+        IsName(name) ? Path.Combine(Folder, name) : throw new CommandFailedException(
+            "BAD_KEY_NAME", $"'{name}' is not a key name: use {ChosenName.FormOf(MaxNameLength)}, and not '.' first");
 
     private void CreateFolder()
     {

@@ -12,9 +12,11 @@ public sealed class People(KeyStore keys)
     public Did Find(string who)
     {
         if (who.StartsWith("did:", StringComparison.Ordinal))
-            return Did.TryParse(who, out var did) ? did : throw new CommandFailedException("BAD_DID", $"'{who}' is not a did:key (Ed25519) or did:vivim; check it for a missing or changed letter");
+            return Did.TryParse(who, out var did) ? did : throw new CommandFailedException(
+                "BAD_DID", $"'{who}' is not a did:key (Ed25519) or did:vivim; check it for a missing or changed letter");
         if (!KeyStore.IsName(who)) throw new CommandFailedException("BAD_WHO", $"'{who}' is neither a key name nor a DID");
-        if (!keys.Contains(who)) throw new CommandFailedException("KEY_NOT_FOUND", $"there is no key named '{who}'; list yours with: vivim key list");
+        if (!keys.Contains(who))
+            throw new CommandFailedException("KEY_NOT_FOUND", $"there is no key named '{who}'; list yours with: vivim key list");
         using var key = keys.Open(who);
         return Person.DidOf(key.PublicKey);
     }
@@ -26,6 +28,8 @@ public sealed class People(KeyStore keys)
         var did = Find(who);
         if (did.Method == DidMethod.Vivim) return did;
         var identity = await client.GetIdentityAsync(did, cancellationToken);
-        return identity.Found ? Did.Parse(identity.Did) : throw new CommandFailedException("NOT_REGISTERED", $"nobody has registered {did}; its owner does so with: vivim id register");
+        return identity.Found
+            ? Did.Parse(identity.Did)
+            : throw new CommandFailedException("NOT_REGISTERED", $"nobody has registered {did}; its owner does so with: vivim id register");
     }
 }

@@ -10,7 +10,8 @@ public sealed class FollowGraph
     /// <param name="follows">For each person the numbers of those they follow, in the order to follow them.</param>
     public FollowGraph(IReadOnlyList<string> people, IReadOnlyList<IReadOnlyList<int>> follows)
     {
-        if (people.Count != follows.Count) throw new ArgumentException($"{people.Count} people, but lists for {follows.Count}", nameof(follows));
+        if (people.Count != follows.Count)
+            throw new ArgumentException($"{people.Count} people, but lists for {follows.Count}", nameof(follows));
         People = people;
         Follows = follows;
         EdgeCount = follows.Sum(f => (long)f.Count);

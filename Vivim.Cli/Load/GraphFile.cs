@@ -37,15 +37,20 @@ public static class GraphFile
             var fields = line.Split(Separators, StringSplitOptions.RemoveEmptyEntries);
             if (fields.Length == 0 || fields[0][0] == '#') continue;
             if (fields.Length != 2) throw new InvalidDataException($"line {lineNumber}: an edge is two names, 'a b', not {fields.Length}");
-            if (fields[0].Length > MaxNameLength || fields[1].Length > MaxNameLength) throw new InvalidDataException($"line {lineNumber}: a name has at most {MaxNameLength} characters");
-            if (fields[0] == fields[1]) throw new InvalidDataException($"line {lineNumber}: {fields[0]} follows themselves; remove the line");
-            if (++edges > MaxEdges) throw new InvalidDataException($"line {lineNumber}: there are more than {MaxEdges} edges; load them in parts");
+            if (fields[0].Length > MaxNameLength || fields[1].Length > MaxNameLength)
+                throw new InvalidDataException($"line {lineNumber}: a name has at most {MaxNameLength} characters");
+            if (fields[0] == fields[1])
+                throw new InvalidDataException($"line {lineNumber}: {fields[0]} follows themselves; remove the line");
+            if (++edges > MaxEdges)
+                throw new InvalidDataException($"line {lineNumber}: there are more than {MaxEdges} edges; load them in parts");
             var follower = NumberOf(fields[0]);
             var followee = NumberOf(fields[1]);
             follows[follower].Add(followee);
         }
 
-        return people.Count > 0 ? new FollowGraph(people, follows) : throw new InvalidDataException("there is no edge in it: each line is 'a b', a follows b");
+        return people.Count > 0
+            ? new FollowGraph(people, follows)
+            : throw new InvalidDataException("there is no edge in it: each line is 'a b', a follows b");
 
         int NumberOf(string name)
         {
@@ -75,7 +80,8 @@ public static class GraphFile
             line.Clear();
             for (int c; (c = text.Read()) >= 0 && c != '\n';)
             {
-                if (line.Length == MaxLineLength) throw new InvalidDataException($"line {Number}: a line has at most {MaxLineLength} characters");
+                if (line.Length == MaxLineLength)
+                    throw new InvalidDataException($"line {Number}: a line has at most {MaxLineLength} characters");
                 line.Append((char)c);
             }
 

@@ -20,7 +20,16 @@ namespace Vivim.Cli.Load;
 /// <param name="StateRoot">The state's root after it.</param>
 /// <param name="IsComplete">True when everything was settled.</param>
 public sealed record LoadResult(
-    long Identities, long Submitted, long Committed, long Rejected, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, long>? Rejections, long Lost, double Seconds, double TxPerSecond, ulong Height, string StateRoot,
+    long Identities,
+    long Submitted,
+    long Committed,
+    long Rejected,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, long>? Rejections,
+    long Lost,
+    double Seconds,
+    double TxPerSecond,
+    ulong Height,
+    string StateRoot,
     [property: JsonIgnore] bool IsComplete);
 
 /// <summary>
@@ -44,8 +53,14 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
         var registrations = await RegisterAsync(genesis, report, cancellationToken);
 
         var status = await client.GetStatusAsync(cancellationToken);
-        var accounts = await QueryAsync("accounts", registrations.WereRegistered, async (p, ct) => await client.GetAccountAsync(people.DidOf(p), ct), report, cancellationToken);
-        var work = Enumerable.Range(0, people.Count).Select(p => new SenderWork((ulong)graph.Follows[p].Count, Included(accounts[p], p))).ToList();
+        var accounts = await QueryAsync(
+            "accounts",
+            registrations.WereRegistered,
+            async (p, ct) => await client.GetAccountAsync(people.DidOf(p), ct),
+            report,
+            cancellationToken);
+        var work = Enumerable.Range(0, people.Count).Select(p => new SenderWork((ulong)graph.Follows[p].Count, Included(accounts[p], p)))
+            .ToList();
         var plan = new SendPlan(work, genesis.Parameters.MaxNonceAhead, MaxOutstanding);
         var complete = await RunPlanAsync(plan, SignFollows(genesis.ChainId), genesis, status.Height, "follows", report, cancellationToken);
 
@@ -55,7 +70,8 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
         var seconds = time.GetElapsedTime(start).TotalSeconds;
         var committed = registrations.Plan.Committed + plan.Committed;
         return new LoadResult(
-            registrations.Identities, plan.Submitted, inForceBefore + plan.Committed, failedBefore + plan.Rejected, plan.Rejected > 0 ? plan.Rejections : null, plan.Unsettled,
+            registrations.Identities, plan.Submitted, inForceBefore
+                + plan.Committed, failedBefore + plan.Rejected, plan.Rejected > 0 ? plan.Rejections : null, plan.Unsettled,
             Math.Round(seconds, 3), Math.Round(committed / seconds, 1), status.CertifiedHeight, status.CertifiedStateRoot, complete);
     }
 
@@ -70,15 +86,27 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
         if (status.WorkBits > 0)
             throw new CommandFailedException("REGISTRATION_UNPAID", "a load needs a chain whose genesis.registration-work-bits is 0");
         var everybody = Enumerable.Repeat(true, people.Count).ToArray();
-        var identities = await QueryAsync("identities", everybody, async (p, ct) => await client.GetIdentityAsync(people.DidOf(p), ct), report, cancellationToken);
+        var identities = await QueryAsync(
+            "identities", everybody, async (p, ct) => await client.GetIdentityAsync(people.DidOf(p), ct), report, cancellationToken);
         var registered = identities.Select(i => i!.Found).ToArray();
         var plan = new SendPlan(registered.Select(r => new SenderWork(r ? 0UL : 1UL, 0)), genesis.Parameters.MaxNonceAhead, MaxOutstanding);
-        var complete = await RunPlanAsync(plan, SignRegistration(genesis.ChainId), genesis, status.Height, "registrations", report, cancellationToken);
-        if (!complete) throw new CommandFailedException("NO_PROGRESS", "the node has committed no registration for five minutes; look at its log, then run the same command again to go on");
+        var complete =
+            await RunPlanAsync(plan, SignRegistration(genesis.ChainId), genesis, status.Height, "registrations", report, cancellationToken);
+        if (!complete)
+            throw new CommandFailedException(
+                "NO_PROGRESS",
+                "the node has committed no registration for five minutes; look at its log, then run the same command again to go on");
         return new Registrations(plan, registered);
     }
 
-    private async Task<bool> RunPlanAsync(SendPlan plan, TurnSigner sign, GenesisFile genesis, ulong height, string phase, LoadProgress report, CancellationToken cancellationToken)
+    private async Task<bool> RunPlanAsync(
+        SendPlan plan,
+        TurnSigner sign,
+        GenesisFile genesis,
+        ulong height,
+        string phase,
+        LoadProgress report,
+        CancellationToken cancellationToken)
     {
         if (plan.IsDone) return true;
         var expiryStep = Math.Clamp(genesis.Parameters.MaxExpiryAhead / 2, 1, LongestExpiryStep);
@@ -87,7 +115,8 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
     }
 
     /// <summary>Asks the node about each wanted person; null for the others.</summary>
-    private static async Task<T?[]> QueryAsync<T>(string phase, bool[] wanted, Func<int, CancellationToken, Task<T>> query, LoadProgress report, CancellationToken cancellationToken)
+    private static async Task<T?[]> QueryAsync<T>(
+        string phase, bool[] wanted, Func<int, CancellationToken, Task<T>> query, LoadProgress report, CancellationToken cancellationToken)
         where T : class
     {
         var answers = new T?[wanted.Length];
@@ -127,7 +156,9 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
         {
             var nonce = turn.FirstNonce + (ulong)i;
             var followee = people.DidOf(graph.Follows[turn.Sender][(int)nonce]).ToString();
-            transactions[i] = TransactionEnvelope.Sign(new V1.TransactionBody { ChainId = chainId, Sender = sender, Nonce = nonce, ExpiryHeight = expiry, Follow = new V1.Follow { Followee = followee } }, key);
+            transactions[i] = TransactionEnvelope.Sign(
+                new V1.TransactionBody { ChainId =
+                    chainId, Sender = sender, Nonce = nonce, ExpiryHeight = expiry, Follow = new V1.Follow { Followee = followee } }, key);
         }
 
         return transactions;

@@ -35,7 +35,8 @@ internal sealed class PlanRunner
     private readonly ulong expiryStep;
     private readonly TimeProvider time;
     private readonly Lock gate = new();
-    private readonly Channel<bool> wake = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<bool> wake =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private ulong height;
     private long lastProgress;
 
@@ -133,7 +134,8 @@ internal sealed class PlanRunner
                     if (plan.Settle(receipt.TransactionId, receipt.CodeName)) lastProgress = time.GetTimestamp();
                 }
 
-                if (plan.WaitingFor is "QUOTA_EXCEEDED" or "REGISTRATIONS_EXCEEDED" or "REGISTRATIONS_LIMITED") lastProgress = time.GetTimestamp();
+                if (plan.WaitingFor is "QUOTA_EXCEEDED" or "REGISTRATIONS_EXCEEDED" or "REGISTRATIONS_LIMITED")
+                    lastProgress = time.GetTimestamp();
                 plan.Release();
             }
 

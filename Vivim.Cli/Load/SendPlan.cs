@@ -40,7 +40,11 @@ public sealed class SendPlan
     }
 
     private static readonly HashSet<string> RefusedForNow = new(
-        ((RefusalReason[])[RefusalReason.NonceTooFar, RefusalReason.NonceConflict, RefusalReason.NonceGap, RefusalReason.QuotaExceeded, RefusalReason.RegistrationsExceeded, RefusalReason.RegistrationsLimited, RefusalReason.PoolFull, RefusalReason.Expired])
+        ((RefusalReason[])
+        [
+            RefusalReason.NonceTooFar, RefusalReason.NonceConflict, RefusalReason.NonceGap, RefusalReason.QuotaExceeded,
+            RefusalReason.RegistrationsExceeded, RefusalReason.RegistrationsLimited, RefusalReason.PoolFull, RefusalReason.Expired,
+        ])
         .Select(Refusal.CodeOf).Append(Refusal.OutcomeUnknown), StringComparer.Ordinal);
 
     private static readonly string Stale = Refusal.CodeOf(RefusalReason.NonceStale);

@@ -24,14 +24,17 @@ public sealed record SmallWorldGraph(int People, int Edges, ulong Seed)
         {
             var equals = part.IndexOf('=', StringComparison.Ordinal);
             var name = equals < 0 ? part : part[..equals];
-            if (name is not ("people" or "edges" or "seed") || !ulong.TryParse(part.AsSpan(equals + 1), NumberStyles.None, provider: null, out var value))
+            if (name is not ("people" or "edges" or "seed")
+                || !ulong.TryParse(part.AsSpan(equals + 1), NumberStyles.None, provider: null, out var value))
                 throw new FormatException($"'{part}' is not understood: write people=4039,edges=88234,seed=1");
             values[name] = value;
         }
 
-        if (!values.TryGetValue("people", out var people) || people is < 2 or > MaxPeople) throw new FormatException($"people must be given, 2 to {MaxPeople}");
+        if (!values.TryGetValue("people", out var people) || people is < 2 or > MaxPeople)
+            throw new FormatException($"people must be given, 2 to {MaxPeople}");
         var most = Math.Min(MaxEdges, people * (people - 1));
-        if (!values.TryGetValue("edges", out var edges) || edges < 1 || edges > most) throw new FormatException($"edges must be given, 1 to {most} for {people} people");
+        if (!values.TryGetValue("edges", out var edges) || edges < 1 || edges > most)
+            throw new FormatException($"edges must be given, 1 to {most} for {people} people");
         return new SmallWorldGraph((int)people, (int)edges, values["seed"]);
     }
 

@@ -8,7 +8,8 @@ namespace Vivim.Cli.Output;
 /// </summary>
 internal static class OutputFile
 {
-    private const UnixFileMode ForAllToRead = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode ForAllToRead =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     /// <summary>Sees, before there is a result, that the name is free.</summary>
     /// <exception cref="CommandFailedException">FILE_EXISTS: something has that name.</exception>

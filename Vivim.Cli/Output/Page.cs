@@ -27,7 +27,8 @@ public sealed class Page
     /// <summary>A line with a faint beginning and a coloured word; without colours, and unbroken, where nobody watches.</summary>
     public void Line(PrintableLine before, PrintableLine word, PrintableLine after, Color color)
     {
-        if (isColoured) console.Write(new Paragraph(before.ToString(), Faint).Append(word.ToString(), new Style(color)).Append(after + "\n"));
+        if (isColoured)
+            console.Write(new Paragraph(before.ToString(), Faint).Append(word.ToString(), new Style(color)).Append(after + "\n"));
         else Line($"{before}{word}{after}");
     }
 

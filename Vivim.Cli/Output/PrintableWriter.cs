@@ -17,7 +17,8 @@ internal sealed class PrintableWriter(TextWriter inner) : TextWriter
 
     public override void Write(char[] buffer, int index, int count) => Write(new string(buffer, index, count));
 
-    public override void Write(string? value) => inner.Write(string.Join('\n', (value ?? "").Split('\n').Select(static line => PrintableText.Of(line))));
+    public override void Write(string? value) =>
+        inner.Write(string.Join('\n', (value ?? "").Split('\n').Select(static line => PrintableText.Of(line))));
 
     public override void WriteLine(string? value) => Write(value + "\n");
 

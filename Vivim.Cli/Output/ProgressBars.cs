@@ -12,7 +12,11 @@ internal static class ProgressBars
     {
         if (!terminal.ShowsProgress) return await work(static (_, _, _) => { });
         var progress = terminal.Progress.Progress().AutoClear(enabled: false).Columns(
-            new TaskDescriptionColumn { Alignment = Justify.Left }, new ProgressBarColumn(), new PercentageColumn(), new RateColumn(), new RemainingTimeColumn());
+            new TaskDescriptionColumn { Alignment = Justify.Left },
+            new ProgressBarColumn(),
+            new PercentageColumn(),
+            new RateColumn(),
+            new RemainingTimeColumn());
         return await progress.StartAsync(context =>
         {
             var gate = new Lock();
@@ -21,7 +25,8 @@ internal static class ProgressBars
             {
                 lock (gate)
                 {
-                    if (!bars.TryGetValue(phase, out var bar)) bars[phase] = bar = context.AddTask(Markup.Escape(PrintableText.Of(phase)), maxValue: total);
+                    if (!bars.TryGetValue(phase, out var bar))
+                        bars[phase] = bar = context.AddTask(Markup.Escape(PrintableText.Of(phase)), maxValue: total);
                     bar.Value = Math.Max(bar.Value, done);
                 }
             });

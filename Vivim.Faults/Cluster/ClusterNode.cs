@@ -52,7 +52,8 @@ internal sealed class ClusterNode : IAsyncDisposable
 
     public IEnumerable<string> Logs => Directory.GetFiles(logFolder, $"{Name}-*.log").Order(StringComparer.Ordinal);
 
-    public int ProcessId => process is { HasExited: false } ? process.Id : throw new FaultsException($"{Name} does not run: {process?.LastLines()}");
+    public int ProcessId =>
+        process is { HasExited: false } ? process.Id : throw new FaultsException($"{Name} does not run: {process?.LastLines()}");
 
     /// <summary>Starts it, and again whenever it ends, until it is stopped or killed for good.</summary>
     public void Start()

@@ -29,7 +29,8 @@ internal sealed class GatewayCluster : IAsyncDisposable
     public ClusterNode this[int number] => Nodes[number - 1];
 
     /// <summary>Writes settings, genesis, keys and signer rows; starts nothing.</summary>
-    public static async Task<GatewayCluster> CreateAsync(ClusterShape shape, WorkFolder folder, INodeNetwork network, PostgresServer database, CancellationToken cancellationToken)
+    public static async Task<GatewayCluster> CreateAsync(
+        ClusterShape shape, WorkFolder folder, INodeNetwork network, PostgresServer database, CancellationToken cancellationToken)
     {
         var gateway = GatewayProgram.Command();
         var shared = folder.PathOf("network");
@@ -41,9 +42,14 @@ internal sealed class GatewayCluster : IAsyncDisposable
         {
             var data = folder.Folder($"node{number}");
             if (number == shape.SmallDisk) await SmallDisk.MountAsync(data, cancellationToken);
-            settings = new NodeSettingsFile(number, data, shared, addresses[number - 1], addresses, network.HostAddress, database) { ClockOffset = shape.ClockOffsets?.GetValueOrDefault(number) ?? TimeSpan.Zero, More = shape.Settings }
+            settings = new NodeSettingsFile(number, data, shared, addresses[number - 1], addresses, network.HostAddress, database)
+            {
+                ClockOffset = shape.ClockOffsets?.GetValueOrDefault(number) ?? TimeSpan.Zero,
+                More = shape.Settings,
+            }
                 .WriteTo(folder.PathOf($"node{number}.conf"));
-            nodes.Add(new ClusterNode(number, addresses[number - 1], data, settings, network.At(number, [.. gateway, "--config", settings]), logs));
+            nodes.Add(new ClusterNode(
+                number, addresses[number - 1], data, settings, network.At(number, [.. gateway, "--config", settings]), logs));
         }
 
         await SystemProgram.RunAsync([.. gateway, "init", "--network", shared, "--config", settings], cancellationToken: cancellationToken);
@@ -69,7 +75,8 @@ internal sealed class GatewayCluster : IAsyncDisposable
         {
             while (!await node.IsReadyAsync(cancellationToken))
             {
-                if (clock.Elapsed > ReadyLimit) throw new FaultsException($"{node.Name} is not ready after {ReadyLimit.TotalSeconds:N0} s: {node.LastLines()}");
+                if (clock.Elapsed > ReadyLimit)
+                    throw new FaultsException($"{node.Name} is not ready after {ReadyLimit.TotalSeconds:N0} s: {node.LastLines()}");
                 await Task.Delay(Poll, cancellationToken);
             }
         }

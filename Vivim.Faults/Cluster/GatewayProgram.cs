@@ -12,7 +12,11 @@ internal static class GatewayProgram
     public static IReadOnlyList<string> Command()
     {
         var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
-        var path = ((string[])[own.Name, "release", "debug"]).Select(c => Path.GetFullPath(Path.Combine(own.FullName, "..", "..", "Vivim.Gateway", c, Assembly))).FirstOrDefault(File.Exists);
-        return path is null ? throw new FaultsException("the gateway is not built beside this program; build it with: dotnet build Vivim.Gateway") : ["dotnet", path];
+        var path = ((string[])[own.Name, "release", "debug"])
+            .Select(c => Path.GetFullPath(Path.Combine(own.FullName, "..", "..", "Vivim.Gateway", c, Assembly)))
+            .FirstOrDefault(File.Exists);
+        return path is null
+            ? throw new FaultsException("the gateway is not built beside this program; build it with: dotnet build Vivim.Gateway")
+            : ["dotnet", path];
     }
 }

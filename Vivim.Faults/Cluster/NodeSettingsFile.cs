@@ -6,7 +6,14 @@ namespace Vivim.Faults.Cluster;
 /// <summary>The HOCON file of one node of a cluster.</summary>
 /// <param name="NetworkFolder">With genesis and keys, shared by all nodes.</param>
 /// <param name="Seeds">Addresses of all nodes for remoting.</param>
-internal sealed record NodeSettingsFile(int Node, string Data, string NetworkFolder, NodeAddress Address, IReadOnlyList<NodeAddress> Seeds, string DatabaseHost, PostgresServer Database)
+internal sealed record NodeSettingsFile(
+    int Node,
+    string Data,
+    string NetworkFolder,
+    NodeAddress Address,
+    IReadOnlyList<NodeAddress> Seeds,
+    string DatabaseHost,
+    PostgresServer Database)
 {
     public TimeSpan ClockOffset { get; init; }
 

@@ -9,7 +9,8 @@ internal static class SmallDisk
     private const string Filler = "filler";
 
     public static Task MountAsync(string folder, CancellationToken cancellationToken) =>
-        SystemProgram.RunAsync(["mount", "-t", "tmpfs", "-o", $"size={Megabytes}m", "vivim-faults", folder], cancellationToken: cancellationToken);
+        SystemProgram.RunAsync(
+            ["mount", "-t", "tmpfs", "-o", $"size={Megabytes}m", "vivim-faults", folder], cancellationToken: cancellationToken);
 
     /// <summary>Writes until no byte more goes in.</summary>
     public static void Fill(string folder)

@@ -22,17 +22,24 @@ internal static class ChainJudge
 {
     /// <param name="dropped">Acknowledged transactions that a node says its pool has dropped, with the reason.</param>
     /// <param name="chains">Of all nodes. They may differ in length; the longest is the chain.</param>
-    public static Verdict Judge(GenesisFile genesis, IReadOnlyCollection<Hash256> acknowledged, IReadOnlyDictionary<Hash256, string> dropped, IReadOnlyList<NodeChain> chains)
+    public static Verdict Judge(
+        GenesisFile genesis,
+        IReadOnlyCollection<Hash256> acknowledged,
+        IReadOnlyDictionary<Hash256, string> dropped,
+        IReadOnlyList<NodeChain> chains)
     {
         var findings = new List<string>();
-        var included = chains.MaxBy(chain => chain.Blocks.Count)?.Blocks.SelectMany(b => b.Block.Transactions).Select(t => t.IdOn(genesis.ChainId)).ToList() ?? [];
+        var included = chains.MaxBy(chain => chain.Blocks.Count)?.Blocks.SelectMany(b => b.Block.Transactions)
+            .Select(t => t.IdOn(genesis.ChainId)).ToList() ?? [];
         var once = included.ToHashSet();
         var missing = acknowledged.Where(id => !once.Contains(id)).ToLookup(dropped.ContainsKey);
         var lost = missing[false].ToList();
-        findings.AddRange(missing[true].GroupBy(id => dropped[id]).Select(group => $"{group.Count()} acknowledged transactions were dropped by a pool, which says {group.Key}, the first {group.First()}"));
+        findings.AddRange(missing[true].GroupBy(id => dropped[id]).Select(group =>
+            $"{group.Count()} acknowledged transactions were dropped by a pool, which says {group.Key}, the first {group.First()}"));
         if (lost.Count > 0) findings.Add($"{lost.Count} acknowledged transactions are not in the chain, the first {lost[0]}");
         var duplicated = included.CountBy(id => id).Where(c => c.Value > 1).ToList();
-        if (duplicated.Count > 0) findings.Add($"{duplicated.Count} transactions are in the chain more than once, the first {duplicated[0].Key}");
+        if (duplicated.Count > 0)
+            findings.Add($"{duplicated.Count} transactions are in the chain more than once, the first {duplicated[0].Key}");
         var conflicting = Forks(chains, findings) + Unverified(genesis, chains, findings) + DoubleVotes(chains, findings);
         return new Verdict(acknowledged.Count, lost.Count, missing[true].Count(), duplicated.Count, conflicting, findings);
     }
@@ -74,7 +81,8 @@ internal static class ChainJudge
                 return $"{chain.Node} has a block at height {block.Header.Height} that does not hold: {e.Message}";
             }
 
-            if (verifier.Height == chain.StatedHeight && verifier.StateRoot.ToString() != chain.StatedRoot) return $"{chain.Node} states another state root at height {chain.StatedHeight} than its blocks give";
+            if (verifier.Height == chain.StatedHeight && verifier.StateRoot.ToString() != chain.StatedRoot)
+                return $"{chain.Node} states another state root at height {chain.StatedHeight} than its blocks give";
         }
 
         return null;

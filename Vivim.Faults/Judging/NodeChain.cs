@@ -24,5 +24,6 @@ internal sealed record NodeChain(string Node, IReadOnlyList<CertifiedBlock> Bloc
         return new NodeChain(name, blocks, status.Height, status.StateRoot);
     }
 
-    private static CertifiedBlock Read(V1.GetBlockResponse answer) => new(Block.FromBytes(answer.Block.Span), CommitCertificate.FromBytes(answer.Certificate.Span));
+    private static CertifiedBlock Read(V1.GetBlockResponse answer) =>
+        new(Block.FromBytes(answer.Block.Span), CommitCertificate.FromBytes(answer.Certificate.Span));
 }

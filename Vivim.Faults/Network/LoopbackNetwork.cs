@@ -13,7 +13,8 @@ internal sealed class LoopbackNetwork : INodeNetwork
         var listeners = Enumerable.Range(0, nodes * 3).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
         // All are held until all are known, so that none is given twice.
         foreach (var listener in listeners) listener.Start();
-        addresses = [.. listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).Chunk(3).Select(p => new NodeAddress(HostAddress, p[0], p[1], p[2]))];
+        addresses = [.. listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).Chunk(3)
+            .Select(p => new NodeAddress(HostAddress, p[0], p[1], p[2]))];
         foreach (var listener in listeners) listener.Dispose();
     }
 

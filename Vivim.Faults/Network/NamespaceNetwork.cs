@@ -24,7 +24,9 @@ internal sealed class NamespaceNetwork : INodeNetwork
     /// <summary>Why there can be none here; null when there can.</summary>
     public static string? Missing { get; } =
         !SystemProgram.IsRoot ? "cutting the network needs root"
-        : SystemProgram.Find("ip") is null || SystemProgram.Find("iptables") is null ? "cutting the network needs the programs ip and iptables (Debian: apt-get install iproute2 iptables)"
+        : SystemProgram.Find("ip") is null
+            || SystemProgram.Find(
+                "iptables") is null ? "cutting the network needs the programs ip and iptables (Debian: apt-get install iproute2 iptables)"
         : null;
 
     public string HostAddress => Address(254);
@@ -125,7 +127,8 @@ internal sealed class NamespaceNetwork : INodeNetwork
     }
 
     private static async Task<HashSet<string>> NamespacesAsync(CancellationToken cancellationToken) =>
-        (await SystemProgram.RunAsync(["ip", "netns", "list"], cancellationToken: cancellationToken)).Split('\n').Select(line => line.Split(' ')[0])
+        (await SystemProgram.RunAsync(["ip", "netns", "list"], cancellationToken: cancellationToken)).Split('\n').Select(line =>
+            line.Split(' ')[0])
             .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
 
     private async Task BuildAsync(CancellationToken cancellationToken)
@@ -149,7 +152,8 @@ internal sealed class NamespaceNetwork : INodeNetwork
         }
     }
 
-    private Task<string> DropAsync(int at, int from) => SystemProgram.RunAsync(At(at, ["iptables", "-A", "INPUT", "-s", Address(from), "-j", "DROP"]));
+    private Task<string> DropAsync(int at, int from) =>
+        SystemProgram.RunAsync(At(at, ["iptables", "-A", "INPUT", "-s", Address(from), "-j", "DROP"]));
 
     private static Task<string> Ip(params string[] arguments) => SystemProgram.RunAsync(["ip", .. arguments]);
 }

@@ -49,7 +49,9 @@ internal sealed class LoggedProcess : IDisposable
     public Task SignalAsync(string signal) => SystemProgram.SignalAsync(signal, Id);
 
     /// <summary>The end of its output in one line, for a sentence.</summary>
-    public string LastLines(int count = 5) => File.Exists(Log) ? string.Join(" | ", File.ReadLines(Log).Where(l => l.Trim().Length > 0).TakeLast(count).Select(l => l.Trim())) : "it wrote nothing";
+    public string LastLines(int count = 5) => File.Exists(Log)
+        ? string.Join(" | ", File.ReadLines(Log).Where(l => l.Trim().Length > 0).TakeLast(count).Select(l => l.Trim()))
+        : "it wrote nothing";
 
     public void Dispose() => process.Dispose();
 }

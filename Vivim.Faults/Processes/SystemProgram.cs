@@ -19,9 +19,17 @@ internal static class SystemProgram
     /// <param name="command">The program and its arguments.</param>
     /// <returns>What it wrote on standard output.</returns>
     /// <exception cref="FaultsException">It is not there, took over 2 minutes or failed; with what it wrote on standard error.</exception>
-    public static async Task<string> RunAsync(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment = null, CancellationToken cancellationToken = default)
+    public static async Task<string> RunAsync(
+        IReadOnlyList<string> command,
+        IReadOnlyDictionary<string, string>? environment = null,
+        CancellationToken cancellationToken = default)
     {
-        var info = new ProcessStartInfo(command[0], command.Skip(1)) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        var info = new ProcessStartInfo(command[0], command.Skip(1))
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>()) info.Environment[name] = value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
@@ -31,7 +39,8 @@ internal static class SystemProgram
             var output = process.StandardOutput.ReadToEndAsync(limit.Token);
             var error = process.StandardError.ReadToEndAsync(limit.Token);
             await process.WaitForExitAsync(limit.Token);
-            return process.ExitCode == 0 ? await output : throw new FaultsException($"{string.Join(' ', command)} ended with {process.ExitCode}: {(await error).Trim()} {(await output).Trim()}".TrimEnd());
+            return process.ExitCode == 0 ? await output : throw new FaultsException(
+                $"{string.Join(' ', command)} ended with {process.ExitCode}: {(await error).Trim()} {(await output).Trim()}".TrimEnd());
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -58,7 +67,8 @@ internal static class SystemProgram
 
     /// <summary>The ids of a process's children.</summary>
     public static IReadOnlyList<int> ChildrenOf(int process) =>
-        [.. File.ReadAllText($"/proc/{process}/task/{process}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
+        [.. File.ReadAllText($"/proc/{process}/task/{process}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(int.Parse)];
 
     private static Process Start(ProcessStartInfo info)
     {

@@ -24,7 +24,9 @@ internal sealed class WorkFolder : IAsyncDisposable
     /// <param name="parent">Where to make it and leave it; null for a temporary folder that is deleted in the end.</param>
     public static async Task<WorkFolder> CreateAsync(string? parent = null)
     {
-        var root = parent is null ? Directory.CreateTempSubdirectory(Prefix).FullName : Directory.CreateDirectory(Path.GetFullPath(parent)).FullName;
+        var root = parent is null
+            ? Directory.CreateTempSubdirectory(Prefix).FullName
+            : Directory.CreateDirectory(Path.GetFullPath(parent)).FullName;
         await File.WriteAllTextAsync(Path.Combine(root, Owner), $"{Environment.ProcessId}");
         // PostgreSQL runs as another user and must get through to its own folder.
         await SystemProgram.RunAsync(["chmod", "711", root]);
@@ -41,7 +43,9 @@ internal sealed class WorkFolder : IAsyncDisposable
         foreach (var folder in Directory.GetDirectories(Path.GetTempPath(), Prefix + "*"))
         {
             var owner = Path.Combine(folder, Owner);
-            if (File.Exists(owner) && int.TryParse(await File.ReadAllTextAsync(owner), CultureInfo.InvariantCulture, out var id) && Directory.Exists($"/proc/{id}")) continue;
+            if (File.Exists(owner) && int.TryParse(await File.ReadAllTextAsync(owner), CultureInfo.InvariantCulture, out var id)
+                && Directory.Exists($"/proc/{id}"))
+                continue;
             await EndAllIn(folder);
             Delete(folder);
         }
@@ -57,12 +61,15 @@ internal sealed class WorkFolder : IAsyncDisposable
     private static async Task EndAllIn(string folder)
     {
         var own = Environment.ProcessId;
-        foreach (var id in Directory.GetDirectories("/proc").Select(Path.GetFileName).Where(name => name!.All(char.IsAsciiDigit)).Select(name => int.Parse(name!)))
+        foreach (var id in Directory.GetDirectories("/proc").Select(Path.GetFileName).Where(name => name!.All(char.IsAsciiDigit))
+            .Select(name => int.Parse(name!)))
         {
-            if (id != own && CommandLine(id).Contains(folder + '/', StringComparison.Ordinal)) await SystemProgram.TryRunAsync("kill", "-KILL", $"{id}");
+            if (id != own && CommandLine(id).Contains(folder + '/', StringComparison.Ordinal))
+                await SystemProgram.TryRunAsync("kill", "-KILL", $"{id}");
         }
 
-        foreach (var mount in File.ReadLines("/proc/mounts").Select(line => line.Split(' ')[1]).Where(at => at.StartsWith(folder + '/', StringComparison.Ordinal)).ToList())
+        foreach (var mount in File.ReadLines("/proc/mounts").Select(line => line.Split(' ')[1])
+            .Where(at => at.StartsWith(folder + '/', StringComparison.Ordinal)).ToList())
             await SystemProgram.TryRunAsync("umount", "-l", mount);
     }
 

@@ -41,4 +41,14 @@ internal sealed record Fault(string Number, string Name, FaultNeeds Needs, Func<
 /// <param name="PauseMs">The longest time without a new block while transactions were waiting.</param>
 /// <param name="Failed">The cluster lost, doubled or contradicted something, did not recover, or did not do what the fault expects.</param>
 /// <param name="Notes">What else was seen; of a fault that was skipped, why.</param>
-internal sealed record FaultReport(string Fault, string Name, int Acknowledged, int Lost, int Duplicated, int Conflicting, long PauseMs, bool Failed, bool Skipped, IReadOnlyList<string> Notes);
+internal sealed record FaultReport(
+    string Fault,
+    string Name,
+    int Acknowledged,
+    int Lost,
+    int Duplicated,
+    int Conflicting,
+    long PauseMs,
+    bool Failed,
+    bool Skipped,
+    IReadOnlyList<string> Notes);

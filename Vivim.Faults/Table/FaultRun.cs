@@ -32,7 +32,16 @@ internal sealed class FaultRun : IAsyncDisposable
     private readonly GenesisFile genesis;
     private readonly long start = Stopwatch.GetTimestamp();
 
-    private FaultRun(WorkFolder folder, INodeNetwork network, PostgresServer database, GatewayCluster cluster, BlockWatch watch, SteadyTraffic traffic, GenesisFile genesis, Action<string> say, CancellationToken cancellation)
+    private FaultRun(
+        WorkFolder folder,
+        INodeNetwork network,
+        PostgresServer database,
+        GatewayCluster cluster,
+        BlockWatch watch,
+        SteadyTraffic traffic,
+        GenesisFile genesis,
+        Action<string> say,
+        CancellationToken cancellation)
     {
         this.folder = folder;
         this.network = network;
@@ -60,12 +69,15 @@ internal sealed class FaultRun : IAsyncDisposable
 
     /// <summary>Makes the cluster, registers the people and starts the load.</summary>
     /// <param name="folder">Becomes the run's own.</param>
-    public static async Task<FaultRun> StartAsync(ClusterShape shape, Load load, WorkFolder folder, Action<string> say, CancellationToken cancellation)
+    public static async Task<FaultRun> StartAsync(
+        ClusterShape shape, Load load, WorkFolder folder, Action<string> say, CancellationToken cancellation)
     {
         var made = new Stack<IAsyncDisposable>([folder]);
         try
         {
-            INodeNetwork between = NamespaceNetwork.Missing is null ? await NamespaceNetwork.CreateAsync(shape.Nodes, cancellation) : new LoopbackNetwork(shape.Nodes);
+            INodeNetwork between = NamespaceNetwork.Missing is null
+                ? await NamespaceNetwork.CreateAsync(shape.Nodes, cancellation)
+                : new LoopbackNetwork(shape.Nodes);
             made.Push(between);
             var database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
             made.Push(database);
@@ -123,7 +135,13 @@ internal sealed class FaultRun : IAsyncDisposable
         NoteWhatWasSeen();
         notes.Add($"longest pause before height {pausedBefore} of {Watch.Height}");
         return new FaultReport(
-            fault.Number, fault.Name, verdict.Acknowledged, verdict.Lost, verdict.Duplicated, verdict.Conflicting, (long)pause.TotalMilliseconds,
+            fault.Number,
+            fault.Name,
+            verdict.Acknowledged,
+            verdict.Lost,
+            verdict.Duplicated,
+            verdict.Conflicting,
+            (long)pause.TotalMilliseconds,
             Failed: failures.Count > 0, Skipped: false, [.. failures, .. notes]);
     }
 
@@ -179,7 +197,9 @@ internal sealed class FaultRun : IAsyncDisposable
         {
             while (await HeightOfAsync(node) is var at && at < height)
             {
-                if (clock.Elapsed > SettleLimit) throw new FaultsException($"{node.Name} is still at height {at} of {height} after {SettleLimit.TotalSeconds:N0} s: {node.LastLines()}");
+                if (clock.Elapsed > SettleLimit)
+                    throw new FaultsException(
+                        $"{node.Name} is still at height {at} of {height} after {SettleLimit.TotalSeconds:N0} s: {node.LastLines()}");
                 await Task.Delay(Poll, Cancellation);
             }
         }
@@ -227,7 +247,9 @@ internal sealed class FaultRun : IAsyncDisposable
                 failures.Add($"{node.Name} has seen a validator sign twice");
         }
 
-        if (Traffic.Refusals.Count > 0) notes.Add("refused: " + string.Join(", ", Traffic.Refusals.OrderBy(r => r.Key, StringComparer.Ordinal).Select(r => $"{r.Key} {r.Value}")));
+        if (Traffic.Refusals.Count > 0)
+            notes.Add("refused: "
+                + string.Join(", ", Traffic.Refusals.OrderBy(r => r.Key, StringComparer.Ordinal).Select(r => $"{r.Key} {r.Value}")));
         if (Traffic.Unanswered > 0) failures.Add($"{Traffic.Unanswered} transactions were never answered");
     }
 }

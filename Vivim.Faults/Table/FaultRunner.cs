@@ -27,5 +27,6 @@ internal sealed class FaultRunner(Load load, Action<string> say, string? keep)
         }
     }
 
-    private static FaultReport Unjudged(Fault fault, bool isSkipped, string why) => new(fault.Number, fault.Name, 0, 0, 0, 0, 0, Failed: !isSkipped, Skipped: isSkipped, [why]);
+    private static FaultReport Unjudged(Fault fault, bool isSkipped, string why) =>
+        new(fault.Number, fault.Name, 0, 0, 0, 0, 0, Failed: !isSkipped, Skipped: isSkipped, [why]);
 }

@@ -16,7 +16,11 @@ internal static class FaultTable
     public static IReadOnlyList<Fault> All { get; } =
     [
         new("1a", "kill -9 of a node, down 20 s", FaultNeeds.Database, run => DownAsync(run, run.Cluster[3])),
-        new("1b", "kill -9 of the next proposer's node, down 20 s", FaultNeeds.Database, async run => await DownAsync(run, await run.Cluster.NextProposerAsync(run.Cancellation))),
+        new(
+            "1b",
+            "kill -9 of the next proposer's node, down 20 s",
+            FaultNeeds.Database,
+            async run => await DownAsync(run, await run.Cluster.NextProposerAsync(run.Cancellation))),
         new("1c", "kill -9 of the oldest node, down 20 s", FaultNeeds.Database, run => DownAsync(run, run.Cluster[1])),
         new("2a", "a node cut off for 20 s", FaultNeeds.Network, run => CutAsync(run, 3)),
         new("2b", "the oldest node cut off for 20 s", FaultNeeds.Network, run => CutAsync(run, 1)),
@@ -26,7 +30,10 @@ internal static class FaultTable
         new("5", "a node frozen for 30 s", FaultNeeds.Database, FrozenAsync),
         new("6", "a node heard by nobody for 25 s", FaultNeeds.Network, SilencedAsync),
         new("7", "disk full on a node for 20 s", FaultNeeds.Root, DiskFullAsync) { Shape = new ClusterShape(SmallDisk: 3) },
-        new("8", "a clock 5 s ahead on a node", FaultNeeds.Database, run => run.WaitAsync(25)) { Shape = new ClusterShape(ClockOffsets: new Dictionary<int, TimeSpan> { [2] = TimeSpan.FromSeconds(5) }) },
+        new("8", "a clock 5 s ahead on a node", FaultNeeds.Database, run => run.WaitAsync(25))
+        {
+            Shape = new ClusterShape(ClockOffsets: new Dictionary<int, TimeSpan> { [2] = TimeSpan.FromSeconds(5) }),
+        },
         new("9", "rolling restart", FaultNeeds.Database, RollingRestartAsync),
         new("10", "all nodes killed at once", FaultNeeds.Database, AllKilledAsync),
         new("11", "a second copy of a node started", FaultNeeds.Database, SecondCopyAsync),

@@ -22,14 +22,19 @@ internal static class WorkerTasks
         var workers = run.Cluster[1].Client.OperateWorkers(key);
         var acknowledged = new List<string>();
         var submitting = SubmitAsync(workers, worker, acknowledged, run.Cancellation);
-        await Wait.UntilAsync(() => Task.FromResult(acknowledged.Count >= BeforeKill || submitting.IsCompleted), Limit, $"{BeforeKill} tasks are acknowledged", run.Cancellation);
+        await Wait.UntilAsync(
+            () => Task.FromResult(acknowledged.Count >= BeforeKill || submitting.IsCompleted),
+            Limit,
+            $"{BeforeKill} tasks are acknowledged",
+            run.Cancellation);
         run.Say($"kill -9 of {node.Name}");
         await node.KillForGoodAsync();
         await submitting;
         if (acknowledged.Count < BeforeKill) throw new FaultsException($"{worker} has acknowledged {acknowledged.Count} tasks only");
 
         await run.WaitAsync(20);
-        var refusal = await RefusalAsync(workers, worker, run.Cancellation) ?? throw new FaultsException($"{worker} is said to run, though {node.Name} is down");
+        var refusal = await RefusalAsync(workers, worker, run.Cancellation)
+            ?? throw new FaultsException($"{worker} is said to run, though {node.Name} is down");
         run.Say($"{node.Name} starts again");
         node.Start();
         IReadOnlyDictionary<string, V1.WorkerTask> done = new Dictionary<string, V1.WorkerTask>();
@@ -42,7 +47,8 @@ internal static class WorkerTasks
             Limit,
             $"the {acknowledged.Count} tasks that {worker} has acknowledged are done",
             run.Cancellation);
-        run.Note($"{acknowledged.Count} tasks acknowledged, all done; {acknowledged.Count(id => done[id].Attempts > 1)} of them begun twice; while the node is down: {refusal}");
+        run.Note(
+            $"{acknowledged.Count} tasks acknowledged, all done; {acknowledged.Count(id => done[id].Attempts > 1)} of them begun twice; while the node is down: {refusal}");
     }
 
     private static async Task SubmitAsync(WorkerOperator workers, string worker, List<string> acknowledged, CancellationToken cancellation)
@@ -77,7 +83,8 @@ internal static class WorkerTasks
     }
 
     /// <summary>By id; none while the worker cannot be asked.</summary>
-    private static async Task<IReadOnlyDictionary<string, V1.WorkerTask>> DoneAsync(WorkerOperator workers, string worker, CancellationToken cancellation)
+    private static async Task<IReadOnlyDictionary<string, V1.WorkerTask>> DoneAsync(
+        WorkerOperator workers, string worker, CancellationToken cancellation)
     {
         var done = new Dictionary<string, V1.WorkerTask>(StringComparer.Ordinal);
         try

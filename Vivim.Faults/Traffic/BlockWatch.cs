@@ -6,7 +6,8 @@ namespace Vivim.Faults.Traffic;
 
 /// <summary>A block as first seen at any node.</summary>
 /// <param name="At">A <see cref="Stopwatch"/> timestamp.</param>
-internal sealed record SeenBlock(ulong Height, long At, IReadOnlyList<Hash256> Transactions, ReadOnlyMemory<byte> Block, ReadOnlyMemory<byte> Certificate);
+internal sealed record SeenBlock(
+    ulong Height, long At, IReadOnlyList<Hash256> Transactions, ReadOnlyMemory<byte> Block, ReadOnlyMemory<byte> Certificate);
 
 /// <summary>Asks all nodes all the time for new blocks, and notes when each was first seen at one of them.</summary>
 internal sealed class BlockWatch : IAsyncDisposable
@@ -47,7 +48,8 @@ internal sealed class BlockWatch : IAsyncDisposable
     {
         var seen = Blocks.Where(block => block.At > from && block.At < to).Select(block => (block.At, block.Height)).ToList();
         var times = seen.Append((At: to, Height: Height + 1)).ToList();
-        return times.Zip(seen.Select(block => block.At).Prepend(from), (block, before) => (Stopwatch.GetElapsedTime(before, block.At), block.Height)).Max();
+        return times.Zip(seen.Select(block => block.At).Prepend(from), (block, before) =>
+            (Stopwatch.GetElapsedTime(before, block.At), block.Height)).Max();
     }
 
     /// <summary>When a transaction was first seen in a block; null while it was not.</summary>

@@ -18,7 +18,8 @@ internal sealed class Follower(string chainId) : IDisposable
     public Did Did => Person.DidOf(key.PublicKey);
 
     public TransactionEnvelope Registration(ulong height) => TransactionEnvelope.Sign(
-        new V1.TransactionBody { ChainId = chainId, Sender = Did.OfKey(key.PublicKey).ToString(), ExpiryHeight = height + ExpiryHeights, RegisterIdentity = Person.Registration(key.PublicKey) }, key);
+        new V1.TransactionBody { ChainId = chainId, Sender = Did.OfKey(key.PublicKey).ToString(), ExpiryHeight = height
+            + ExpiryHeights, RegisterIdentity = Person.Registration(key.PublicKey) }, key);
 
     /// <summary>Its next transaction.</summary>
     /// <param name="own">Its place among <paramref name="all"/>.</param>
@@ -27,7 +28,13 @@ internal sealed class Follower(string chainId) : IDisposable
     {
         var others = (ulong)all.Count - 1;
         var other = all[(own + 1 + (int)(nonce % others)) % all.Count].Did.ToString();
-        var body = new V1.TransactionBody { ChainId = chainId, Sender = Did.ToString(), Nonce = nonce, ExpiryHeight = height + ExpiryHeights };
+        var body = new V1.TransactionBody
+        {
+            ChainId = chainId,
+            Sender = Did.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = height + ExpiryHeights,
+        };
         if (nonce / others % 2 == 0) body.Follow = new V1.Follow { Followee = other };
         else body.Unfollow = new V1.Unfollow { Followee = other };
         nonce++;

@@ -51,17 +51,25 @@ internal sealed class SteadyTraffic : IAsyncDisposable
     public int Unanswered => Volatile.Read(ref unanswered);
 
     /// <summary>The <see cref="Stopwatch"/> timestamps at which acknowledged transactions were first sent.</summary>
-    public IEnumerable<(Hash256 Id, long At)> Submitted => submitted.Where(s => acknowledged.ContainsKey(s.Key)).Select(s => (s.Key, s.Value));
+    public IEnumerable<(Hash256 Id, long At)> Submitted =>
+        submitted.Where(s => acknowledged.ContainsKey(s.Key)).Select(s => (s.Key, s.Value));
 
     /// <summary>Registers people through the nodes, waits until they are on the chain, and starts.</summary>
     /// <param name="count">Of people, at least 2. Each has one transaction at a time.</param>
-    public static async Task<SteadyTraffic> StartAsync(IReadOnlyList<VivimClient> nodes, BlockWatch watch, string chainId, int count, double perSecond, CancellationToken cancellationToken)
+    public static async Task<SteadyTraffic> StartAsync(
+        IReadOnlyList<VivimClient> nodes,
+        BlockWatch watch,
+        string chainId,
+        int count,
+        double perSecond,
+        CancellationToken cancellationToken)
     {
         var crowd = Enumerable.Range(0, count).Select(_ => new Follower(chainId)).ToList();
         var registrations = crowd.Select(person => person.Registration(watch.Height)).ToList();
         await foreach (var answer in nodes[0].SubmitManyAsync(registrations.ToAsyncEnumerable(), cancellationToken))
         {
-            if (answer.Refused is { } refused) throw new FaultsException($"a registration was refused: {refused.Reason}: {refused.Message}");
+            if (answer.Refused is { } refused)
+                throw new FaultsException($"a registration was refused: {refused.Reason}: {refused.Message}");
         }
 
         await watch.CommittedAsync([.. registrations.Select(r => r.IdOn(chainId))], TimeSpan.FromMinutes(1), cancellationToken);
@@ -75,7 +83,9 @@ internal sealed class SteadyTraffic : IAsyncDisposable
         isPaused = true;
         var clock = Stopwatch.StartNew();
         while (Unanswered > 0 && clock.Elapsed < QuietLimit) await Task.Delay(Retry, cancellationToken);
-        if (Unanswered > 0 || !await watch.CommittedAsync(Acknowledged, QuietLimit, cancellationToken)) throw new FaultsException($"traffic does not come to rest: {Unanswered} transactions unanswered after {QuietLimit.TotalSeconds:N0} s");
+        if (Unanswered > 0 || !await watch.CommittedAsync(Acknowledged, QuietLimit, cancellationToken))
+            throw new FaultsException(
+                $"traffic does not come to rest: {Unanswered} transactions unanswered after {QuietLimit.TotalSeconds:N0} s");
     }
 
     public void Resume() => isPaused = false;

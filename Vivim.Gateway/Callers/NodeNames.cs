@@ -18,7 +18,8 @@ internal sealed class NodeNames(IReadOnlySet<string> names)
 
     /// <summary>The machine's name, the node's name in its cluster, and those of the settings.</summary>
     public static NodeNames Of(NodeSettings settings) =>
-        new(settings.Names.Concat(["localhost", Dns.GetHostName().ToLowerInvariant(), settings.Cluster.Address.Host.ToLowerInvariant()]).ToHashSet(StringComparer.Ordinal));
+        new(settings.Names.Concat(["localhost", Dns.GetHostName().ToLowerInvariant(), settings.Cluster.Address.Host.ToLowerInvariant()])
+            .ToHashSet(StringComparer.Ordinal));
 
     /// <summary>Whether a host name is one of the node's, or an address one of its machine's.</summary>
     public bool Has(string name) => names.Contains(name) || (IPAddress.TryParse(name, out var address) && IsOwn(address));

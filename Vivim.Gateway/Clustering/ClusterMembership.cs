@@ -14,8 +14,12 @@ internal static class ClusterMembership
     public static void RequireWhole(ClusterSettings settings)
     {
         if (!settings.IsAlone) return;
-        var stray = settings.SeedNodes.Count > 0 ? "seed-nodes" : settings.Address.Port > 0 ? "port" : settings.Tls is not null ? "tls" : null;
-        if (stray is not null) throw new StartException($"vivim.cluster.{stray} is set, but vivim.cluster.name is not: name the node for a cluster; without a name it is on its own and opens no remoting port");
+        var stray = settings.SeedNodes.Count > 0
+            ? "seed-nodes"
+            : settings.Address.Port > 0 ? "port" : settings.Tls is not null ? "tls" : null;
+        if (stray is not null)
+            throw new StartException(
+                $"vivim.cluster.{stray} is set, but vivim.cluster.name is not: name the node for a cluster; without a name it is on its own and opens no remoting port");
     }
 
     /// <summary>Joins; returns when the node is up.</summary>
@@ -37,11 +41,13 @@ internal static class ClusterMembership
         if (seeds[0] == settings.Address && await registry.OthersUp(cancellation) is { Count: > 0 } others) seeds = others;
         try
         {
-            await cluster.JoinSeedNodesAsync(seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)), limit.Token);
+            await cluster.JoinSeedNodesAsync(
+                seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)), limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new StartException($"none of the seed nodes {string.Join(", ", seeds.Select(s => $"{s.Host}:{s.Port}"))} (vivim.cluster.seed-nodes) has let this node in within {JoinLimit.TotalSeconds:N0} s: see that the first of them runs and can be reached, and that all have the same network and TLS settings");
+            throw new StartException(
+                $"none of the seed nodes {string.Join(", ", seeds.Select(s => $"{s.Host}:{s.Port}"))} (vivim.cluster.seed-nodes) has let this node in within {JoinLimit.TotalSeconds:N0} s: see that the first of them runs and can be reached, and that all have the same network and TLS settings");
         }
 
         await registry.MarkUp(cancellation);

@@ -35,7 +35,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
     public IReadOnlyList<string> Issue(string chainId, IEnumerable<string> hosts)
     {
         var named = hosts.Distinct(StringComparer.Ordinal).ToList();
-        if (named.FirstOrDefault(host => Uri.CheckHostName(host) == UriHostNameType.Unknown) is { } wrong) throw new StartException($"{wrong} (vivim.cluster.seed-nodes) is no host name and no address");
+        if (named.FirstOrDefault(host => Uri.CheckHostName(host) == UriHostNameType.Unknown) is { } wrong)
+            throw new StartException($"{wrong} (vivim.cluster.seed-nodes) is no host name and no address");
         try
         {
             var wanted = named.Where(host => IsDue(TlsSettings.Of(network, host))).ToList();
@@ -57,7 +58,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         if (!File.Exists(files.Authority) || !File.Exists(files.Certificate) || !File.Exists(files.Key)) return true;
         using var authority = RemotingTls.ReadCertificate(files.Authority);
         using var certificate = RemotingTls.ReadCertificate(files.Certificate);
-        return !MutualTls.IsOf(authority, certificate) || certificate.NotAfter.ToUniversalTime() < clock.GetUtcNow().UtcDateTime.AddDays(RenewalDays);
+        return !MutualTls.IsOf(authority, certificate)
+            || certificate.NotAfter.ToUniversalTime() < clock.GetUtcNow().UtcDateTime.AddDays(RenewalDays);
     }
 
     private X509Certificate2 Authority(string chainId)
@@ -67,7 +69,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             var request = new CertificateRequest($"CN=nodes of {chainId}", key, HashAlgorithmName.SHA256);
-            request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
+            request.CertificateExtensions.Add(new X509BasicConstraintsExtension(
+                certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
             request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
             request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
             var now = clock.GetUtcNow();
@@ -78,7 +81,9 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
             Write(file, made.ExportCertificatePem(), Readable);
         }
 
-        if (!File.Exists(authorityKey)) throw new StartException($"the authority's key {authorityKey} is missing: put it back, or remove the folder for certificates of a new authority, and then start all nodes again");
+        if (!File.Exists(authorityKey))
+            throw new StartException(
+                $"the authority's key {authorityKey} is missing: put it back, or remove the folder for certificates of a new authority, and then start all nodes again");
         return RemotingTls.ReadPair(file, authorityKey);
     }
 
@@ -93,10 +98,12 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+            authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         var now = clock.GetUtcNow();
         var end = new[] { now.AddDays(NodeDays), new DateTimeOffset(authority.NotAfter) }.Min();
-        using var certificate = request.Create(authority, new DateTimeOffset(authority.NotBefore), end, RandomNumberGenerator.GetBytes(SerialNumberSize));
+        using var certificate =
+            request.Create(authority, new DateTimeOffset(authority.NotBefore), end, RandomNumberGenerator.GetBytes(SerialNumberSize));
         var files = TlsSettings.Of(network, host);
         // The certificate last: without it, or with the one before, the next run makes both again.
         File.Delete(files.Certificate);
@@ -112,5 +119,6 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         return name.Build();
     }
 
-    private static void Write(string file, string pem, UnixFileMode mode) => DurableFile.Create(file, System.Text.Encoding.ASCII.GetBytes(pem + "\n"), mode);
+    private static void Write(string file, string pem, UnixFileMode mode) =>
+        DurableFile.Create(file, System.Text.Encoding.ASCII.GetBytes(pem + "\n"), mode);
 }

@@ -45,7 +45,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await using var opened = new NpgsqlConnection(database.ConnectionString);
         await opened.OpenAsync(cancellation);
         await using (var create = new NpgsqlCommand(Schema, opened)) await create.ExecuteNonQueryAsync(cancellation);
-        await using (var insert = new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened))
+        await using (var insert =
+            new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened))
         {
             insert.Parameters.AddWithValue(genesis.ChainId);
             insert.Parameters.AddWithValue(genesis.Hash.ToString());
@@ -58,10 +59,16 @@ internal sealed class NodeRegistry : IAsyncDisposable
     /// <summary>Takes the node's name. The name is kept until the registry is disposed.</summary>
     /// <param name="onLost">Called with a sentence when, after a loss of the connection, another node has the name.</param>
     /// <exception cref="StartException">The name is taken, or the database belongs to another chain or to none.</exception>
-    public static async Task<NodeRegistry> Register(DatabaseSettings.PostgreSql database, ClusterSettings self, GenesisFile genesis, Action<string> onLost, CancellationToken cancellation)
+    public static async Task<NodeRegistry> Register(
+        DatabaseSettings.PostgreSql database,
+        ClusterSettings self,
+        GenesisFile genesis,
+        Action<string> onLost,
+        CancellationToken cancellation)
     {
         // Not from the pool: its lock lives as long as it does.
-        var address = new NpgsqlConnectionStringBuilder(database.ConnectionString) { Pooling = false, ApplicationName = $"vivim {self.Name}" }.ConnectionString;
+        var address = new NpgsqlConnectionStringBuilder(
+            database.ConnectionString) { Pooling = false, ApplicationName = $"vivim {self.Name}" }.ConnectionString;
         var holder = new NpgsqlConnection(address);
         try
         {
@@ -135,16 +142,19 @@ internal sealed class NodeRegistry : IAsyncDisposable
         stopping.Dispose();
     }
 
-    private static string NameTaken(string name) => $"another node runs under the name {name} (vivim.cluster.name): give every node a name of its own, or stop the other one";
+    private static string NameTaken(string name) =>
+        $"another node runs under the name {name} (vivim.cluster.name): give every node a name of its own, or stop the other one";
 
-    private static async Task CheckChain(NpgsqlConnection opened, DatabaseSettings.PostgreSql database, GenesisFile genesis, CancellationToken cancellation)
+    private static async Task CheckChain(
+        NpgsqlConnection opened, DatabaseSettings.PostgreSql database, GenesisFile genesis, CancellationToken cancellation)
     {
         try
         {
             await using var select = new NpgsqlCommand("SELECT chain_id, genesis FROM network", opened);
             await using var reader = await select.ExecuteReaderAsync(cancellation);
             if (!await reader.ReadAsync(cancellation) || reader.GetString(1) == genesis.Hash.ToString()) return;
-            throw new StartException($"the database {database.Place} belongs to the chain {reader.GetString(0)} (genesis {reader.GetString(1)}), this node to {genesis.ChainId} (genesis {genesis.Hash}): give vivim.network and vivim.database of the same chain");
+            throw new StartException(
+                $"the database {database.Place} belongs to the chain {reader.GetString(0)} (genesis {reader.GetString(1)}), this node to {genesis.ChainId} (genesis {genesis.Hash}): give vivim.network and vivim.database of the same chain");
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UndefinedTable)
         {
@@ -154,7 +164,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
 
     private static async Task<bool> TryLock(NpgsqlConnection holder, string name, CancellationToken cancellation)
     {
-        await using var command = new NpgsqlCommand($"SELECT pg_try_advisory_lock({LockOfName}) FROM (SELECT $1::text AS name) AS self", holder);
+        await using var command =
+            new NpgsqlCommand($"SELECT pg_try_advisory_lock({LockOfName}) FROM (SELECT $1::text AS name) AS self", holder);
         command.Parameters.AddWithValue(name);
         return await command.ExecuteScalarAsync(cancellation) is true;
     }
@@ -175,7 +186,9 @@ internal sealed class NodeRegistry : IAsyncDisposable
     {
         await using var other = new NpgsqlConnection(connectionString);
         await other.OpenAsync(cancellation);
-        await using var command = new NpgsqlCommand("INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) ON CONFLICT (name) DO UPDATE SET host = $2, port = $3, is_up = $4", other);
+        await using var command = new NpgsqlCommand(
+            "INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) ON CONFLICT (name) DO UPDATE SET host = $2, port = $3, is_up = $4",
+            other);
         command.Parameters.AddWithValue(self.Name);
         command.Parameters.AddWithValue(self.Address.Host);
         command.Parameters.AddWithValue(self.Address.Port);

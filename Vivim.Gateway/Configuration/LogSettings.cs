@@ -8,5 +8,6 @@ namespace Vivim.Gateway.Configuration;
 internal sealed record LogSettings(bool Json, int Keep)
 {
     /// <exception cref="SettingsException">A value is not possible.</exception>
-    public static LogSettings From(SettingsReader reader) => new(reader.OneOf("logging.format", "text", "json") == "json", (int)reader.Number("logging.keep-records", 16, 20_000));
+    public static LogSettings From(SettingsReader reader) =>
+        new(reader.OneOf("logging.format", "text", "json") == "json", (int)reader.Number("logging.keep-records", 16, 20_000));
 }

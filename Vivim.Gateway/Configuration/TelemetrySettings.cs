@@ -14,8 +14,13 @@ internal sealed record TelemetrySettings(Uri? Endpoint, bool IsHttp, double Rati
         const string key = "telemetry.otlp.endpoint";
         var text = reader.Text(key);
         Uri? endpoint = null;
-        if (text.Length > 0 && !(Uri.TryCreate(text, UriKind.Absolute, out endpoint) && (endpoint.Scheme == Uri.UriSchemeHttp || endpoint.Scheme == Uri.UriSchemeHttps)))
+        if (text.Length > 0
+            && !(Uri.TryCreate(text, UriKind.Absolute, out endpoint)
+                && (endpoint.Scheme == Uri.UriSchemeHttp || endpoint.Scheme == Uri.UriSchemeHttps)))
             throw reader.Wrong(key, text, "an address such as http://127.0.0.1:4317, or nothing");
-        return new TelemetrySettings(endpoint, reader.OneOf("telemetry.otlp.protocol", "grpc", "http") == "http", 1.0 / reader.Number("telemetry.trace-one-in", 1, 1_000_000));
+        return new TelemetrySettings(
+            endpoint,
+            reader.OneOf("telemetry.otlp.protocol", "grpc", "http") == "http",
+            1.0 / reader.Number("telemetry.trace-one-in", 1, 1_000_000));
     }
 }

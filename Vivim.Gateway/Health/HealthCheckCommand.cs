@@ -16,7 +16,9 @@ internal static class HealthCheckCommand
     public static async Task<int> Run(HostPort http)
     {
         var address = IPAddress.Parse(http.Host);
-        var reached = address.Equals(IPAddress.Any) ? IPAddress.Loopback : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : address;
+        var reached = address.Equals(IPAddress.Any)
+            ? IPAddress.Loopback
+            : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : address;
         var readiness = new Uri($"http://{new IPEndPoint(reached, http.Port)}/readyz");
         // A proxy of the environment is not for the own machine.
         using var handler = new SocketsHttpHandler { UseProxy = false };

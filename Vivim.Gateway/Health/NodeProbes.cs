@@ -36,7 +36,8 @@ internal static class NodeProbes
     /// <summary>
     /// The files that the node has open are still those in its folder. Where one is not, the node ends: what it would write is lost.
     /// </summary>
-    public static Probe Files(ActorSystem system, IReadOnlyList<HeldFile> files) => new("files", "the node's files cannot be looked at", cancellation =>
+    public static Probe Files(
+        ActorSystem system, IReadOnlyList<HeldFile> files) => new("files", "the node's files cannot be looked at", cancellation =>
     {
         foreach (var file in files)
         {
@@ -56,7 +57,8 @@ internal static class NodeProbes
 
     /// <summary>The journals and the signers' rows take writes.</summary>
     /// <param name="write">Writes to each and changes nothing.</param>
-    public static Probe Stores(Func<CancellationToken, Task> write) => new("stores", "a journal or the signers' rows cannot be written", async cancellation =>
+    public static Probe Stores(
+        Func<CancellationToken, Task> write) => new("stores", "a journal or the signers' rows cannot be written", async cancellation =>
     {
         await write(cancellation);
         return null;

@@ -41,7 +41,8 @@ internal static class JournalTables
         await system.Terminate();
         await using var connection = new NpgsqlConnection(shared.ConnectionString);
         await connection.OpenAsync(cancellation);
-        var triggers = NodeJournals.GroupsOf(parts).Select(group => $"DROP TRIGGER IF EXISTS grows ON {group}_journal; CREATE TRIGGER grows BEFORE INSERT ON {group}_journal FOR EACH ROW EXECUTE FUNCTION vivim_journal_grows();");
+        var triggers = NodeJournals.GroupsOf(parts).Select(group =>
+            $"DROP TRIGGER IF EXISTS grows ON {group}_journal; CREATE TRIGGER grows BEFORE INSERT ON {group}_journal FOR EACH ROW EXECUTE FUNCTION vivim_journal_grows();");
         await using var command = new NpgsqlCommand(Growing + string.Join('\n', triggers), connection);
         await command.ExecuteNonQueryAsync(cancellation);
     }
@@ -60,6 +61,7 @@ internal static class JournalTables
             // Said below, as when the answer is another.
         }
 
-        throw new StartException($"the tables of {journal} cannot be made in {shared.Place}: see that {shared.User} may create tables there");
+        throw new StartException(
+            $"the tables of {journal} cannot be made in {shared.Place}: see that {shared.User} may create tables there");
     }
 }

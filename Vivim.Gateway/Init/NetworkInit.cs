@@ -36,10 +36,13 @@ internal static class NetworkInit
         var place = $"{Path.GetFullPath(network.Folder)} and {database.Place}";
         var done = (isNew, hosts.Count) switch
         {
-            (true, 0) => $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
-            (true, _) => $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, with certificates for {string.Join(", ", hosts)}. Start its nodes.",
+            (true, 0) =>
+                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
+            (true, _) =>
+                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, with certificates for {string.Join(", ", hosts)}. Start its nodes.",
             (false, 0) => $"The network {genesis.ChainId} is already prepared in {place}: nothing was changed.",
-            (false, _) => $"The network {genesis.ChainId} is already prepared in {place}. New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
+            (false, _) =>
+                $"The network {genesis.ChainId} is already prepared in {place}. New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
         };
         return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
     });
@@ -50,7 +53,8 @@ internal static class NetworkInit
     public static Task<string> AddValidator(NodeSettings settings) => WithDatabase(settings, (database, network) =>
     {
         var (number, key) = network.AddValidator();
-        return Task.FromResult($"Validator {number} has the key {Did.OfKey(key)}. Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, then let the authorities add it: vivim validators propose {Did.OfKey(key)} --power 1");
+        return Task.FromResult(
+            $"Validator {number} has the key {Did.OfKey(key)}. Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, then let the authorities add it: vivim validators propose {Did.OfKey(key)} --power 1");
     });
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
@@ -67,7 +71,9 @@ internal static class NetworkInit
     private static async Task<string> WithDatabase(
         NodeSettings settings, Func<DatabaseSettings.PostgreSql, SharedNetwork, Task<string>> run)
     {
-        if (settings.Database is not DatabaseSettings.PostgreSql database) throw new StartException("init prepares a cluster, which shares a database: set vivim.database.provider = postgresql; a node on its own prepares itself");
+        if (settings.Database is not DatabaseSettings.PostgreSql database)
+            throw new StartException(
+                "init prepares a cluster, which shares a database: set vivim.database.provider = postgresql; a node on its own prepares itself");
         try
         {
             using var signers = PostgresSignerStore.Open(database.ConnectionString);

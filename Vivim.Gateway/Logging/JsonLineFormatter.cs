@@ -26,7 +26,8 @@ internal sealed class JsonLineFormatter(NodeSettings settings, TimeProvider cloc
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception);
-        var record = LogReading.RecordOf(logEntry.LogLevel, logEntry.Category, logEntry.State, message, logEntry.Exception, clock.GetUtcNow());
+        var record =
+            LogReading.RecordOf(logEntry.LogLevel, logEntry.Category, logEntry.State, message, logEntry.Exception, clock.GetUtcNow());
         var line = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(line, Options)) Write(json, record, logEntry.Exception);
         textWriter.WriteLine(PrintableText.OfJson(Encoding.UTF8.GetString(line.WrittenSpan)));
@@ -35,7 +36,9 @@ internal sealed class JsonLineFormatter(NodeSettings settings, TimeProvider cloc
     private void Write(Utf8JsonWriter json, LogRecord record, Exception? exception)
     {
         json.WriteStartObject();
-        json.WriteString("time", DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+        json.WriteString(
+            "time",
+            DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
         json.WriteString("level", record.Severity.ToString().ToLowerInvariant());
         json.WriteString("node", node);
         json.WriteString("source", record.Source);
@@ -44,7 +47,8 @@ internal sealed class JsonLineFormatter(NodeSettings settings, TimeProvider cloc
         if (record.Properties.Count > 0)
         {
             json.WriteStartObject("properties");
-            foreach (var property in record.Properties.DistinctBy(property => property.Name)) json.WriteString(property.Name, property.Value);
+            foreach (var property in record.Properties.DistinctBy(property => property.Name))
+                json.WriteString(property.Name, property.Value);
             json.WriteEndObject();
         }
 

@@ -20,7 +20,8 @@ internal sealed class LogBookProvider(LogBook book, TimeProvider clock) : ILogge
 
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
             book.Append(LogReading.RecordOf(logLevel, category, state, formatter(state, exception), exception, clock.GetUtcNow()));
     }
 }

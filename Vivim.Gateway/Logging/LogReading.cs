@@ -16,7 +16,8 @@ internal static class LogReading
     /// <summary>As the logging framework names a message's template.</summary>
     public const string Template = "{OriginalFormat}";
 
-    public static LogRecord RecordOf<TState>(LogLevel level, string category, TState state, string message, Exception? failure, DateTimeOffset now)
+    public static LogRecord RecordOf<TState>(
+        LogLevel level, string category, TState state, string message, Exception? failure, DateTimeOffset now)
     {
         var (source, template, correlation) = (category, "", "");
         var properties = new List<LogProperty>();
@@ -40,7 +41,9 @@ internal static class LogReading
             }
         }
 
-        return LogRecord.Of(now.ToUnixTimeMilliseconds(), SeverityOf(level), source, message, template, properties, correlation.Length > 0 ? correlation : Correlation.Id, failure);
+        return LogRecord.Of(
+            now.ToUnixTimeMilliseconds(), SeverityOf(level), source, message, template, properties,
+            correlation.Length > 0 ? correlation : Correlation.Id, failure);
     }
 
     private static LogSeverity SeverityOf(LogLevel level) => level switch

@@ -15,5 +15,6 @@ internal static class NodeConsole
     }
 
     /// <summary>Says on standard error, in one line, why the program cannot do what it was started for.</summary>
-    public static Task Fail(string reason) => Console.Error.WriteLineAsync($"vivim: {PrintableText.Of(reason, PrintableText.MaxFieldLength)}");
+    public static Task Fail(string reason) =>
+        Console.Error.WriteLineAsync($"vivim: {PrintableText.Of(reason, PrintableText.MaxFieldLength)}");
 }

@@ -14,11 +14,13 @@ internal static class NodeLogging
         var logging = builder.Logging.ClearProviders();
         if (settings.Logging.Json)
         {
-            logging.AddConsole(console => console.FormatterName = JsonLineFormatter.FormatName).AddConsoleFormatter<JsonLineFormatter, ConsoleFormatterOptions>();
+            logging.AddConsole(console => console.FormatterName = JsonLineFormatter.FormatName)
+                .AddConsoleFormatter<JsonLineFormatter, ConsoleFormatterOptions>();
         }
         else
         {
-            logging.AddConsole(console => console.FormatterName = TextLineFormatter.FormatName).AddConsoleFormatter<TextLineFormatter, ConsoleFormatterOptions>();
+            logging.AddConsole(console => console.FormatterName = TextLineFormatter.FormatName)
+                .AddConsoleFormatter<TextLineFormatter, ConsoleFormatterOptions>();
         }
 
         builder.Services.Replace(ServiceDescriptor.Singleton<ILoggerFactory>(services => new SparingLoggerFactory(
@@ -30,9 +32,11 @@ internal static class NodeLogging
             services.GetRequiredService<TimeProvider>())));
         builder.Services.AddSingleton(new LogBook(settings.Logging.Keep));
         builder.Services.AddSingleton<ILoggerProvider, LogBookProvider>();
-        logging.SetMinimumLevel(settings.LogLevel switch { "DEBUG" => LogLevel.Debug, "INFO" => LogLevel.Information, "WARNING" => LogLevel.Warning, _ => LogLevel.Error });
+        logging.SetMinimumLevel(settings.LogLevel switch { "DEBUG" =>
+            LogLevel.Debug, "INFO" => LogLevel.Information, "WARNING" => LogLevel.Warning, _ => LogLevel.Error });
         // The frameworks' own news would drown the node's.
-        if (settings.LogLevel != "DEBUG") logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("Grpc", LogLevel.Warning).AddFilter("Akka", LogLevel.Warning);
+        if (settings.LogLevel != "DEBUG")
+            logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("Grpc", LogLevel.Warning).AddFilter("Akka", LogLevel.Warning);
         // What cannot start says so itself, in one sentence.
         logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
         // It would report a node that is still starting as a failure, at every poll of /readyz.

@@ -32,7 +32,9 @@ internal static class MailboxDepths
     }
 
     private static IEnumerable<ActorRefWithCell> Sharding(IActorRefProvider provider) =>
-        provider.SystemGuardian is ActorRefWithCell guardian ? guardian.Children.OfType<ActorRefWithCell>().Where(child => child.Path.Name == "sharding") : [];
+        provider.SystemGuardian is ActorRefWithCell guardian
+            ? guardian.Children.OfType<ActorRefWithCell>().Where(child => child.Path.Name == "sharding")
+            : [];
 
     private static IEnumerable<ActorRefWithCell> Below(IActorRef actor) =>
         actor is ActorRefWithCell cell ? cell.Children.OfType<ActorRefWithCell>().SelectMany(child => Below(child).Prepend(child)) : [];

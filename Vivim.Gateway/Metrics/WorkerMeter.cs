@@ -13,12 +13,31 @@ internal sealed class WorkerInstruments
 
     public WorkerInstruments(Meter meter)
     {
-        meter.CreateObservableCounter("vivim.worker.tasks", Ended, description: "Tasks of workers on this node that are over, in all lives of the worker, by how they ended");
-        meter.CreateObservableGauge("vivim.worker.in.doubt", () => Each(report => (long)report.Metrics.InDoubt), "tasks", "Tasks that wait for an operator's decision");
-        meter.CreateObservableGauge("vivim.worker.waiting", () => Each(report => (long)report.Metrics.Waiting), "tasks", "Tasks that are to be done or under way");
-        meter.CreateObservableCounter("vivim.worker.processing", () => Each(report => report.Metrics.Processing.TotalSeconds), "s", "Time spent on tasks in this incarnation of the worker");
-        meter.CreateObservableCounter("vivim.worker.throttled", () => Each(report => report.Metrics.Throttled.TotalSeconds), "s", "Time that tasks waited in this incarnation of the worker, to keep it within its share of the processor");
-        meter.CreateObservableCounter("vivim.worker.crashes", () => Each(report => (long)report.Metrics.Crashes), description: "Failures that the worker came back from, in all its incarnations");
+        meter.CreateObservableCounter(
+            "vivim.worker.tasks",
+            Ended,
+            description: "Tasks of workers on this node that are over, in all lives of the worker, by how they ended");
+        meter.CreateObservableGauge(
+            "vivim.worker.in.doubt",
+            () => Each(report => (long)report.Metrics.InDoubt),
+            "tasks",
+            "Tasks that wait for an operator's decision");
+        meter.CreateObservableGauge(
+            "vivim.worker.waiting", () => Each(report => (long)report.Metrics.Waiting), "tasks", "Tasks that are to be done or under way");
+        meter.CreateObservableCounter(
+            "vivim.worker.processing",
+            () => Each(report => report.Metrics.Processing.TotalSeconds),
+            "s",
+            "Time spent on tasks in this incarnation of the worker");
+        meter.CreateObservableCounter(
+            "vivim.worker.throttled",
+            () => Each(report => report.Metrics.Throttled.TotalSeconds),
+            "s",
+            "Time that tasks waited in this incarnation of the worker, to keep it within its share of the processor");
+        meter.CreateObservableCounter(
+            "vivim.worker.crashes",
+            () => Each(report => (long)report.Metrics.Crashes),
+            description: "Failures that the worker came back from, in all its incarnations");
         meter.CreateObservableGauge("vivim.worker.state", States, description: "1 for the state that the worker is in");
         meter.CreateObservableGauge("vivim.worker.health", Health, description: "1 for what the last probe of the worker found");
     }
@@ -39,10 +58,12 @@ internal sealed class WorkerInstruments
     ]);
 
     private IEnumerable<Measurement<long>> States() =>
-        reports.Values.Select(report => new Measurement<long>(1, Label("worker", report.Config.WorkerId), Label("state", report.State.ToString().ToLowerInvariant())));
+        reports.Values.Select(report =>
+            new Measurement<long>(1, Label("worker", report.Config.WorkerId), Label("state", report.State.ToString().ToLowerInvariant())));
 
     private IEnumerable<Measurement<long>> Health() =>
-        reports.Values.Select(report => new Measurement<long>(1, Label("worker", report.Config.WorkerId), Label("status", report.Health.Status.ToString().ToLowerInvariant())));
+        reports.Values.Select(report => new Measurement<long>(
+            1, Label("worker", report.Config.WorkerId), Label("status", report.Health.Status.ToString().ToLowerInvariant())));
 }
 
 /// <summary>Hears of the workers on the node's event stream.</summary>

@@ -34,7 +34,8 @@ internal abstract class NodeJournals : IDisposable
 
     protected abstract Config PlaceOf(string group);
 
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+    private static string Quoted(string text) =>
+        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     /// <summary>A file for each journal: SQLite has one writer per file, and a second one would have to wait for it.</summary>
     private sealed class Files(NodeFolder folder) : NodeJournals

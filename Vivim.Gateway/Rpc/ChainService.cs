@@ -17,7 +17,8 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     /// <summary>What a subscription keeps of events that its reader has not taken.</summary>
     private const long EventPageBytes = 64 * 1024;
 
-    public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) => status.Status(context.CancellationToken);
+    public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
+        status.Status(context.CancellationToken);
 
     public override Task<GetGenesisResponse> GetGenesis(GetGenesisRequest request, ServerCallContext context) =>
         Task.FromResult(status.Genesis);
@@ -25,7 +26,10 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     public override Task<SubmitResponse> Submit(SubmitRequest request, ServerCallContext context) =>
         new Submission(chain.Value, context.Caller().Origin).Submit(request.Transaction, context.CancellationToken);
 
-    public override Task SubmitMany(IAsyncStreamReader<SubmitRequest> requestStream, IServerStreamWriter<SubmitManyResponse> responseStream, ServerCallContext context) =>
+    public override Task SubmitMany(
+        IAsyncStreamReader<SubmitRequest> requestStream,
+        IServerStreamWriter<SubmitManyResponse> responseStream,
+        ServerCallContext context) =>
         new Submission(chain.Value, context.Caller().Origin).SubmitMany(requestStream, responseStream, streams.Value, context);
 
     public override async Task<GetTransactionResponse> GetTransaction(GetTransactionRequest request, ServerCallContext context)
@@ -68,7 +72,8 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     public override Task<ListValidatorsResponse> ListValidators(ListValidatorsRequest request, ServerCallContext context) =>
         status.Validators(context.CancellationToken);
 
-    public override async Task SubscribeEvents(SubscribeEventsRequest request, IServerStreamWriter<SubscribeEventsResponse> responseStream, ServerCallContext context)
+    public override async Task SubscribeEvents(
+        SubscribeEventsRequest request, IServerStreamWriter<SubscribeEventsResponse> responseStream, ServerCallContext context)
     {
         var events = chain.Value.Events;
         var subscription = new EventSubscription(request);

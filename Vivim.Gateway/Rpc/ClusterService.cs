@@ -43,7 +43,8 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
     {
         var cluster = Membership;
         var leader = cluster.State.Leader;
-        return Task.FromResult(new V1.ClusterLeaderResponse { Leader = leader?.ToString() ?? "", IsSelf = cluster.SelfAddress.Equals(leader) });
+        return Task.FromResult(
+            new V1.ClusterLeaderResponse { Leader = leader?.ToString() ?? "", IsSelf = cluster.SelfAddress.Equals(leader) });
     }
 
     public override Task<V1.ClusterLeaveResponse> Leave(V1.ClusterLeaveRequest request, ServerCallContext context)
@@ -72,7 +73,8 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
         return Task.FromResult(new V1.ClusterDownResponse { Member = Down(cluster, member, context) });
     }
 
-    public override Task<V1.ClusterDownUnreachableResponse> DownUnreachable(V1.ClusterDownUnreachableRequest request, ServerCallContext context)
+    public override Task<V1.ClusterDownUnreachableResponse> DownUnreachable(
+        V1.ClusterDownUnreachableRequest request, ServerCallContext context)
     {
         var cluster = Membership;
         var response = new V1.ClusterDownUnreachableResponse();

@@ -36,11 +36,14 @@ internal sealed class EventSubscription
 
     /// <summary>The stream's messages; ends at the last event unless it follows.</summary>
     /// <exception cref="CallRefusedException">CURSOR_TOO_OLD, CURSOR_IN_FUTURE.</exception>
-    public async IAsyncEnumerable<SubscribeEventsResponse> Read(EventQuery events, string caller, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<SubscribeEventsResponse> Read(
+        EventQuery events, string caller, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using var items = events.Read(caller, filter, from, watch, cancellation).GetAsyncEnumerator(cancellation);
         while (await MoveNext(items))
-            yield return items.Current.Event is { } e ? new SubscribeEventsResponse { Event = e.ToMessage() } : new SubscribeEventsResponse { Progress = items.Current.Progress.ToString() };
+            yield return items.Current.Event is { } e
+                ? new SubscribeEventsResponse { Event = e.ToMessage() }
+                : new SubscribeEventsResponse { Progress = items.Current.Progress.ToString() };
     }
 
     private static async ValueTask<bool> MoveNext(IAsyncEnumerator<EventItem> items)
@@ -51,7 +54,8 @@ internal sealed class EventSubscription
         }
         catch (EventsPrunedException e)
         {
-            throw ErrorReason.CursorTooOld.Because($"events before height {e.Oldest} are no longer kept here: start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
+            throw ErrorReason.CursorTooOld.Because(
+                $"events before height {e.Oldest} are no longer kept here: start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
         }
         catch (CursorInFutureException e)
         {
@@ -60,5 +64,8 @@ internal sealed class EventSubscription
     }
 
     private static LedgerEventType ParseType(string name) =>
-        Types.TryGetValue(name, out var type) ? type : throw ErrorReason.InvalidArgument.Because($"'{name}' is not an event type; there are {string.Join(", ", Types.Keys.Order())}");
+        Types.TryGetValue(name, out var type)
+            ? type
+            : throw ErrorReason.InvalidArgument.Because(
+                $"'{name}' is not an event type; there are {string.Join(", ", Types.Keys.Order())}");
 }

@@ -40,7 +40,8 @@ internal sealed class PoolService(Offered<IChain> chain) : V1.Pool.PoolBase
         if (token.Length == 0) return (0, null);
         var parts = token.Split(':', 2);
         var isWhole = parts.Length == 2;
-        return isWhole && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var places) && Did.TryParse(parts[1], out var after)
+        return isWhole && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var places)
+            && Did.TryParse(parts[1], out var after)
             ? (places, after)
             : throw ErrorReason.InvalidArgument.Because("page_token is not one that this call has given");
     }

@@ -15,7 +15,11 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
 
     /// <summary>The genesis, which never changes.</summary>
     public GetGenesisResponse Genesis =>
-        genesis ??= new() { Genesis = ByteString.CopyFrom(chain.Value.Genesis.ToJson()), GenesisHash = chain.Value.Genesis.Hash.ToString() };
+        genesis ??= new()
+        {
+            Genesis = ByteString.CopyFrom(chain.Value.Genesis.ToJson()),
+            GenesisHash = chain.Value.Genesis.Hash.ToString(),
+        };
 
     /// <summary>Where the node is.</summary>
     public async Task<GetStatusResponse> Status(CancellationToken cancellation)

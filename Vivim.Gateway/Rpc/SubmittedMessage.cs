@@ -28,7 +28,9 @@ internal readonly record struct SubmittedMessage(TransactionEnvelope? Envelope, 
     /// <summary>The transactions of a stream. Each is charged before the next is read, so that none waits uncounted for others.</summary>
     /// <param name="take">Takes bytes, and waits for them.</param>
     public static async IAsyncEnumerable<SubmittedMessage> Read(
-        IAsyncStreamReader<SubmitRequest> requests, Func<long, Task<IDisposable>> take, [EnumeratorCancellation] CancellationToken cancellation)
+        IAsyncStreamReader<SubmitRequest> requests,
+        Func<long, Task<IDisposable>> take,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         await foreach (var request in requests.ReadAllAsync(cancellation))
         {

@@ -25,7 +25,10 @@ internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorSt
         if (request.Last > ReadSupervisionTail.MaxCount)
             throw ErrorReason.InvalidArgument.Because(
                 $"{request.Last} events from before, at most {ReadSupervisionTail.MaxCount} are allowed");
-        var filter = new SupervisionFilter([.. request.Kinds.Distinct().Select(KindOf)], request.PathPrefix) { SkipsRoutine = request.SkipRoutine };
+        var filter = new SupervisionFilter([.. request.Kinds.Distinct().Select(KindOf)], request.PathPrefix)
+        {
+            SkipsRoutine = request.SkipRoutine,
+        };
         var feed = nodes.Value.Supervision;
         using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);

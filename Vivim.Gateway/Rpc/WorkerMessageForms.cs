@@ -64,7 +64,8 @@ internal static class WorkerMessageForms
         NextMs = (ulong)(state.Schedule.When.NextAfter(state.LastMs) ?? 0),
     };
 
-    public static V1.WorkerChange Of(WorkerChange change) => new() { From = (V1.WorkerState)change.From, To = (V1.WorkerState)change.To, AtMs = (ulong)change.AtMs, Cause = change.Cause };
+    public static V1.WorkerChange Of(WorkerChange change) =>
+        new() { From = (V1.WorkerState)change.From, To = (V1.WorkerState)change.To, AtMs = (ulong)change.AtMs, Cause = change.Cause };
 
     public static V1.WorkerTask Of(WorkerTask task) => new()
     {

@@ -23,7 +23,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     {
         var response = new V1.ListWorkersResponse();
         var ids = await workers.Value.Ids(context.CancellationToken);
-        var told = await PromptAnswers.Gather([.. ids.Select(id => Describe(id, context.CancellationToken))], clock, context.CancellationToken);
+        var told =
+            await PromptAnswers.Gather([.. ids.Select(id => Describe(id, context.CancellationToken))], clock, context.CancellationToken);
         response.Workers.AddRange(ids.Zip(told, (id, worker) => worker ?? Silent(id, "does not answer")));
         return response;
     }
@@ -53,7 +54,9 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     {
         await RequireKnown(request.WorkerId, context.CancellationToken);
         var start = clock.GetTimestamp();
-        var ping = new WorkerMessage(Guid.NewGuid().ToString("n"), "gateway", request.WorkerId, ServiceWorker.Ping, default, MessagePriority.Normal, PingLimit, null, clock.GetUtcNow());
+        var ping = new WorkerMessage(
+            Guid.NewGuid().ToString("n"), "gateway", request.WorkerId, ServiceWorker.Ping, default, MessagePriority.Normal, PingLimit,
+            null, clock.GetUtcNow());
         try
         {
             await workers.Value.Bus.Request(ping).WaitAsync(context.CancellationToken);
@@ -74,7 +77,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     {
         var registry = workers.Value.Registry;
         if (registry.ScaleOf(request.Type) is null)
-            throw ErrorReason.WorkersNotScalable.Because($"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
+            throw ErrorReason.WorkersNotScalable.Because(
+                $"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
         if (request.Count > ScaleLimits.MaxWorkers) throw ErrorReason.InvalidArgument.Because($"count is at most {ScaleLimits.MaxWorkers}");
         var report =
             await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, context.Caller().Name), context.CancellationToken);
@@ -100,7 +104,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     {
         var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var id = RequestValues.Name(request.TaskId, "task", WorkerTask.MaxName);
-        var answer = await Ask<TaskAnswer>(new SubmitTask(request.WorkerId, id, request.Job, request.Argument, now), context.CancellationToken);
+        var answer =
+            await Ask<TaskAnswer>(new SubmitTask(request.WorkerId, id, request.Job, request.Argument, now), context.CancellationToken);
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.SubmitTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
@@ -116,7 +121,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         if (request.Decision is not (V1.TaskDecision.Done or V1.TaskDecision.Again))
             throw ErrorReason.InvalidArgument.Because("decision is DONE or AGAIN");
         var by = context.Caller().Name;
-        var answer = await Ask<TaskAnswer>(new ResolveTask(request.WorkerId, request.TaskId, (TaskDecision)request.Decision, by), context.CancellationToken);
+        var answer = await Ask<TaskAnswer>(
+            new ResolveTask(request.WorkerId, request.TaskId, (TaskDecision)request.Decision, by), context.CancellationToken);
         return answer.Refusal switch
         {
             TaskRefusal.None => new V1.ResolveTaskResponse { Task = WorkerMessageForms.Of(answer.Task!) },
@@ -127,7 +133,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         };
     }
 
-    private V1.Worker Silent(string id, string note) => new() { WorkerId = id, Type = workers.Value.Registry.TypeOf(id)?.Name ?? "", Note = note };
+    private V1.Worker Silent(string id, string note) =>
+        new() { WorkerId = id, Type = workers.Value.Registry.TypeOf(id)?.Name ?? "", Note = note };
 
     private async Task<V1.Worker?> Describe(string id, CancellationToken cancellation)
     {
@@ -156,7 +163,9 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         }
         catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
         {
-            throw ErrorReason.WorkerAway.Because(e is AskTimeoutException ? $"{message.Worker} did not answer within {AnswerLimit.TotalSeconds} s: try again shortly" : e.Message);
+            throw ErrorReason.WorkerAway.Because(e is AskTimeoutException
+                ? $"{message.Worker} did not answer within {AnswerLimit.TotalSeconds} s: try again shortly"
+                : e.Message);
         }
     }
 

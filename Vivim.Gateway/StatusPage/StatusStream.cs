@@ -30,7 +30,10 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain)
 
     /// <summary>What every node tells of every member; the page's own node is enough.</summary>
     private static readonly SupervisionKind[] OfMembers =
-        [SupervisionKind.MemberUp, SupervisionKind.Unreachable, SupervisionKind.Reachable, SupervisionKind.Down, SupervisionKind.MemberRemoved];
+        [
+            SupervisionKind.MemberUp, SupervisionKind.Unreachable, SupervisionKind.Reachable, SupervisionKind.Down,
+            SupervisionKind.MemberRemoved,
+        ];
 
     /// <summary>Items that wait for a slow reader; then it gets fewer.</summary>
     private const int Ahead = 8;

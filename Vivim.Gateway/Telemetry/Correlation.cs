@@ -16,10 +16,13 @@ internal static class Correlation
     public static string Id => Activity.Current?.TraceId.ToHexString() ?? "";
 
     /// <summary>The W3C traceparent of the call under way; empty where there is none. Without a tracer it is not sampled, whatever the caller has said.</summary>
-    public static string TraceParent => Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id } ? TransactionTrace.IsOn ? id : TransactionTrace.Unsampled(id) : "";
+    public static string TraceParent => Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id }
+        ? TransactionTrace.IsOn ? id : TransactionTrace.Unsampled(id)
+        : "";
 
     /// <summary>Reads of a caller's trace its id alone.</summary>
-    public static void AddCorrelation(this IServiceCollection services) => services.AddSingleton<DistributedContextPropagator>(new TraceIdPropagator());
+    public static void AddCorrelation(this IServiceCollection services) =>
+        services.AddSingleton<DistributedContextPropagator>(new TraceIdPropagator());
 
     /// <summary>Tells every caller the id of its call.</summary>
     public static void UseCorrelation(this WebApplication app) => app.Use(static async (context, next) =>
@@ -40,11 +43,14 @@ internal static class Correlation
 
         public override IReadOnlyCollection<string> Fields => w3c.Fields;
 
-        public override void Inject(Activity? activity, object? carrier, PropagatorSetterCallback? setter) => w3c.Inject(activity, carrier, setter);
+        public override void Inject(Activity? activity, object? carrier, PropagatorSetterCallback? setter) =>
+            w3c.Inject(activity, carrier, setter);
 
-        public override void ExtractTraceIdAndState(object? carrier, PropagatorGetterCallback? getter, out string? traceId, out string? traceState) =>
+        public override void ExtractTraceIdAndState(
+            object? carrier, PropagatorGetterCallback? getter, out string? traceId, out string? traceState) =>
             w3c.ExtractTraceIdAndState(carrier, getter, out traceId, out traceState);
 
-        public override IEnumerable<KeyValuePair<string, string?>>? ExtractBaggage(object? carrier, PropagatorGetterCallback? getter) => null;
+        public override IEnumerable<KeyValuePair<string, string?>>? ExtractBaggage(object? carrier, PropagatorGetterCallback? getter) =>
+            null;
     }
 }

@@ -38,5 +38,6 @@ internal static class Traces
     }
 
     /// <summary>Calls of the API, not what asks for health and figures all the time.</summary>
-    private static bool IsCall(PathString path) => path.StartsWithSegments("/v1", StringComparison.Ordinal) || path.Value?.StartsWith("/vivim.v1.", StringComparison.Ordinal) == true;
+    private static bool IsCall(PathString path) =>
+        path.StartsWithSegments("/v1", StringComparison.Ordinal) || path.Value?.StartsWith("/vivim.v1.", StringComparison.Ordinal) == true;
 }

@@ -21,7 +21,8 @@ public sealed class EventFilter
     {
         this.authors = [.. authors];
         this.types = [.. types];
-        if (this.authors.Count > MaxAuthors) throw new ArgumentException($"{this.authors.Count} authors, at most {MaxAuthors} are allowed", nameof(authors));
+        if (this.authors.Count > MaxAuthors)
+            throw new ArgumentException($"{this.authors.Count} authors, at most {MaxAuthors} are allowed", nameof(authors));
         authorHashes = [.. this.authors.Select(author => EventSummary.ActorHash(author)).Order()];
         typeBits = this.types.Aggregate(0UL, (bits, type) => bits | EventSummary.TypeBit(type));
     }
@@ -33,7 +34,8 @@ public sealed class EventFilter
     public bool IsAll => authors.Count == 0 && types.Count == 0;
 
     /// <summary>Whether an event of this type and actor is wanted.</summary>
-    public bool Matches(LedgerEventType type, in Did actor) => (types.Count == 0 || types.Contains(type)) && (authors.Count == 0 || authors.Contains(actor));
+    public bool Matches(LedgerEventType type, in Did actor) =>
+        (types.Count == 0 || types.Contains(type)) && (authors.Count == 0 || authors.Contains(actor));
 
     /// <summary>False where none of the summarized events is wanted; true where one is, or rarely where the summary cannot tell.</summary>
     /// <param name="summary">An <see cref="EventSummary"/>.</param>

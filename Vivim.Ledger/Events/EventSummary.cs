@@ -58,7 +58,8 @@ public static class EventSummary
     internal static ulong ActorHash(in Did actor)
     {
         var identifier = actor.Identifier.Bytes;
-        var mixed = BinaryPrimitives.ReadUInt64LittleEndian(identifier) ^ BitOperations.RotateLeft(BinaryPrimitives.ReadUInt64LittleEndian(identifier[sizeof(ulong)..]), (int)actor.Method);
+        var mixed = BinaryPrimitives.ReadUInt64LittleEndian(identifier) ^ BitOperations.RotateLeft(
+            BinaryPrimitives.ReadUInt64LittleEndian(identifier[sizeof(ulong)..]), (int)actor.Method);
         // The finalizer of MurmurHash3: keys of a did:key are not hashes.
         mixed = (mixed ^ (mixed >> 33)) * 0xff51afd7ed558ccd;
         mixed = (mixed ^ (mixed >> 33)) * 0xc4ceb9fe1a85ec53;
@@ -100,7 +101,8 @@ public static class EventSummary
     {
         var count = entries.Length / EntryBytes;
         var (low, high) = (from, from);
-        for (var step = 1; high < count && ReadEntry(entries, high) >> TypeBits < actorHash; step *= 2) (low, high) = (high + 1, high + step);
+        for (var step = 1; high < count && ReadEntry(entries, high) >> TypeBits < actorHash; step *= 2)
+            (low, high) = (high + 1, high + step);
         high = Math.Min(high, count);
         while (low < high)
         {

@@ -7,7 +7,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Ledger.Execution;
 
 /// <summary>What executing a block made: the state's changes, a receipt per transaction, the events in order, and their roots.</summary>
-public sealed record ExecutionResult(IReadOnlyDictionary<byte[], byte[]?> Changes, IReadOnlyList<Receipt> Receipts, IReadOnlyList<LedgerEvent> Events)
+public sealed record ExecutionResult(
+    IReadOnlyDictionary<byte[], byte[]?> Changes, IReadOnlyList<Receipt> Receipts, IReadOnlyList<LedgerEvent> Events)
 {
     /// <summary>RFC 6962 root over the receipts' encodings.</summary>
     public Hash256 ReceiptRoot { get; } = MerkleTree.Root(MerkleTree.LeafHashes(Receipts, Receipt.Size, static (r, w) => r.Encode(w)));

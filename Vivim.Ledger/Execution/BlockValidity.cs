@@ -21,7 +21,8 @@ public static class BlockValidity
     /// <returns>The decoded transactions, in order.</returns>
     /// <exception cref="InvalidBlockException">The block is invalid.</exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of the block's height, so it cannot tell.</exception>
-    public static IReadOnlyList<Transaction> Check(Block block, ChainTip tip, IStateReader parent, ISignatureScheme scheme, Func<TransactionEnvelope, bool> isKnownValid)
+    public static IReadOnlyList<Transaction> Check(
+        Block block, ChainTip tip, IStateReader parent, ISignatureScheme scheme, Func<TransactionEnvelope, bool> isKnownValid)
     {
         tip.Rules();
         CheckHeader(block, tip);
@@ -36,23 +37,36 @@ public static class BlockValidity
     {
         var parameters = tip.System.Parameters;
         var header = block.Header;
-        if (block.Transactions.Count > parameters.MaxBlockTransactions) throw new InvalidBlockException($"it has {block.Transactions.Count} transactions, at most {parameters.MaxBlockTransactions} are allowed");
-        if (BlockSize(block) > parameters.MaxBlockBytes) throw new InvalidBlockException($"it has {BlockSize(block)} bytes of transactions, at most {parameters.MaxBlockBytes} are allowed");
-        if (header.TimeMs <= tip.TimeMs) throw new InvalidBlockException($"its time {header.TimeMs} is not later than its parent's {tip.TimeMs}");
-        if (header.Round > ProposerRotation.MaxRound) throw new InvalidBlockException($"its round {header.Round} is above {ProposerRotation.MaxRound}");
-        if (header.Proposer != tip.Proposers.Proposer(header.Round)) throw new InvalidBlockException($"its proposer {header.Proposer} is not that of round {header.Round}");
+        if (block.Transactions.Count > parameters.MaxBlockTransactions)
+            throw new InvalidBlockException(
+                $"it has {block.Transactions.Count} transactions, at most {parameters.MaxBlockTransactions} are allowed");
+        if (BlockSize(block) > parameters.MaxBlockBytes)
+            throw new InvalidBlockException(
+                $"it has {BlockSize(block)} bytes of transactions, at most {parameters.MaxBlockBytes} are allowed");
+        if (header.TimeMs <= tip.TimeMs)
+            throw new InvalidBlockException($"its time {header.TimeMs} is not later than its parent's {tip.TimeMs}");
+        if (header.Round > ProposerRotation.MaxRound)
+            throw new InvalidBlockException($"its round {header.Round} is above {ProposerRotation.MaxRound}");
+        if (header.Proposer != tip.Proposers.Proposer(header.Round))
+            throw new InvalidBlockException($"its proposer {header.Proposer} is not that of round {header.Round}");
 
-        var expected = tip.NextHeader(header.Round, header.TimeMs, header.Proposer, block.Transactions, block.Evidence, block.ParentCertificate);
-        if (header != expected) throw new InvalidBlockException($"its header differs from what follows height {tip.Height}: {Difference(header, expected)}");
+        var expected =
+            tip.NextHeader(header.Round, header.TimeMs, header.Proposer, block.Transactions, block.Evidence, block.ParentCertificate);
+        if (header != expected)
+            throw new InvalidBlockException($"its header differs from what follows height {tip.Height}: {Difference(header, expected)}");
     }
 
     /// <summary>Any quorum of the parent's height will do: validators who were missing when one node decided may be in another's certificate.</summary>
     private static void CheckParentCertificate(CommitCertificate? certificate, ChainTip tip, ISignatureScheme scheme)
     {
-        if (tip.Certificate is null != certificate is null) throw new InvalidBlockException(certificate is null ? "it lacks its parent's certificate" : "the first block has no parent to certify");
+        if (tip.Certificate is null != certificate is null)
+            throw new InvalidBlockException(
+                certificate is null ? "it lacks its parent's certificate" : "the first block has no parent to certify");
         if (certificate is null || ReferenceEquals(certificate, tip.Certificate)) return;
-        if (certificate.Height != tip.Height || certificate.BlockId != tip.BlockId) throw new InvalidBlockException("its parent's certificate is for another block");
-        if (certificate.Verify(tip.ChainId, tip.LastValidators, scheme) is { } problem) throw new InvalidBlockException($"its parent's certificate does not hold: {problem}");
+        if (certificate.Height != tip.Height || certificate.BlockId != tip.BlockId)
+            throw new InvalidBlockException("its parent's certificate is for another block");
+        if (certificate.Verify(tip.ChainId, tip.LastValidators, scheme) is { } problem)
+            throw new InvalidBlockException($"its parent's certificate does not hold: {problem}");
     }
 
     private static List<Transaction> CheckInclusion(Block block, ChainTip tip, IStateReader parent)
@@ -61,15 +75,18 @@ public static class BlockValidity
         var transactions = new List<Transaction>(block.Transactions.Count);
         foreach (var envelope in block.Transactions)
         {
-            if (!Transaction.TryDecode(envelope, out var transaction, out var refusal) || (refusal = rules.TryInclude(transaction)) is not null)
-                throw new InvalidBlockException($"transaction {transactions.Count} may not be included: {refusal!.Code}: {refusal.Message}");
+            if (!Transaction.TryDecode(envelope, out var transaction, out var refusal)
+                || (refusal = rules.TryInclude(transaction)) is not null)
+                throw new InvalidBlockException(
+                    $"transaction {transactions.Count} may not be included: {refusal!.Code}: {refusal.Message}");
             transactions.Add(transaction);
         }
 
         return transactions;
     }
 
-    private static void CheckSignatures(IReadOnlyList<TransactionEnvelope> transactions, string chainId, Func<TransactionEnvelope, bool> isKnownValid)
+    private static void CheckSignatures(
+        IReadOnlyList<TransactionEnvelope> transactions, string chainId, Func<TransactionEnvelope, bool> isKnownValid)
     {
         var wrong = -1;
         Parallel.For(0, transactions.Count, (i, loop) =>

@@ -18,7 +18,16 @@ namespace Vivim.Ledger.Execution;
 /// <param name="System">Rules, parameters and validators.</param>
 /// <param name="Proposers">Whose turn it is at the next height.</param>
 public sealed record ChainTip(
-    string ChainId, ulong Height, Hash256 BlockId, long TimeMs, CommitCertificate? Certificate, Hash256 StateRoot, Hash256 ReceiptRoot, Hash256 EventRoot, SystemState System, ProposerRotation Proposers)
+    string ChainId,
+    ulong Height,
+    Hash256 BlockId,
+    long TimeMs,
+    CommitCertificate? Certificate,
+    Hash256 StateRoot,
+    Hash256 ReceiptRoot,
+    Hash256 EventRoot,
+    SystemState System,
+    ProposerRotation Proposers)
 {
     /// <summary>The validators of the next height, <see cref="Height"/> + 1.</summary>
     public ValidatorSet Validators => Proposers.Validators;
@@ -37,7 +46,9 @@ public sealed record ChainTip(
     public static ChainTip Of(GenesisFile genesis, Hash256 stateRoot, IStateReader state)
     {
         var system = SystemState.Read(state);
-        return new(genesis.ChainId, 0, genesis.Hash, genesis.Time, null, stateRoot, MerkleTree.EmptyRoot, MerkleTree.EmptyRoot, system, system.Schedule.Proposers(1));
+        return new(
+            genesis.ChainId, 0, genesis.Hash, genesis.Time, null, stateRoot, MerkleTree.EmptyRoot, MerkleTree.EmptyRoot, system,
+            system.Schedule.Proposers(1));
     }
 
     /// <summary>The tip after <paramref name="block"/>, the next one, has been executed with <paramref name="result"/>.</summary>
@@ -60,7 +71,13 @@ public sealed record ChainTip(
 
     /// <summary>The header of a block on this tip.</summary>
     /// <param name="time">Raised to one millisecond after the parent where it is not later.</param>
-    public BlockHeader NextHeader(uint round, long time, PublicKey proposer, IReadOnlyList<TransactionEnvelope> transactions, IReadOnlyList<Evidence> evidence, CommitCertificate? parentCertificate) => new()
+    public BlockHeader NextHeader(
+        uint round,
+        long time,
+        PublicKey proposer,
+        IReadOnlyList<TransactionEnvelope> transactions,
+        IReadOnlyList<Evidence> evidence,
+        CommitCertificate? parentCertificate) => new()
     {
         Version = BlockHeader.CurrentVersion,
         RulesVersion = System.RulesVersion,
@@ -80,8 +97,16 @@ public sealed record ChainTip(
         EventRoot = EventRoot,
     };
 
-    private static ChainTip With(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, SystemState system, ProposerRotation proposers) =>
-        new(block.Header.ChainId, block.Header.Height, block.Id, block.Header.TimeMs, certificate, stateRoot, result.ReceiptRoot, result.EventRoot, system, proposers);
+    private static ChainTip With(
+        Block block,
+        CommitCertificate certificate,
+        ExecutionResult result,
+        Hash256 stateRoot,
+        SystemState system,
+        ProposerRotation proposers) =>
+        new(
+            block.Header.ChainId, block.Header.Height, block.Id, block.Header.TimeMs, certificate, stateRoot, result.ReceiptRoot,
+            result.EventRoot, system, proposers);
 
     private ValidatorSet ValidatorsAt(ulong height) =>
         Invariant.Present(System.Schedule.At(height), "the schedule has the validators from the tip on");

@@ -13,7 +13,8 @@ public static class GenesisState
     {
         var parameters = new CanonicalWriter();
         genesis.Parameters.Encode(parameters);
-        var state = new Dictionary<byte[], byte[]?>(ValidatorSchedule.Of(genesis.ValidatorSet).ChangesFrom(before: null), KeyComparer.Instance)
+        var state = new Dictionary<byte[], byte[]?>(ValidatorSchedule.Of(genesis.ValidatorSet)
+            .ChangesFrom(before: null), KeyComparer.Instance)
         {
             [StateKey.RulesVersion] = new CanonicalWriter().U32(genesis.RulesVersion).ToArray(),
             [StateKey.Parameters] = parameters.ToArray(),

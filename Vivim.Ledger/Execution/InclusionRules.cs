@@ -21,7 +21,10 @@ public readonly record struct SenderState(AccountRecord Account, PublicKey? Sign
         var account = AccountRecord.FromState(state.Get(StateKey.Account(sender)));
         if (sender.Method == DidMethod.Key)
             return new SenderState(account, sender.Key, authorities.IndexOf(sender.Key) >= 0) { InvitedBy = InviterOf(state, sender.Key) };
-        return new SenderState(account, state.Get(StateKey.Identity(sender)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null, IsAuthority: false);
+        return new SenderState(
+            account,
+            state.Get(StateKey.Identity(sender)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null,
+            IsAuthority: false);
     }
 
     /// <summary>Who has invited a key; null where nobody has.</summary>
@@ -61,16 +64,23 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     public static Refusal? CheckAlone(Transaction transaction, SenderState sender, string chainId, BlockTerms terms)
     {
         var (nextHeight, rules, _, _) = terms;
-        if (transaction.ChainId != chainId) return new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'");
+        if (transaction.ChainId != chainId)
+            return new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'");
         if (CheckLimits(transaction, terms) is { } excess) return excess;
         if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, $"rules-version {rules.Version} takes no fee: set it to 0");
-        if (transaction.ExpiryHeight < nextHeight) return new Refusal(RefusalReason.Expired, $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
+        if (transaction.ExpiryHeight < nextHeight)
+            return new Refusal(
+                RefusalReason.Expired,
+                $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
         if (rules.RuleOf(transaction.Action) is not { } rule)
             return new Refusal(
                 RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
         if (rule.Check(transaction, sender, terms) is { } refusal) return refusal;
-        if (sender.SigningKey is not { } key) return new Refusal(RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
-        if (transaction.Envelope.Signer != key) return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");
+        if (sender.SigningKey is not { } key)
+            return new Refusal(
+                RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
+        if (transaction.Envelope.Signer != key)
+            return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");
         return null;
     }
 
@@ -93,12 +103,15 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (!senders.TryGetValue(transaction.Sender, out var sender))
         {
             var state = SenderState.Read(parent, transaction.Sender, tip.Validators);
-            sender = new Sender(state, state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
+            sender = new Sender(
+                state, state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
         }
 
         if (CheckAlone(transaction, sender.State, tip.ChainId, terms) is { } refusal) return refusal;
-        if (transaction.Nonce < sender.NextNonce) return new Refusal(RefusalReason.NonceStale, $"nonce {transaction.Nonce} is used, the next is {sender.NextNonce}");
-        if (transaction.Nonce > sender.NextNonce) return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
+        if (transaction.Nonce < sender.NextNonce)
+            return new Refusal(RefusalReason.NonceStale, $"nonce {transaction.Nonce} is used, the next is {sender.NextNonce}");
+        if (transaction.Nonce > sender.NextNonce)
+            return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
         if (sender.QuotaLeft == 0) return QuotaExceeded(height, parameters);
         if (transaction.Action is RegisterIdentity)
         {
@@ -113,12 +126,17 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
 
     /// <summary>The refusal of a sender without quota, naming the height at which there is some again.</summary>
     public static Refusal QuotaExceeded(ulong height, ChainParameters parameters) =>
-        new(RefusalReason.QuotaExceeded, $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: send again from height {NextWindow(height, parameters)}");
+        new(
+            RefusalReason.QuotaExceeded,
+            $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: send again from height {NextWindow(height, parameters)}");
 
     /// <summary>The refusal of a registration too many, naming the height at which there are some again.</summary>
     public static Refusal RegistrationsExceeded(ulong height, ChainParameters parameters) =>
-        new(RefusalReason.RegistrationsExceeded, $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: send again from height {NextWindow(height, parameters)}");
+        new(
+            RefusalReason.RegistrationsExceeded,
+            $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: send again from height {NextWindow(height, parameters)}");
 
     /// <summary>The first height of the next quota window.</summary>
-    public static ulong NextWindow(ulong height, ChainParameters parameters) => (height / parameters.QuotaWindowHeights + 1) * parameters.QuotaWindowHeights;
+    public static ulong NextWindow(ulong height, ChainParameters parameters) =>
+        (height / parameters.QuotaWindowHeights + 1) * parameters.QuotaWindowHeights;
 }

@@ -19,7 +19,9 @@ public readonly record struct RegistrationCount(ulong Window, uint Count)
 
     /// <summary>How many more a block at a height may include.</summary>
     public uint LeftAt(ulong height, ChainParameters parameters) =>
-        Window == height / parameters.QuotaWindowHeights ? parameters.MaxRegistrations - Math.Min(parameters.MaxRegistrations, Count) : parameters.MaxRegistrations;
+        Window == height / parameters.QuotaWindowHeights
+            ? parameters.MaxRegistrations - Math.Min(parameters.MaxRegistrations, Count)
+            : parameters.MaxRegistrations;
 
     public byte[] ToBytes() => new CanonicalWriter(12).U64(Window).U32(Count).ToArray();
 }

@@ -29,5 +29,6 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
             ? Read(state)
             : changes.ContainsKey(StateKey.Work) ? this with { Work = WorkBook.Read(state) } : this;
 
-    private static byte[] Required(IStateReader state, byte[] key, string name) => state.Get(key) ?? throw new InvalidDataException($"the state has no {name}");
+    private static byte[] Required(IStateReader state, byte[] key, string name) =>
+        state.Get(key) ?? throw new InvalidDataException($"the state has no {name}");
 }

@@ -49,7 +49,9 @@ public sealed class ValidatorSchedule
     /// <param name="most">No more sets are kept: older evidence finds no set to be judged by.</param>
     public ValidatorSchedule With(ulong from, ProposerRotation rotation, ulong oldest, int most)
     {
-        if (from <= entries[^1].From) throw new InvalidOperationException($"a validator set is scheduled from height {entries[^1].From} on, another one cannot be from {from} on");
+        if (from <= entries[^1].From)
+            throw new InvalidOperationException(
+                $"a validator set is scheduled from height {entries[^1].From} on, another one cannot be from {from} on");
         Entry[] all = [.. entries, new Entry(from, rotation)];
         var first = Math.Max(0, all.Length - most);
         while (first + 1 < all.Length && all[first + 1].From <= oldest) first++;
@@ -64,7 +66,9 @@ public sealed class ValidatorSchedule
         for (var i = 0; i < read.Length; i++)
         {
             var from = reader.U64();
-            read[i] = new Entry(from, Decode(state.Get(StateKey.ValidatorsFrom(from)) ?? throw new InvalidDataException($"the state lacks the validators of height {from}")));
+            read[i] = new Entry(
+                from, Decode(state.Get(StateKey.ValidatorsFrom(from))
+                    ?? throw new InvalidDataException($"the state lacks the validators of height {from}")));
         }
 
         reader.End();
@@ -77,8 +81,10 @@ public sealed class ValidatorSchedule
         var writer = new CanonicalWriter(8 * entries.Length + 4).U32((uint)entries.Length);
         foreach (var entry in entries) writer.U64(entry.From);
         yield return new(StateKey.Validators, writer.ToArray());
-        foreach (var added in entries.Where(entry => before?.Has(entry.From) != true)) yield return new(StateKey.ValidatorsFrom(added.From), Encode(added.Rotation));
-        foreach (var dropped in (before?.entries ?? []).Where(entry => !Has(entry.From))) yield return new(StateKey.ValidatorsFrom(dropped.From), null);
+        foreach (var added in entries.Where(entry => before?.Has(entry.From) != true))
+            yield return new(StateKey.ValidatorsFrom(added.From), Encode(added.Rotation));
+        foreach (var dropped in (before?.entries ?? []).Where(entry => !Has(entry.From)))
+            yield return new(StateKey.ValidatorsFrom(dropped.From), null);
     }
 
     private bool Has(ulong from) => entries.Any(entry => entry.From == from);

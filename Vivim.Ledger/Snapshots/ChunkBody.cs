@@ -36,7 +36,9 @@ public static class ChunkBody
         {
             var leaves = Decode(body, entry, map.PrefixOf(index), out var hashes);
             var subtree = Subtree.Of(hashes, entry.Depth);
-            return subtree.Hash == entry.Hash ? leaves : throw new SnapshotException($"chunk {index} hashes to {subtree.Hash}, not to {entry.Hash}");
+            return subtree.Hash == entry.Hash
+                ? leaves
+                : throw new SnapshotException($"chunk {index} hashes to {subtree.Hash}, not to {entry.Hash}");
         }
         catch (MalformedException e)
         {
@@ -44,7 +46,8 @@ public static class ChunkBody
         }
     }
 
-    private static KeyValuePair<byte[], byte[]>[] Decode(ReadOnlySpan<byte> body, ChunkEntry entry, in Hash256 prefix, out LeafChange[] hashes)
+    private static KeyValuePair<byte[], byte[]>[] Decode(
+        ReadOnlySpan<byte> body, ChunkEntry entry, in Hash256 prefix, out LeafChange[] hashes)
     {
         var reader = new CanonicalReader(body);
         var leaves = new KeyValuePair<byte[], byte[]>[entry.Leaves];
@@ -56,8 +59,10 @@ public static class ChunkBody
             var value = reader.Bytes(ProvenLeaf.MaxValueLength).ToArray();
             hashes[i] = new LeafChange(Hash256.Of(key), Hash256.Of(value));
             // Also what keeps the subtree no deeper than it can be.
-            if (i > 0 && hashes[i].KeyHash.CompareTo(hashes[i - 1].KeyHash) <= 0) throw new MalformedException($"the leaf at {at} is not above the one before it");
-            if (!SharesPrefix(hashes[i].KeyHash, prefix, entry.Depth)) throw new MalformedException($"the leaf at {at} belongs to another chunk");
+            if (i > 0 && hashes[i].KeyHash.CompareTo(hashes[i - 1].KeyHash) <= 0)
+                throw new MalformedException($"the leaf at {at} is not above the one before it");
+            if (!SharesPrefix(hashes[i].KeyHash, prefix, entry.Depth))
+                throw new MalformedException($"the leaf at {at} belongs to another chunk");
             leaves[i] = new(key, value);
         }
 

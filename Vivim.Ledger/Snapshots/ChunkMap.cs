@@ -73,10 +73,13 @@ public sealed class ChunkMap
 
     private static void Check(ChunkEntry entry)
     {
-        if (entry.Depth > Jellyfish.MaxDepth) throw new MalformedException($"a chunk at depth {entry.Depth}, at most {Jellyfish.MaxDepth} possible");
+        if (entry.Depth > Jellyfish.MaxDepth)
+            throw new MalformedException($"a chunk at depth {entry.Depth}, at most {Jellyfish.MaxDepth} possible");
         if (entry.Bytes > MaxChunkBytes) throw new MalformedException($"a chunk of {entry.Bytes} bytes, at most {MaxChunkBytes} allowed");
-        if ((long)entry.Leaves * MinLeafBytes > entry.Bytes) throw new MalformedException($"a chunk of {entry.Leaves} leaves in {entry.Bytes} bytes");
-        if (entry.Leaves == 0 && (entry.Bytes != 0 || entry.Hash != Jellyfish.Placeholder)) throw new MalformedException("a chunk without leaves has bytes or a hash");
+        if ((long)entry.Leaves * MinLeafBytes > entry.Bytes)
+            throw new MalformedException($"a chunk of {entry.Leaves} leaves in {entry.Bytes} bytes");
+        if (entry.Leaves == 0 && (entry.Bytes != 0 || entry.Hash != Jellyfish.Placeholder))
+            throw new MalformedException("a chunk without leaves has bytes or a hash");
     }
 
     /// <summary>Deep as the deepest chunk, 256 at most.</summary>

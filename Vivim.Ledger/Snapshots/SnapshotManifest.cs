@@ -60,7 +60,8 @@ public sealed record SnapshotManifest(ProofFile Certified, BlockRecord Base, Chu
             throw new SnapshotException(e.Message);
         }
 
-        if (Chunks.Root.Hash != StateRoot) throw new SnapshotException($"its chunks fold to {Chunks.Root.Hash}, certified is the state {StateRoot}");
+        if (Chunks.Root.Hash != StateRoot)
+            throw new SnapshotException($"its chunks fold to {Chunks.Root.Hash}, certified is the state {StateRoot}");
     }
 
     public byte[] ToBytes()
@@ -79,7 +80,12 @@ public sealed record SnapshotManifest(ProofFile Certified, BlockRecord Base, Chu
         var reader = new CanonicalReader(bytes);
         if (!reader.Raw(Magic.Length).SequenceEqual(Magic)) throw new MalformedException("not a VIVIM snapshot");
         var certified = ProofFile.FromBytes(reader.Bytes(ProofFile.MaxSize));
-        var block = new BlockRecord(reader.U64(), reader.Bytes(Block.MaxSize).ToArray(), reader.Bytes(MaxSize).ToArray(), reader.Bytes(MaxSize).ToArray(), reader.Bytes(MaxSize).ToArray());
+        var block = new BlockRecord(
+            reader.U64(),
+            reader.Bytes(Block.MaxSize).ToArray(),
+            reader.Bytes(MaxSize).ToArray(),
+            reader.Bytes(MaxSize).ToArray(),
+            reader.Bytes(MaxSize).ToArray());
         var chunks = ChunkMap.Decode(ref reader);
         reader.End();
         return new SnapshotManifest(certified, block, chunks);
@@ -89,17 +95,22 @@ public sealed record SnapshotManifest(ProofFile Certified, BlockRecord Base, Chu
     {
         var next = Certified.Header;
         if (Certified.Entries.Count != 0) throw new SnapshotException("its proof proves more than the header");
-        if (Height == 0 || next.Height != Height + 1) throw new SnapshotException($"the header of height {next.Height} does not certify the state after {Height}");
+        if (Height == 0 || next.Height != Height + 1)
+            throw new SnapshotException($"the header of height {next.Height} does not certify the state after {Height}");
         var block = Block.FromBytes(Base.Block);
-        if (block.Header.Height != Height || block.Id != next.Parent) throw new SnapshotException($"its block is not the parent of the header of height {next.Height}");
+        if (block.Header.Height != Height || block.Id != next.Parent)
+            throw new SnapshotException($"its block is not the parent of the header of height {next.Height}");
         if (block.BodyProblem() is { } problem) throw new SnapshotException(problem);
         var certificate = CommitCertificate.FromBytes(Base.Certificate);
-        if (certificate.Height != Height || certificate.BlockId != block.Id) throw new SnapshotException("its block's certificate is for another block");
+        if (certificate.Height != Height || certificate.BlockId != block.Id)
+            throw new SnapshotException("its block's certificate is for another block");
         var validators = Certified.SetChanges.LastOrDefault(change => change.Header.Height < Height)?.Next ?? genesis.ValidatorSet;
-        if (validators.Hash != block.Header.ValidatorSetHash) throw new SnapshotException("its block names another validator set than the genesis leads to");
+        if (validators.Hash != block.Header.ValidatorSetHash)
+            throw new SnapshotException("its block names another validator set than the genesis leads to");
         if (certificate.Verify(genesis.ChainId, validators, Ed25519Scheme.Instance) is { } refusal) throw new SnapshotException(refusal);
         var receipts = StoredReceipts.Decode(Base.Receipts);
-        if (MerkleTree.Root(MerkleTree.LeafHashes(receipts, Receipt.Size, static (r, w) => r.Encode(w))) != next.ReceiptRoot) throw new SnapshotException("its receipts are not those certified");
+        if (MerkleTree.Root(MerkleTree.LeafHashes(receipts, Receipt.Size, static (r, w) => r.Encode(w))) != next.ReceiptRoot)
+            throw new SnapshotException("its receipts are not those certified");
         var events = StoredEvents.Decode(Base.Events);
         if (MerkleTree.Root(MerkleTree.LeafHashes(events, LedgerEvent.DetailedSize, static (e, w) => e.Encode(w))) != next.EventRoot)
             throw new SnapshotException("its events are not those certified");

@@ -23,7 +23,8 @@ public readonly record struct Subtree(Hash256 Hash, long Leaves)
     public static Subtree Of(ReadOnlySpan<LeafChange> sorted, int depth)
     {
         if (sorted.IsEmpty) return Empty;
-        if (sorted.Length == 1) return new Subtree(StateTree.HashPair(Jellyfish.LeafPrefix, sorted[0].KeyHash, sorted[0].ValueHash!.Value), 1);
+        if (sorted.Length == 1)
+            return new Subtree(StateTree.HashPair(Jellyfish.LeafPrefix, sorted[0].KeyHash, sorted[0].ValueHash!.Value), 1);
         var split = StateTree.CountLeft(sorted, depth);
         return Join(Of(sorted[..split], depth + 1), Of(sorted[split..], depth + 1));
     }

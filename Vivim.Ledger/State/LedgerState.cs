@@ -144,7 +144,8 @@ public sealed class LedgerState : IStateReader
         foreach (var undo in history.Reverse().TakeWhile(undo => undo.Height > height)) Correct(undo.Previous);
 
         var stored = (store?.Range(prefix, after) ?? []).Where(row => !corrections.ContainsKey(row.Key));
-        var corrected = corrections.Where(row => row.Value is not null).Select(row => new KeyValuePair<byte[], byte[]>(row.Key, row.Value!));
+        var corrected = corrections.Where(row => row.Value is not null)
+            .Select(row => new KeyValuePair<byte[], byte[]>(row.Key, row.Value!));
         return [.. Merge(stored, corrected).Take(limit)];
 
         void Correct(IReadOnlyDictionary<byte[], byte[]?>? changes)
@@ -176,7 +177,8 @@ public sealed class LedgerState : IStateReader
 
     private static LeafChange Leaf(byte[] key, byte[]? value) => new(Hash256.Of(key), value is null ? null : Hash256.Of(value));
 
-    private static IEnumerable<KeyValuePair<byte[], byte[]>> Merge(IEnumerable<KeyValuePair<byte[], byte[]>> left, IEnumerable<KeyValuePair<byte[], byte[]>> right)
+    private static IEnumerable<KeyValuePair<byte[], byte[]>> Merge(
+        IEnumerable<KeyValuePair<byte[], byte[]>> left, IEnumerable<KeyValuePair<byte[], byte[]>> right)
     {
         using var l = left.GetEnumerator();
         using var r = right.GetEnumerator();
@@ -191,7 +193,11 @@ public sealed class LedgerState : IStateReader
     }
 
     private ProvenLeaf Proven(ulong height, TreePath path, byte[] key) =>
-        new(key, GetAt(height, key) ?? throw new InvalidDataException($"the tree has the key {Convert.ToHexStringLower(key)} at {height}, the values lack it"), path.Siblings);
+        new(
+            key,
+            GetAt(height, key)
+                ?? throw new InvalidDataException($"the tree has the key {Convert.ToHexStringLower(key)} at {height}, the values lack it"),
+            path.Siblings);
 
     /// <summary>
     /// The key behind a hash in the tree at a kept height; neighbours of absent keys are found by it. It is in the store, or came to

@@ -52,7 +52,8 @@ public sealed partial class StateTree
         var sorted = changes.ToArray();
         Array.Sort(sorted, static (left, right) => left.KeyHash.CompareTo(right.KeyHash));
         for (var i = 1; i < sorted.Length; i++)
-            if (sorted[i].KeyHash == sorted[i - 1].KeyHash) throw new ArgumentException($"the key {sorted[i].KeyHash} is changed twice", nameof(changes));
+            if (sorted[i].KeyHash == sorted[i - 1].KeyHash)
+                throw new ArgumentException($"the key {sorted[i].KeyHash} is changed twice", nameof(changes));
 
         var root = Apply(LatestRoot, sorted, depth: 0);
         snapshots.Add(new Snapshot(version, root, [.. retired]));
@@ -141,7 +142,8 @@ public sealed partial class StateTree
         RetainedBytes -= SizeOf(node);
     }
 
-    private static int SizeOf(NodeRef retired) => sizeof(int) + (retired.IsLeaf ? NodePool<LeafNode>.NodeSize : NodePool<InnerNode>.NodeSize);
+    private static int SizeOf(NodeRef retired) =>
+        sizeof(int) + (retired.IsLeaf ? NodePool<LeafNode>.NodeSize : NodePool<InnerNode>.NodeSize);
 
     private Hash256 HashOf(NodeRef node) =>
         node.IsInner ? inners[node.Index].Hash : node.IsLeaf ? leaves[node.Index].Hash : Jellyfish.Placeholder;

@@ -6,7 +6,8 @@ namespace Vivim.Ledger.State;
 public sealed record TreePath(Hash256 KeyHash, Hash256 ValueHash, IReadOnlyList<Hash256> Siblings);
 
 /// <summary>The version is older than what the tree still keeps.</summary>
-public sealed class ProofPrunedException(ulong version, ulong oldest) : Exception($"the state at {version} is pruned; the oldest kept is {oldest}")
+public sealed class ProofPrunedException(ulong version, ulong oldest)
+    : Exception($"the state at {version} is pruned; the oldest kept is {oldest}")
 {
     public ulong Version => version;
 

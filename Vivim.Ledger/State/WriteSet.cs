@@ -63,7 +63,8 @@ public sealed class WriteSet(IStateReader parent) : IStateReader
         for (var i = 0; i < count; i++)
         {
             var key = reader.Bytes(StateKey.MaxSize).ToArray();
-            if (last is not null && KeyComparer.Instance.Compare(last, key) >= 0) throw new MalformedException($"the key at {reader.Position - key.Length} is not above the one before it");
+            if (last is not null && KeyComparer.Instance.Compare(last, key) >= 0)
+                throw new MalformedException($"the key at {reader.Position - key.Length} is not above the one before it");
             decoded[key] = reader.U8() switch
             {
                 0 => null,

@@ -49,7 +49,9 @@ public interface IChainReader
 
     /// <summary>The receipt of a transaction, or null where no block that is held includes it. Where it is read from a file, little else of the block is.</summary>
     Receipt? FindReceipt(Hash256 transactionId) =>
-        Find(transactionId) is { } position && Read(position.Height) is { } record ? StoredReceipts.At(record.Receipts, position.Index) : null;
+        Find(transactionId) is { } position && Read(position.Height) is { } record
+            ? StoredReceipts.At(record.Receipts, position.Index)
+            : null;
 }
 
 /// <summary>Keeps the chain: one writer.</summary>

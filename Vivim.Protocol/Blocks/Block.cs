@@ -6,7 +6,11 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Protocol.Blocks;
 
 /// <summary>A header, the transactions and evidence it commits to, and the parent's certificate (null at height 1).</summary>
-public sealed record Block(BlockHeader Header, IReadOnlyList<TransactionEnvelope> Transactions, IReadOnlyList<Evidence> Evidence, CommitCertificate? ParentCertificate)
+public sealed record Block(
+    BlockHeader Header,
+    IReadOnlyList<TransactionEnvelope> Transactions,
+    IReadOnlyList<Evidence> Evidence,
+    CommitCertificate? ParentCertificate)
 {
     /// <summary>No chain's limit on a block is above this, in bytes.</summary>
     public const int MaxSize = 16 << 20;
@@ -21,10 +25,12 @@ public sealed record Block(BlockHeader Header, IReadOnlyList<TransactionEnvelope
     public Hash256 Id => Header.Id;
 
     /// <summary>RFC 6962 root over the envelopes' encodings.</summary>
-    public static Hash256 TransactionRootOf(IReadOnlyList<TransactionEnvelope> transactions) => MerkleTree.Root(MerkleTree.LeafHashes(transactions, 512, static (t, w) => t.Encode(w)));
+    public static Hash256 TransactionRootOf(IReadOnlyList<TransactionEnvelope> transactions) =>
+        MerkleTree.Root(MerkleTree.LeafHashes(transactions, 512, static (t, w) => t.Encode(w)));
 
     /// <summary>RFC 6962 root over the evidence's encodings.</summary>
-    public static Hash256 EvidenceRootOf(IReadOnlyList<Evidence> evidence) => MerkleTree.Root(MerkleTree.LeafHashes(evidence, 512, static (e, w) => e.Encode(w)));
+    public static Hash256 EvidenceRootOf(IReadOnlyList<Evidence> evidence) =>
+        MerkleTree.Root(MerkleTree.LeafHashes(evidence, 512, static (e, w) => e.Encode(w)));
 
     /// <summary>What the header commits to as the parent's certificate.</summary>
     public static Hash256 HashOf(CommitCertificate? parentCertificate) => parentCertificate?.Hash ?? Hash256.Zero;

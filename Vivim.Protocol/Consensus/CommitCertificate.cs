@@ -26,12 +26,16 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
         {
             var (index, signature) = Signatures[i];
             if (index >= validators.Count) return $"the certificate of height {Height} names validator {index} of {validators.Count}";
-            if (i > 0 && index <= Signatures[i - 1].ValidatorIndex) return $"the certificate of height {Height} has its signatures out of order";
-            if (!scheme.Verifies(validators[index].Key, signed, signature)) return $"the certificate of height {Height} has a wrong signature by validator {index}";
+            if (i > 0 && index <= Signatures[i - 1].ValidatorIndex)
+                return $"the certificate of height {Height} has its signatures out of order";
+            if (!scheme.Verifies(validators[index].Key, signed, signature))
+                return $"the certificate of height {Height} has a wrong signature by validator {index}";
             power += validators[index].Power;
         }
 
-        return validators.IsQuorum(power) ? null : $"the certificate of height {Height} has power {power} of {validators.TotalPower}, not more than two thirds";
+        return validators.IsQuorum(power)
+            ? null
+            : $"the certificate of height {Height} has power {power} of {validators.TotalPower}, not more than two thirds";
     }
 
     public byte[] ToBytes()
@@ -54,7 +58,8 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
         var round = reader.U32();
         var blockId = reader.Hash();
         var signatures = new CommitSignature[reader.Count(ValidatorSet.MaxValidators, SignatureSize)];
-        for (var i = 0; i < signatures.Length; i++) signatures[i] = new CommitSignature(reader.U16(), new Signature(reader.Raw(Signature.Size)));
+        for (var i = 0; i < signatures.Length; i++)
+            signatures[i] = new CommitSignature(reader.U16(), new Signature(reader.Raw(Signature.Size)));
         return new CommitCertificate(height, round, blockId, signatures);
     }
 

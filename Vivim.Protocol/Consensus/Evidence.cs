@@ -39,7 +39,9 @@ public sealed record Evidence
     public static Evidence Decode(ref CanonicalReader reader)
     {
         var (first, second) = (Vote.Decode(ref reader), Vote.Decode(ref reader));
-        return InOrder(first, second) ? new Evidence(first, second) : throw new MalformedException("the votes of evidence are not in the order of their block ids");
+        return InOrder(first, second)
+            ? new Evidence(first, second)
+            : throw new MalformedException("the votes of evidence are not in the order of their block ids");
     }
 
     private static bool InOrder(Vote first, Vote second) => first.BlockId is not { } id || (second.BlockId is { } other && id <= other);

@@ -11,7 +11,8 @@ public sealed record Proposal(ulong Height, uint Round, int ValidRound, Hash256 
     public static Proposal Sign(ulong height, uint round, int validRound, in Hash256 blockId, string chainId, IConsensusKey key) =>
         new(height, round, validRound, blockId, key.PublicKey, key.Sign(SignedBytes(height, round, validRound, blockId, chainId)));
 
-    public bool SignatureVerifies(string chainId, ISignatureScheme scheme) => scheme.Verifies(Proposer, SignedBytes(Height, Round, ValidRound, BlockId, chainId), Signature);
+    public bool SignatureVerifies(string chainId, ISignatureScheme scheme) =>
+        scheme.Verifies(Proposer, SignedBytes(Height, Round, ValidRound, BlockId, chainId), Signature);
 
     public void Encode(CanonicalWriter writer) =>
         writer.U64(Height).U32(Round).I32(ValidRound).Hash(BlockId).Raw(Proposer.Bytes).Raw(Signature.Bytes);
@@ -19,8 +20,15 @@ public sealed record Proposal(ulong Height, uint Round, int ValidRound, Hash256 
     /// <exception cref="MalformedException">Cut short, or an impossible valid round.</exception>
     public static Proposal Decode(ref CanonicalReader reader)
     {
-        var proposal = new Proposal(reader.U64(), reader.U32(), reader.I32(), reader.Hash(), new PublicKey(reader.Raw(PublicKey.Size)), new Signature(reader.Raw(Signature.Size)));
-        if (proposal.ValidRound < -1 || proposal.ValidRound >= (long)proposal.Round) throw new MalformedException($"valid round {proposal.ValidRound} does not precede round {proposal.Round}");
+        var proposal = new Proposal(
+            reader.U64(),
+            reader.U32(),
+            reader.I32(),
+            reader.Hash(),
+            new PublicKey(reader.Raw(PublicKey.Size)),
+            new Signature(reader.Raw(Signature.Size)));
+        if (proposal.ValidRound < -1 || proposal.ValidRound >= (long)proposal.Round)
+            throw new MalformedException($"valid round {proposal.ValidRound} does not precede round {proposal.Round}");
         return proposal;
     }
 

@@ -93,7 +93,8 @@ public sealed class ProposerRotation
         for (var i = 0; i < read.Length; i++)
         {
             read[i] = reader.I64();
-            if (read[i] > limit || read[i] < -limit) throw new MalformedException($"a proposer priority of {read[i]} under a total power of {validators.TotalPower}");
+            if (read[i] > limit || read[i] < -limit)
+                throw new MalformedException($"a proposer priority of {read[i]} under a total power of {validators.TotalPower}");
         }
 
         return new ProposerRotation(validators, read);

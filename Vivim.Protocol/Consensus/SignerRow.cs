@@ -8,7 +8,8 @@ namespace Vivim.Protocol.Consensus;
 /// with it: were they lost in a power cut, nobody could show a locked block's polka (L28), or why this validator is in a later round (L55).
 /// </summary>
 /// <param name="Version">Counts the writes; a writer whose version is stale is another incarnation's and must stop.</param>
-public sealed record SignerRow(ulong Version, ulong Height, uint Round, Step Step, Standing Standing, IReadOnlyList<Proposal> Proposals, IReadOnlyList<Vote> Votes)
+public sealed record SignerRow(
+    ulong Version, ulong Height, uint Round, Step Step, Standing Standing, IReadOnlyList<Proposal> Proposals, IReadOnlyList<Vote> Votes)
 {
     private const int MaxMessages = 3 * ((int)ProposerRotation.MaxRound + 1);
 
@@ -21,7 +22,8 @@ public sealed record SignerRow(ulong Version, ulong Height, uint Round, Step Ste
     {
         var isFirst = Version == 0;
         if (!isFirst && (height, round, (byte)step).CompareTo((Height, Round, (byte)Step)) <= 0)
-            throw new SignerRegressionException($"the key has signed at height {Height}, round {Round}, step {Step}; it will not sign at {height}, {round}, {step}");
+            throw new SignerRegressionException(
+                $"the key has signed at height {Height}, round {Round}, step {Step}; it will not sign at {height}, {round}, {step}");
         var sameHeight = height == Height;
         IReadOnlyList<Proposal> proposals = [.. sameHeight ? Proposals : [], .. proposal is null ? [] : new[] { proposal }];
         IReadOnlyList<Vote> votes = [.. sameHeight ? Votes : [], .. vote is null ? [] : new[] { vote }];

@@ -25,7 +25,8 @@ public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? Bloc
         return SigningDomain.Vote.Frame(chainId, body.Written);
     }
 
-    public bool SignatureVerifies(string chainId, ISignatureScheme scheme) => scheme.Verifies(Validator, SignedBytes(Type, Height, Round, BlockId, chainId), Signature);
+    public bool SignatureVerifies(string chainId, ISignatureScheme scheme) =>
+        scheme.Verifies(Validator, SignedBytes(Type, Height, Round, BlockId, chainId), Signature);
 
     public void Encode(CanonicalWriter writer)
     {
@@ -39,7 +40,13 @@ public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? Bloc
     {
         var type = (VoteType)reader.U8();
         if (!Enum.IsDefined(type)) throw new MalformedException($"{(byte)type} is not a vote type");
-        return new Vote(type, reader.U64(), reader.U32(), DecodeBlockId(ref reader), new PublicKey(reader.Raw(PublicKey.Size)), new Signature(reader.Raw(Signature.Size)));
+        return new Vote(
+            type,
+            reader.U64(),
+            reader.U32(),
+            DecodeBlockId(ref reader),
+            new PublicKey(reader.Raw(PublicKey.Size)),
+            new Signature(reader.Raw(Signature.Size)));
     }
 
     private static void EncodeBlockId(CanonicalWriter writer, Hash256? blockId)

@@ -77,7 +77,8 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
     {
         var count = U32();
         if (count > (uint)limit || (long)count * minimumSize > Remaining)
-            throw new MalformedException($"a list of {count} at {Position - 4}, at most {Math.Min(limit, Remaining / Math.Max(1, minimumSize))} possible");
+            throw new MalformedException(
+                $"a list of {count} at {Position - 4}, at most {Math.Min(limit, Remaining / Math.Max(1, minimumSize))} possible");
         return (int)count;
     }
 

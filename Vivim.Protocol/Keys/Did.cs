@@ -31,7 +31,8 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
     private const string VivimPrefix = "did:vivim:b";
     private const string RegistrationDomain = "vivim/did/v1";
 
-    private static readonly SearchValues<char> SpellingCharacters = SearchValues.Create(":0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+    private static readonly SearchValues<char> SpellingCharacters =
+        SearchValues.Create(":0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     private static ReadOnlySpan<byte> Ed25519Multicodec => [0xed, 0x01];
 
@@ -44,11 +45,13 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
 
     /// <summary>The key of a <c>did:key</c>.</summary>
     /// <exception cref="InvalidOperationException">Another method.</exception>
-    public PublicKey Key => Method == DidMethod.Key ? new PublicKey(Identifier.Bytes) : throw new InvalidOperationException($"{this} is not a did:key");
+    public PublicKey Key =>
+        Method == DidMethod.Key ? new PublicKey(Identifier.Bytes) : throw new InvalidOperationException($"{this} is not a did:key");
 
     /// <exception cref="FormatException">Not one of the two methods in its one spelling.</exception>
     public static Did Parse(string text) =>
-        TryParse(text, out var did) ? did : throw new FormatException($"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a did:key (Ed25519) or did:vivim");
+        TryParse(text, out var did) ? did : throw new FormatException(
+            $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a did:key (Ed25519) or did:vivim");
 
     public static bool TryParse([NotNullWhen(true)] string? text, out Did did)
     {
@@ -93,7 +96,8 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
     public static Did Decode(ref CanonicalReader reader)
     {
         var method = (DidMethod)reader.U8();
-        if (method is not (DidMethod.Key or DidMethod.Vivim)) throw new MalformedException($"{(byte)method} at {reader.Position - 1} is not a DID method");
+        if (method is not (DidMethod.Key or DidMethod.Vivim))
+            throw new MalformedException($"{(byte)method} at {reader.Position - 1} is not a DID method");
         return new Did(method, reader.Hash());
     }
 }

@@ -15,7 +15,11 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     public SigningKey(ReadOnlySpan<byte> seed)
     {
         if (seed.Length != SeedSize) throw new ArgumentException($"a seed has {SeedSize} bytes, not {seed.Length}", nameof(seed));
-        key = Key.Import(SignatureAlgorithm.Ed25519, seed, KeyBlobFormat.RawPrivateKey, new KeyCreationParameters { ExportPolicy = KeyExportPolicies.AllowPlaintextExport });
+        key = Key.Import(
+            SignatureAlgorithm.Ed25519,
+            seed,
+            KeyBlobFormat.RawPrivateKey,
+            new KeyCreationParameters { ExportPolicy = KeyExportPolicies.AllowPlaintextExport });
         PublicKey = new PublicKey(key.PublicKey.Export(KeyBlobFormat.RawPublicKey));
     }
 
@@ -36,7 +40,8 @@ public sealed class SigningKey : IConsensusKey, IDisposable
         var read = new SigningKey(Convert.FromHexString(seed));
         if (lines.Length == 1 || lines[1] == Did.OfKey(read.PublicKey).ToString()) return read;
         read.Dispose();
-        throw new InvalidDataException($"{path} is damaged: its digits are not those of the key that its second line names; put back a copy");
+        throw new InvalidDataException(
+            $"{path} is damaged: its digits are not those of the key that its second line names; put back a copy");
     }
 
     /// <summary>
@@ -46,7 +51,8 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     /// <exception cref="IOException">The file exists, or cannot be written.</exception>
     public void WriteTo(string path)
     {
-        var text = System.Text.Encoding.ASCII.GetBytes($"{Convert.ToHexStringLower(key.Export(KeyBlobFormat.RawPrivateKey))}\n{Did.OfKey(PublicKey)}\n");
+        var text = System.Text.Encoding.ASCII.GetBytes(
+            $"{Convert.ToHexStringLower(key.Export(KeyBlobFormat.RawPrivateKey))}\n{Did.OfKey(PublicKey)}\n");
         DurableFile.Create(path, text, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 

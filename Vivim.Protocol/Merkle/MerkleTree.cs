@@ -56,7 +56,8 @@ public static class MerkleTree
     }
 
     /// <summary>The Merkle tree hash of the list (RFC 6962 §2.1).</summary>
-    public static Hash256 Root(IReadOnlyList<Hash256> leafHashes) => leafHashes.Count == 0 ? EmptyRoot : Root(leafHashes, 0, leafHashes.Count);
+    public static Hash256 Root(IReadOnlyList<Hash256> leafHashes) =>
+        leafHashes.Count == 0 ? EmptyRoot : Root(leafHashes, 0, leafHashes.Count);
 
     /// <summary>The audit path of one leaf, bottom to top (RFC 6962 §2.1.1).</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no leaf at <paramref name="index"/>.</exception>
@@ -135,7 +136,8 @@ public static class MerkleTree
     /// Whether <paramref name="path"/> shows that the first list is a prefix of the second (RFC 9162 §2.1.4.2).
     /// False for an empty first list: every list extends it, so a proof would say nothing.
     /// </summary>
-    public static bool VerifyConsistency(ulong firstSize, ulong secondSize, in Hash256 firstRoot, in Hash256 secondRoot, ReadOnlySpan<Hash256> path)
+    public static bool VerifyConsistency(
+        ulong firstSize, ulong secondSize, in Hash256 firstRoot, in Hash256 secondRoot, ReadOnlySpan<Hash256> path)
     {
         if (firstSize == 0 || firstSize > secondSize) return false;
         if (firstSize == secondSize) return path.IsEmpty && firstRoot == secondRoot;

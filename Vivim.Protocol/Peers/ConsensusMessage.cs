@@ -38,7 +38,9 @@ public abstract record ConsensusMessage
     /// <param name="Prevotes">Whose prevotes of this round it has, by index in the height's set.</param>
     /// <param name="Precommits">Whose precommits of this round it has.</param>
     /// <param name="HasWork">It has transactions that the next block could include.</param>
-    public sealed record Status(ulong Height, uint Round, byte Step, Hash256? Proposal, VoteBits Prevotes, VoteBits Precommits, bool HasWork) : ConsensusMessage;
+    public sealed record Status(
+        ulong Height, uint Round, byte Step, Hash256? Proposal, VoteBits Prevotes, VoteBits Precommits, bool HasWork)
+        : ConsensusMessage;
 
     /// <summary>The canonical encoding.</summary>
     public byte[] ToBytes()

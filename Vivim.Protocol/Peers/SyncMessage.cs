@@ -82,7 +82,8 @@ public abstract partial record SyncMessage
     {
         var items = new CertifiedBlock[reader.Count(MaxBlocks, 8)];
         for (var i = 0; i < items.Length; i++)
-            items[i] = new CertifiedBlock(Block.FromBytes(reader.Bytes(Block.MaxSize)), CommitCertificate.FromBytes(reader.Bytes(MaxCertificateSize)));
+            items[i] = new CertifiedBlock(
+                Block.FromBytes(reader.Bytes(Block.MaxSize)), CommitCertificate.FromBytes(reader.Bytes(MaxCertificateSize)));
         return new Blocks(items);
     }
 }

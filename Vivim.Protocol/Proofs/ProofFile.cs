@@ -21,7 +21,8 @@ public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Ce
     }
 
     /// <exception cref="MalformedException">Cut short, or not a change.</exception>
-    public static ValidatorSetChange Decode(ref CanonicalReader reader) => new(BlockHeader.Decode(ref reader), CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
+    public static ValidatorSetChange Decode(ref CanonicalReader reader) =>
+        new(BlockHeader.Decode(ref reader), CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
 }
 
 /// <summary>One thing that a <see cref="ProofFile"/> proves.</summary>
@@ -44,7 +45,8 @@ public abstract record ProofEntry
 /// things they leave open: which absent key is asked for, and a receipt's count, which only shapes its path; the digest
 /// at the end notices when damage changes those.
 /// </summary>
-public sealed record ProofFile(BlockHeader Header, CommitCertificate Certificate, IReadOnlyList<ValidatorSetChange> SetChanges, IReadOnlyList<ProofEntry> Entries)
+public sealed record ProofFile(
+    BlockHeader Header, CommitCertificate Certificate, IReadOnlyList<ValidatorSetChange> SetChanges, IReadOnlyList<ProofEntry> Entries)
 {
     /// <summary>No proof file is larger, in bytes.</summary>
     public const int MaxSize = 4 << 20;
@@ -67,7 +69,9 @@ public sealed record ProofFile(BlockHeader Header, CommitCertificate Certificate
         var height = 0UL;
         foreach (var change in SetChanges)
         {
-            if (change.Header.Height <= height) throw new ProofException($"the validator-set change of height {change.Header.Height} does not come after the one of {height}");
+            if (change.Header.Height <= height)
+                throw new ProofException(
+                    $"the validator-set change of height {change.Header.Height} does not come after the one of {height}");
             height = change.Header.Height;
             VerifyHeader(change.Header, change.Certificate, genesis.ChainId, validators);
             if (change.Next.Hash == validators.Hash || change.Header.NextValidatorSetHash != change.Next.Hash)
@@ -75,7 +79,8 @@ public sealed record ProofFile(BlockHeader Header, CommitCertificate Certificate
             validators = change.Next;
         }
 
-        if (Header.Height <= height) throw new ProofException($"the header of height {Header.Height} does not come after the validator-set change of {height}");
+        if (Header.Height <= height)
+            throw new ProofException($"the header of height {Header.Height} does not come after the validator-set change of {height}");
         VerifyHeader(Header, Certificate, genesis.ChainId, validators);
         foreach (var entry in Entries)
         {
@@ -128,18 +133,23 @@ public sealed record ProofFile(BlockHeader Header, CommitCertificate Certificate
 
     private static void VerifyHeader(BlockHeader header, CommitCertificate certificate, string chainId, ValidatorSet validators)
     {
-        if (header.ChainId != chainId) throw new ProofException($"the header is of the chain '{header.ChainId}', the genesis of '{chainId}'");
-        if (header.ValidatorSetHash != validators.Hash) throw new ProofException($"the header of height {header.Height} names another validator set than the genesis leads to");
-        if (certificate.Height != header.Height || certificate.BlockId != header.Id) throw new ProofException($"the certificate is not for the header of height {header.Height}");
+        if (header.ChainId != chainId)
+            throw new ProofException($"the header is of the chain '{header.ChainId}', the genesis of '{chainId}'");
+        if (header.ValidatorSetHash != validators.Hash)
+            throw new ProofException($"the header of height {header.Height} names another validator set than the genesis leads to");
+        if (certificate.Height != header.Height || certificate.BlockId != header.Id)
+            throw new ProofException($"the certificate is not for the header of height {header.Height}");
         if (certificate.Verify(chainId, validators, Ed25519Scheme.Instance) is { } problem) throw new ProofException(problem);
     }
 
     private void VerifyReceipt(ProofEntry.Included included)
     {
-        if (included.Receipt.Height != Header.Height - 1) throw new ProofException($"the receipt is of height {included.Receipt.Height}, the header certifies {Header.Height - 1}");
+        if (included.Receipt.Height != Header.Height - 1)
+            throw new ProofException($"the receipt is of height {included.Receipt.Height}, the header certifies {Header.Height - 1}");
         var writer = new CanonicalWriter(Receipt.Size);
         included.Receipt.Encode(writer);
-        if (!MerkleTree.VerifyInclusion(MerkleTree.LeafHash(writer.Written), included.Receipt.Index, included.Count, [.. included.Path], Header.ReceiptRoot))
+        if (!MerkleTree.VerifyInclusion(
+            MerkleTree.LeafHash(writer.Written), included.Receipt.Index, included.Count, [.. included.Path], Header.ReceiptRoot))
             throw new ProofException("the receipt is not under the header's receipt root");
     }
 

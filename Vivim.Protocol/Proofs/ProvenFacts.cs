@@ -25,7 +25,8 @@ public sealed class ProvenFacts
     {
         foreach (var entry in File.Entries)
         {
-            if (entry is ProofEntry.State { Proof: var proof } && proof.Key.Span.SequenceEqual(key)) return (proof as StateProof.Existence)?.Leaf.Value;
+            if (entry is ProofEntry.State { Proof: var proof } && proof.Key.Span.SequenceEqual(key))
+                return (proof as StateProof.Existence)?.Leaf.Value;
         }
 
         throw new ProofException($"the proof file says nothing of the key {Convert.ToHexStringLower(key)}");

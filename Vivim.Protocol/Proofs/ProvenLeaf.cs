@@ -19,9 +19,12 @@ public sealed class ProvenLeaf
     /// <exception cref="ArgumentException">One of them is empty or too long, or there are more than <see cref="Jellyfish.MaxDepth"/> siblings.</exception>
     public ProvenLeaf(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, IReadOnlyList<Hash256> siblings)
     {
-        if (key.Length is 0 or > MaxKeyLength) throw new ArgumentException($"a key has 1 to {MaxKeyLength} bytes, not {key.Length}", nameof(key));
-        if (value.Length is 0 or > MaxValueLength) throw new ArgumentException($"a value has 1 to {MaxValueLength} bytes, not {value.Length}", nameof(value));
-        if (siblings.Count > Jellyfish.MaxDepth) throw new ArgumentException($"a path has at most {Jellyfish.MaxDepth} siblings, not {siblings.Count}", nameof(siblings));
+        if (key.Length is 0 or > MaxKeyLength)
+            throw new ArgumentException($"a key has 1 to {MaxKeyLength} bytes, not {key.Length}", nameof(key));
+        if (value.Length is 0 or > MaxValueLength)
+            throw new ArgumentException($"a value has 1 to {MaxValueLength} bytes, not {value.Length}", nameof(value));
+        if (siblings.Count > Jellyfish.MaxDepth)
+            throw new ArgumentException($"a path has at most {Jellyfish.MaxDepth} siblings, not {siblings.Count}", nameof(siblings));
         (Key, Value, Siblings) = (key, value, siblings);
     }
 
@@ -37,7 +40,11 @@ public sealed class ProvenLeaf
     {
         var keyHash = Hash256.Of(Key.Span);
         var depth = Siblings.Count;
-        return new ExistenceProof(Key, Value, Jellyfish.Spec.LeafSpec, [.. Siblings.Select((sibling, level) => Jellyfish.Step(sibling, keyHash.Bit(depth - 1 - level)))]);
+        return new ExistenceProof(
+            Key,
+            Value,
+            Jellyfish.Spec.LeafSpec,
+            [.. Siblings.Select((sibling, level) => Jellyfish.Step(sibling, keyHash.Bit(depth - 1 - level)))]);
     }
 
     /// <summary>Key, value, 16-bit depth, a bitmap with a set bit for each placeholder (most significant first, padded with zeros), the other siblings.</summary>
@@ -60,10 +67,12 @@ public sealed class ProvenLeaf
         var value = reader.Bytes(MaxValueLength).ToArray();
         if (value.Length == 0) throw new MalformedException($"an empty value at {reader.Position}");
         var depth = reader.U16();
-        if (depth > Jellyfish.MaxDepth) throw new MalformedException($"a path of {depth} at {reader.Position - 2}, at most {Jellyfish.MaxDepth} allowed");
+        if (depth > Jellyfish.MaxDepth)
+            throw new MalformedException($"a path of {depth} at {reader.Position - 2}, at most {Jellyfish.MaxDepth} allowed");
 
         var placeholders = reader.Raw(BitmapLength(depth));
-        if (depth % 8 != 0 && (placeholders[^1] & (0xFF >> (depth % 8))) != 0) throw new MalformedException($"the bitmap's padding at {reader.Position - 1} is not zero");
+        if (depth % 8 != 0 && (placeholders[^1] & (0xFF >> (depth % 8))) != 0)
+            throw new MalformedException($"the bitmap's padding at {reader.Position - 1} is not zero");
         var siblings = new Hash256[depth];
         for (var i = 0; i < depth; i++)
             siblings[i] = (placeholders[i >> 3] & Bit(i)) != 0 ? Jellyfish.Placeholder : DecodeSibling(ref reader);
@@ -80,7 +89,9 @@ public sealed class ProvenLeaf
     private static Hash256 DecodeSibling(ref CanonicalReader reader)
     {
         var sibling = reader.Hash();
-        return sibling == Jellyfish.Placeholder ? throw new MalformedException($"a placeholder written out at {reader.Position - Hash256.Size}") : sibling;
+        return sibling == Jellyfish.Placeholder
+            ? throw new MalformedException($"a placeholder written out at {reader.Position - Hash256.Size}")
+            : sibling;
     }
 
     private static int BitmapLength(int depth) => (depth + 7) / 8;

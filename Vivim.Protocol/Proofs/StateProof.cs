@@ -47,7 +47,8 @@ public abstract class StateProof
         public Absence(ReadOnlyMemory<byte> key, ProvenLeaf? left, ProvenLeaf? right)
             : base(key)
         {
-            if (key.Length is 0 or > ProvenLeaf.MaxKeyLength) throw new ArgumentException($"a key has 1 to {ProvenLeaf.MaxKeyLength} bytes, not {key.Length}", nameof(key));
+            if (key.Length is 0 or > ProvenLeaf.MaxKeyLength)
+                throw new ArgumentException($"a key has 1 to {ProvenLeaf.MaxKeyLength} bytes, not {key.Length}", nameof(key));
             if (left is null && right is null) throw new ArgumentException("a proof of absence names a neighbour", nameof(left));
             (Left, Right) = (left, right);
         }
@@ -68,7 +69,8 @@ public abstract class StateProof
             Right?.Encode(writer);
         }
 
-        public override void Verify(in Hash256 stateRoot) => Ics23Verifier.VerifyNonMembership(Jellyfish.Spec, stateRoot.Bytes, ToIcs23(), Key.Span);
+        public override void Verify(in Hash256 stateRoot) =>
+            Ics23Verifier.VerifyNonMembership(Jellyfish.Spec, stateRoot.Bytes, ToIcs23(), Key.Span);
     }
 
     /// <summary>Writes the one encoding of this proof.</summary>
@@ -95,7 +97,8 @@ public abstract class StateProof
     {
         var key = ProvenLeaf.DecodeKey(ref reader);
         var neighbours = reader.U8();
-        if (neighbours is 0 or > (HasLeft | HasRight)) throw new MalformedException($"a proof of absence with neighbours {neighbours} at {reader.Position - 1}");
+        if (neighbours is 0 or > (HasLeft | HasRight))
+            throw new MalformedException($"a proof of absence with neighbours {neighbours} at {reader.Position - 1}");
         var left = (neighbours & HasLeft) != 0 ? ProvenLeaf.Decode(ref reader) : null;
         var right = (neighbours & HasRight) != 0 ? ProvenLeaf.Decode(ref reader) : null;
         return new Absence(key, left, right);

@@ -17,7 +17,8 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
     public static readonly AccountRecord Empty = new(0, 0, 0, 0, 0);
 
     /// <summary>Actions left to the sender at a height.</summary>
-    public uint QuotaLeft(ulong height, uint windowHeights, uint quota) => QuotaWindow == height / windowHeights ? quota - Math.Min(quota, QuotaUsed) : quota;
+    public uint QuotaLeft(ulong height, uint windowHeights, uint quota) =>
+        QuotaWindow == height / windowHeights ? quota - Math.Min(quota, QuotaUsed) : quota;
 
     public byte[] ToBytes() => new CanonicalWriter(28).U64(Nonce).U64(QuotaWindow).U32(QuotaUsed).U32(Followers).U32(Following).ToArray();
 
@@ -83,7 +84,8 @@ public sealed record EdgeRecord(EventCursor Since)
 /// <param name="Power">The validator's power to be; 0 removes it.</param>
 /// <param name="ProposalHeight">The height it was made at.</param>
 /// <param name="Approvals">Who has agreed, in the order of their keys, the proposer among them.</param>
-public sealed record ValidatorProposal(Hash256 Id, PublicKey Validator, ulong Power, ulong ProposalHeight, IReadOnlyList<PublicKey> Approvals)
+public sealed record ValidatorProposal(
+    Hash256 Id, PublicKey Validator, ulong Power, ulong ProposalHeight, IReadOnlyList<PublicKey> Approvals)
 {
     /// <summary>A proposal can be approved for this many heights.</summary>
     public const ulong LifetimeHeights = 10_000;
@@ -107,7 +109,8 @@ public sealed record ValidatorProposal(Hash256 Id, PublicKey Validator, ulong Po
         for (var i = 0; i < approvals.Length; i++)
         {
             approvals[i] = new PublicKey(reader.Raw(PublicKey.Size));
-            if (i > 0 && approvals[i] <= approvals[i - 1]) throw new MalformedException("approvals are not in ascending order of their keys");
+            if (i > 0 && approvals[i] <= approvals[i - 1])
+                throw new MalformedException("approvals are not in ascending order of their keys");
         }
 
         reader.End();

@@ -66,7 +66,8 @@ public static class StateKey
     public static byte[] Proposal(in PublicKey authority) => [ProposalTag, .. authority.Bytes];
 
     /// <summary>The height that has punished a validator for the votes of one step: u64.</summary>
-    public static byte[] Evidence(Vote vote) => [EvidenceTag, .. vote.Validator.Bytes, .. new CanonicalWriter(13).U64(vote.Height).U32(vote.Round).U8((byte)vote.Type).Written];
+    public static byte[] Evidence(Vote vote) =>
+        [EvidenceTag, .. vote.Validator.Bytes, .. new CanonicalWriter(13).U64(vote.Height).U32(vote.Round).U8((byte)vote.Type).Written];
 
     /// <summary>The height at which a validator was jailed: u64. Gone when the authorities take it in again.</summary>
     public static byte[] Jail(in PublicKey validator) => [JailTag, .. validator.Bytes];
@@ -92,7 +93,9 @@ public static class StateKey
     /// <summary>Whose proposal or jail a key is of.</summary>
     /// <exception cref="MalformedException">Not the key of a proposal or jail.</exception>
     public static PublicKey ParseValidator(ReadOnlySpan<byte> key) =>
-        key is [ProposalTag or JailTag, .. { Length: PublicKey.Size } validator] ? new PublicKey(validator) : throw new MalformedException("not the key of a proposal or jail");
+        key is [ProposalTag or JailTag, .. { Length: PublicKey.Size } validator]
+            ? new PublicKey(validator)
+            : throw new MalformedException("not the key of a proposal or jail");
 
     /// <summary>The two ends of an edge's key.</summary>
     /// <exception cref="MalformedException">Not the key of an edge.</exception>

@@ -32,7 +32,8 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     public const int MaxNodeLength = 253;
 
     /// <summary>No token's text is longer, in characters.</summary>
-    public const int MaxTextLength = (((2 + Transaction.MaxChainIdLength + 2 + MaxNodeLength + Did.Size + 8 + 8 + Signature.Size) * 4) + 2) / 3;
+    public const int MaxTextLength =
+        (((2 + Transaction.MaxChainIdLength + 2 + MaxNodeLength + Did.Size + 8 + 8 + Signature.Size) * 4) + 2) / 3;
 
     /// <summary>Makes and signs a token.</summary>
     /// <param name="node">The host name or address in the URI that is called, see <see cref="NodeOf"/>.</param>
@@ -45,7 +46,8 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
         ArgumentOutOfRangeException.ThrowIfGreaterThan(lifetime, MaxLifetime);
         var caller = Did.OfKey(key.PublicKey);
         var expiresAt = issuedAt + (lifetime.Ticks / TimeSpan.TicksPerMillisecond);
-        return new CallerToken(chainId, node, caller, issuedAt, expiresAt, key.Sign(SignedBytes(chainId, node, caller, issuedAt, expiresAt)));
+        return new CallerToken(
+            chainId, node, caller, issuedAt, expiresAt, key.Sign(SignedBytes(chainId, node, caller, issuedAt, expiresAt)));
     }
 
     /// <summary>The name that a token for the node at a URI has.</summary>
@@ -64,7 +66,8 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     /// <param name="now">Milliseconds since 1970 (UTC).</param>
     /// <param name="token">The token where it is valid, else null.</param>
     /// <param name="refusal">Why it proves nothing; null where it is valid.</param>
-    public static bool TryVerify(string text, string chainId, long now, [NotNullWhen(true)] out CallerToken? token, [NotNullWhen(false)] out TokenRefusal? refusal)
+    public static bool TryVerify(string text, string chainId, long now, [NotNullWhen(
+        true)] out CallerToken? token, [NotNullWhen(false)] out TokenRefusal? refusal)
     {
         token = null;
         try
@@ -85,7 +88,8 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     /// <exception cref="MalformedException">It is none, or its lifetime is not possible.</exception>
     public static CallerToken Parse(string text)
     {
-        if (text.Length > MaxTextLength) throw new MalformedException($"it has {text.Length} characters, at most {MaxTextLength} are allowed");
+        if (text.Length > MaxTextLength)
+            throw new MalformedException($"it has {text.Length} characters, at most {MaxTextLength} are allowed");
         var token = Decode(Bytes(text));
         // Base64 has several spellings of some bytes: spaces, padding, bits left over.
         return token.ToText() == text ? token : throw new MalformedException("it is not base64url without padding");
@@ -96,11 +100,20 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
 
     private TokenRefusal? Check(string chainId, long now)
     {
-        if (ChainId != chainId) return new TokenRefusal(TokenRefusalReason.WrongChain, $"the token is for another chain than {chainId}: sign one for this chain");
-        if (IssuedAtMs - now > ClockDifference.Ticks / TimeSpan.TicksPerMillisecond) return new TokenRefusal(TokenRefusalReason.NotYetValid, $"the token is valid only in {(IssuedAtMs - now) / 1_000} s: set the clocks of both machines");
-        if (now >= ExpiresAtMs) return new TokenRefusal(TokenRefusalReason.Expired, $"the token expired {(now - ExpiresAtMs) / 1_000} s ago: sign another, and set the clocks of both machines if it is new");
+        if (ChainId != chainId)
+            return new TokenRefusal(
+                TokenRefusalReason.WrongChain, $"the token is for another chain than {chainId}: sign one for this chain");
+        if (IssuedAtMs - now > ClockDifference.Ticks / TimeSpan.TicksPerMillisecond)
+            return new TokenRefusal(
+                TokenRefusalReason.NotYetValid,
+                $"the token is valid only in {(IssuedAtMs - now) / 1_000} s: set the clocks of both machines");
+        if (now >= ExpiresAtMs)
+            return new TokenRefusal(
+                TokenRefusalReason.Expired,
+                $"the token expired {(now - ExpiresAtMs) / 1_000} s ago: sign another, and set the clocks of both machines if it is new");
         // The last, as it costs more than all else together.
-        if (!Caller.Key.Verifies(SignedBytes(ChainId, Node, Caller, IssuedAtMs, ExpiresAtMs), Signature)) return new TokenRefusal(TokenRefusalReason.BadSignature, "the token's signature is not its owner's: sign it again");
+        if (!Caller.Key.Verifies(SignedBytes(ChainId, Node, Caller, IssuedAtMs, ExpiresAtMs), Signature))
+            return new TokenRefusal(TokenRefusalReason.BadSignature, "the token's signature is not its owner's: sign it again");
         return null;
     }
 

@@ -120,8 +120,11 @@ public readonly record struct EventCursor(ulong Height, uint Index) : IComparabl
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         ReadOnlySpan<char> height = colon < 0 ? text : text.AsSpan(0, colon);
         ReadOnlySpan<char> index = colon < 0 ? "0" : text.AsSpan(colon + 1);
-        if (ulong.TryParse(height, NumberStyles.None, provider: null, out var h) && uint.TryParse(index, NumberStyles.None, provider: null, out var i)) return new EventCursor(h, i);
-        throw new FormatException($"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a cursor: write height:index, e.g. 12:0");
+        if (ulong.TryParse(height, NumberStyles.None, provider: null, out var h)
+            && uint.TryParse(index, NumberStyles.None, provider: null, out var i))
+            return new EventCursor(h, i);
+        throw new FormatException(
+            $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a cursor: write height:index, e.g. 12:0");
     }
 
     public override string ToString() => $"{Height}:{Index}";

@@ -6,7 +6,15 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Protocol.Transactions;
 
 /// <summary>A decoded transaction. Decoding checks form only: not the signature, the state, or whether the rules have the action.</summary>
-public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, string ChainId, Did Sender, ulong Nonce, ulong ExpiryHeight, ulong Fee, TransactionAction Action)
+public sealed record Transaction(
+    TransactionEnvelope Envelope,
+    Hash256 Id,
+    string ChainId,
+    Did Sender,
+    ulong Nonce,
+    ulong ExpiryHeight,
+    ulong Fee,
+    TransactionAction Action)
 {
     /// <summary>Chain ids have at most this many characters.</summary>
     public const int MaxChainIdLength = 50;
@@ -15,13 +23,16 @@ public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, strin
 
     /// <summary>Decodes an envelope's body, which must be canonical (transaction.proto says how).</summary>
     /// <returns>False with a refusal: malformed, too large, or an unknown action.</returns>
-    public static bool TryDecode(TransactionEnvelope envelope, [NotNullWhen(true)] out Transaction? transaction, [NotNullWhen(false)] out Refusal? refusal)
+    public static bool TryDecode(TransactionEnvelope envelope, [NotNullWhen(
+        true)] out Transaction? transaction, [NotNullWhen(false)] out Refusal? refusal)
     {
         transaction = null;
         refusal = null;
         if (envelope.Body.Length > TransactionEnvelope.MaxBodySize)
         {
-            refusal = new Refusal(RefusalReason.TooLarge, $"the body has {envelope.Body.Length} bytes, at most {TransactionEnvelope.MaxBodySize} are allowed");
+            refusal = new Refusal(
+                RefusalReason.TooLarge,
+                $"the body has {envelope.Body.Length} bytes, at most {TransactionEnvelope.MaxBodySize} are allowed");
             return false;
         }
 
@@ -40,13 +51,15 @@ public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, strin
         {
             refusal = body.ActionCase == V1.TransactionBody.ActionOneofCase.None
                 ? new Refusal(RefusalReason.UnknownAction, "the body has an action, or a field, that this version does not know")
-                : Refusal.Malformed("the body is not the canonical encoding of its content: fields must be in ascending order, without defaults or unknown fields");
+                : Refusal.Malformed(
+                    "the body is not the canonical encoding of its content: fields must be in ascending order, without defaults or unknown fields");
             return false;
         }
 
         refusal = Check(body, out var sender, out var action);
         if (refusal is not null) return false;
-        transaction = new Transaction(envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!);
+        transaction = new Transaction(
+            envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!);
         return true;
     }
 
@@ -63,7 +76,8 @@ public sealed record Transaction(TransactionEnvelope Envelope, Hash256 Id, strin
     {
         action = null;
         if (!Did.TryParse(body.Sender, out sender)) return Refusal.Malformed("the sender is not a DID");
-        if (body.ChainId.Length is 0 or > MaxChainIdLength) return Refusal.Malformed($"the chain id must have 1 to {MaxChainIdLength} characters");
+        if (body.ChainId.Length is 0 or > MaxChainIdLength)
+            return Refusal.Malformed($"the chain id must have 1 to {MaxChainIdLength} characters");
         return body switch
         {
             { RegisterIdentity: { } message } => RegisterIdentity.Decode(message, sender, out action),

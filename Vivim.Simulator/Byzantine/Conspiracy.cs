@@ -55,7 +55,9 @@ internal sealed class Conspiracy
     /// <summary>A correct node, or a liar's own core, says something.</summary>
     public void OnHeard(int? from, ConsensusMessage message)
     {
-        if (!IsActive || from is not { } sender || groups.FirstOrDefault(g => g.Members.Any(member => member.Index == sender)) is not { } group) return;
+        if (!IsActive || from is not { } sender
+            || groups.FirstOrDefault(g => g.Members.Any(member => member.Index == sender)) is not { } group)
+            return;
         switch (message)
         {
             case ConsensusMessage.Status status:
@@ -116,12 +118,16 @@ internal sealed class Conspiracy
     private void Propose(Group group)
     {
         var (height, round) = group.Position;
-        foreach (var liar in liars.Where(liar => liar.IsUp && liar.Ledger.Tip.Height + 1 == height && liar.Ledger.Tip.Proposers.Proposer(round) == liar.Key.PublicKey))
+        foreach (var liar in liars.Where(liar =>
+            liar.IsUp && liar.Ledger.Tip.Height + 1 == height && liar.Ledger.Tip.Proposers.Proposer(round) == liar.Key.PublicKey))
         {
             if (!group.Made.Add(group.Position)) return;
             var block = liar.Ledger.Assemble(round, world.Time + group.Number, []);
             group.Proposals[group.Position] = block.Id;
-            Tell(liar, group, new ConsensusMessage.Proposed(Proposal.Sign(height, round, -1, block.Id, world.Genesis.ChainId, liar.Key), block));
+            Tell(
+                liar,
+                group,
+                new ConsensusMessage.Proposed(Proposal.Sign(height, round, -1, block.Id, world.Genesis.ChainId, liar.Key), block));
         }
     }
 
@@ -136,7 +142,8 @@ internal sealed class Conspiracy
         }
 
         // Who may not sign again in this round takes the group to the next one.
-        if (neverSignsTwice && liars.Any(liar => signed.GetValueOrDefault((liar.Index, height, round, VoteType.Precommit)) != block)) Push(group);
+        if (neverSignsTwice && liars.Any(liar => signed.GetValueOrDefault((liar.Index, height, round, VoteType.Precommit)) != block))
+            Push(group);
     }
 
     /// <summary>With the liars' votes, whatever they are for, a group's timeouts take it to the next round.</summary>
@@ -146,7 +153,8 @@ internal sealed class Conspiracy
         foreach (var liar in liars)
         {
             foreach (var type in (VoteType[])[VoteType.Prevote, VoteType.Precommit])
-                Vote(liar, group, type, height, round, neverSignsTwice ? signed.GetValueOrDefault((liar.Index, height, round, type)) : null);
+                Vote(
+                    liar, group, type, height, round, neverSignsTwice ? signed.GetValueOrDefault((liar.Index, height, round, type)) : null);
         }
     }
 
@@ -155,7 +163,10 @@ internal sealed class Conspiracy
         var key = (liar.Index, height, round, type);
         if (neverSignsTwice && signed.TryGetValue(key, out var before) && before != block) return;
         signed[key] = block;
-        Tell(liar, group, new ConsensusMessage.Voted(Protocol.Consensus.Vote.Sign(type, height, round, block, world.Genesis.ChainId, liar.Key)));
+        Tell(
+            liar,
+            group,
+            new ConsensusMessage.Voted(Protocol.Consensus.Vote.Sign(type, height, round, block, world.Genesis.ChainId, liar.Key)));
     }
 
     private static void Tell(Node liar, Group group, ConsensusMessage message)

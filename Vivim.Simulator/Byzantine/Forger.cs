@@ -12,7 +12,8 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
 {
     private const int FloodSize = 12;
 
-    public Vote Vote(VoteType type, ulong height, uint round, Hash256? blockId) => Protocol.Consensus.Vote.Sign(type, height, round, blockId, world.Genesis.ChainId, node.Key);
+    public Vote Vote(VoteType type, ulong height, uint round, Hash256? blockId) =>
+        Protocol.Consensus.Vote.Sign(type, height, round, blockId, world.Genesis.ChainId, node.Key);
 
     public ConsensusMessage.Proposed Proposed(ulong height, uint round, int validRound, Block block) =>
         new(Proposal.Sign(height, round, validRound, block.Id, world.Genesis.ChainId, node.Key), block);
@@ -21,7 +22,11 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
 
     /// <summary>Another block that is as good.</summary>
     public ConsensusMessage.Proposed Sibling(Proposal proposal, Block block) =>
-        Proposed(proposal.Height, proposal.Round, proposal.ValidRound, block with { Header = block.Header with { TimeMs = block.Header.TimeMs + 1 } });
+        Proposed(
+            proposal.Height,
+            proposal.Round,
+            proposal.ValidRound,
+            block with { Header = block.Header with { TimeMs = block.Header.TimeMs + 1 } });
 
     /// <summary>A block that nobody may accept.</summary>
     public ConsensusMessage.Proposed Invalid(Proposal proposal, Block block)
@@ -36,7 +41,11 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
             3 => block with { Header = header with { Parent = RandomHash() } },
             4 => block with { Header = header with { ReceiptRoot = RandomHash() } },
             5 => block with { Header = header with { NextValidatorSetHash = RandomHash() } },
-            6 => block with { Header = header with { Proposer = world.Keys[random.Below(world.Keys.Count)].PublicKey }, ParentCertificate = null },
+            6 => block with
+            {
+                Header = header with { Proposer = world.Keys[random.Below(world.Keys.Count)].PublicKey },
+                ParentCertificate = null,
+            },
             7 => Repacked(block, [.. block.Transactions, .. block.Transactions]),
             _ => Repacked(block, [.. block.Transactions.Reverse()]),
         };
@@ -58,7 +67,14 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
             if (random.Chance(300)) node.Emit(null, new ConsensusMessage.Voted(Vote(VoteType.Precommit, at, round, value)));
         }
 
-        node.Emit(null, new ConsensusMessage.Status(height, (uint)random.Below(4), (byte)random.Below(4), random.Chance(500) ? RandomHash() : null, Bits(), Bits(), random.Chance(500)));
+        node.Emit(null, new ConsensusMessage.Status(
+            height,
+            (uint)random.Below(4),
+            (byte)random.Below(4),
+            random.Chance(500) ? RandomHash() : null,
+            Bits(),
+            Bits(),
+            random.Chance(500)));
         node.Emit(null, new SyncMessage.Tip(height + (ulong)random.Below(1_000)));
         node.Emit(random.Below(world.Nodes.Count), new SyncMessage.GetBlocks((ulong)random.Below(100)));
     }
@@ -95,10 +111,16 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
         var own = Vote(VoteType.Precommit, block.Header.Height, certificate.Round, other.Id).Signature;
         return random.Below(5) switch
         {
-            0 => new CertifiedBlock(block, certificate with { Signatures = [.. certificate.Signatures.Take(certificate.Signatures.Count / 2)] }),
-            1 => new CertifiedBlock(block, certificate with { Signatures = [.. Enumerable.Repeat(certificate.Signatures[0], certificate.Signatures.Count)] }),
+            0 => new CertifiedBlock(
+                block, certificate with { Signatures = [.. certificate.Signatures.Take(certificate.Signatures.Count / 2)] }),
+            1 => new CertifiedBlock(
+                block, certificate with { Signatures = [.. Enumerable.Repeat(certificate.Signatures[0], certificate.Signatures.Count)] }),
             2 => new CertifiedBlock(other, certificate),
-            3 => new CertifiedBlock(other, certificate with { BlockId = other.Id, Signatures = [.. certificate.Signatures.Select(s => new CommitSignature(s.ValidatorIndex, own))] }),
+            3 => new CertifiedBlock(other, certificate with
+            {
+                BlockId = other.Id,
+                Signatures = [.. certificate.Signatures.Select(s => new CommitSignature(s.ValidatorIndex, own))],
+            }),
             _ => new CertifiedBlock(block with { Transactions = [] }, certificate),
         };
     }
@@ -106,7 +128,11 @@ internal sealed class Forger(World world, Node node, SeededRandom random)
     private VoteBits Bits() => VoteBits.Of(world.Nodes.Count, _ => random.Chance(500));
 
     private static Block Repacked(Block block, IReadOnlyList<Protocol.Transactions.TransactionEnvelope> transactions) =>
-        block with { Transactions = transactions, Header = block.Header with { TransactionRoot = Oracle.MerkleRoot.Of([.. transactions.Select(t => Encoded(t))]) } };
+        block with
+        {
+            Transactions = transactions,
+            Header = block.Header with { TransactionRoot = Oracle.MerkleRoot.Of([.. transactions.Select(t => Encoded(t))]) },
+        };
 
     private static byte[] Encoded(Protocol.Transactions.TransactionEnvelope envelope)
     {

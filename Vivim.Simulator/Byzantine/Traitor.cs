@@ -133,14 +133,16 @@ internal sealed class Traitor : ITraitor
             if (Does(FaultKind.Withhold) && random.Chance(500)) continue;
             var isTwisted = Does(FaultKind.Equivocate) && random.Chance(500);
             if (!isTwisted || random.Chance(200)) node.Emit(receiver, new ConsensusMessage.Voted(vote));
-            if (isTwisted) node.Emit(receiver, new ConsensusMessage.Voted(forger.Vote(vote.Type, vote.Height, vote.Round, OtherThan(vote))));
+            if (isTwisted)
+                node.Emit(receiver, new ConsensusMessage.Voted(forger.Vote(vote.Type, vote.Height, vote.Round, OtherThan(vote))));
         }
     }
 
     /// <summary>Nil instead of a block, a block instead of nil, or a block that nobody has seen.</summary>
     private Hash256? OtherThan(Vote vote)
     {
-        if (proposals.TryGetValue((vote.Height, vote.Round), out var known) && vote.BlockId != known.Proposal.BlockId) return known.Proposal.BlockId;
+        if (proposals.TryGetValue((vote.Height, vote.Round), out var known) && vote.BlockId != known.Proposal.BlockId)
+            return known.Proposal.BlockId;
         return vote.BlockId is null || random.Chance(300) ? forger.RandomHash() : null;
     }
 
@@ -163,16 +165,21 @@ internal sealed class Traitor : ITraitor
     /// <summary>A block of an earlier round of this height, or of any height, proposed again with a valid round that may be invented.</summary>
     private ConsensusMessage.Proposed? Older(Proposal proposal)
     {
-        var known = proposals.Where(entry => entry.Key.Height <= proposal.Height && entry.Key != (proposal.Height, proposal.Round) && entry.Value.Block is not null).ToList();
+        var known = proposals.Where(entry => entry.Key.Height <= proposal.Height && entry.Key != (proposal.Height, proposal.Round)
+            && entry.Value.Block is not null).ToList();
         if (known.Count == 0 || proposal.Round == 0) return null;
         var sameHeight = known.Where(entry => entry.Key.Height == proposal.Height).ToList();
         var (key, picked) = random.Pick(sameHeight.Count > 0 && random.Chance(900) ? sameHeight : known);
         var validRound = random.Chance(700) && key.Round < proposal.Round ? (int)key.Round : random.Between(-1, (int)proposal.Round - 1);
-        if (validRound >= 0) node.Emit(null, new ConsensusMessage.Voted(forger.Vote(VoteType.Prevote, proposal.Height, (uint)validRound, picked.Proposal.BlockId)));
+        if (validRound >= 0)
+            node.Emit(
+                null,
+                new ConsensusMessage.Voted(forger.Vote(VoteType.Prevote, proposal.Height, (uint)validRound, picked.Proposal.BlockId)));
         return forger.Proposed(proposal.Height, proposal.Round, validRound, picked.Block!);
     }
 
-    private IEnumerable<int> Receivers(int? to) => to is { } one ? [one] : Enumerable.Range(0, world.Nodes.Count).Where(other => other != node.Index);
+    private IEnumerable<int> Receivers(int? to) =>
+        to is { } one ? [one] : Enumerable.Range(0, world.Nodes.Count).Where(other => other != node.Index);
 
     private void Tick()
     {

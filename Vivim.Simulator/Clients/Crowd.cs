@@ -30,7 +30,11 @@ internal sealed class Crowd
     }
 
     /// <summary>Everything that anyone wanted is in the chain.</summary>
-    public bool IsDone => people.All(person => person.IsDone && world.Oracle.Acknowledgements.IsCommitted(person.Script[^1].Transaction.Id) | (person.Script[^1].Instead is { } other && world.Oracle.Acknowledgements.IsCommitted(other.Id)));
+    public bool IsDone =>
+        people.All(person =>
+            person.IsDone
+                && world.Oracle.Acknowledgements.IsCommitted(person.Script[^1].Transaction.Id) | (person.Script[^1].Instead is { } other
+                    && world.Oracle.Acknowledgements.IsCommitted(other.Id)));
 
     private sealed class Person(IReadOnlyList<Deed> script)
     {
@@ -67,7 +71,9 @@ internal sealed class Crowd
     {
         foreach (var deed in person.Perishable.ToArray())
         {
-            if (world.Oracle.Acknowledgements.IsCommitted(deed.Transaction.Id) || world.Oracle.Acknowledgements.IsCommitted(deed.Instead!.Id)) person.Perishable.Remove(deed);
+            if (world.Oracle.Acknowledgements.IsCommitted(deed.Transaction.Id)
+                || world.Oracle.Acknowledgements.IsCommitted(deed.Instead!.Id))
+                person.Perishable.Remove(deed);
             else if (deed.Transaction.ExpiryHeight <= world.Oracle.Height) Send(deed.Instead, static () => { });
         }
     }

@@ -39,7 +39,8 @@ internal sealed class Governors
         }
 
         if (!IsCommitted(change.Proposal)) Send(change.Proposal);
-        else if (change.Approvals.Where(approval => IsByMember(approval) && !IsCommitted(approval)).ToList() is { Count: > 0 } missing) missing.ForEach(Send);
+        else if (change.Approvals.Where(approval => IsByMember(approval) && !IsCommitted(approval)).ToList() is { Count: > 0 } missing)
+            missing.ForEach(Send);
         else changes.Dequeue();
         world.Agenda.After(random.Between(Pause / 2, Pause), Act);
     }

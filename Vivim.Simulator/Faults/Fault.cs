@@ -107,9 +107,12 @@ internal sealed record Fault(FaultKind Kind, long Start, long Duration, int Node
     public static Fault Parse(string text)
     {
         var parts = text.Split('@', '+', ':');
-        if (parts.Length != 5 || !Enum.TryParse<FaultKind>(parts[0], out var kind)) throw new FormatException($"'{text}' is not a fault: it must look like Crash@1200+500:2:0");
+        if (parts.Length != 5 || !Enum.TryParse<FaultKind>(parts[0], out var kind))
+            throw new FormatException($"'{text}' is not a fault: it must look like Crash@1200+500:2:0");
         return new Fault(kind, Number(1), Number(2), (int)Number(3), (int)Number(4));
 
-        long Number(int index) => long.TryParse(parts[index], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) ? value : throw new FormatException($"'{parts[index]}' in '{text}' is not a number");
+        long Number(int index) => long.TryParse(parts[index], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
+            ? value
+            : throw new FormatException($"'{parts[index]}' in '{text}' is not a number");
     }
 }

@@ -34,16 +34,19 @@ internal sealed record FaultPlan(int Validators, ulong Heights, long WildTime, H
     public IEnumerable<int> Liars => Faults.Where(fault => fault.IsByzantine).Select(fault => fault.Node).Distinct().Order();
 
     /// <summary>One line that <see cref="Parse"/> reads.</summary>
-    public override string ToString() => string.Join(',', [$"n{Validators}", $"h{Heights}", $"t{WildTime}", $"b{(int)Honesty}", .. Faults.Select(fault => fault.ToString())]);
+    public override string ToString() => string.Join(
+        ',', [$"n{Validators}", $"h{Heights}", $"t{WildTime}", $"b{(int)Honesty}", .. Faults.Select(fault => fault.ToString())]);
 
     /// <exception cref="FormatException">Not a plan.</exception>
     public static FaultPlan Parse(string text)
     {
         var parts = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (parts.Length < 4) throw new FormatException($"'{text}' is not a plan: it must look like n4,h20,t12000,b0,Crash@1200+500:2:0");
-        return new FaultPlan((int)Number(0, 'n'), (ulong)Number(1, 'h'), Number(2, 't'), (Honesty)Number(3, 'b'), [.. parts[4..].Select(Fault.Parse)]);
+        return new FaultPlan(
+            (int)Number(0, 'n'), (ulong)Number(1, 'h'), Number(2, 't'), (Honesty)Number(3, 'b'), [.. parts[4..].Select(Fault.Parse)]);
 
-        long Number(int index, char letter) => parts[index][0] == letter && long.TryParse(parts[index].AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+        long Number(int index, char letter) => parts[index][0] == letter
+            && long.TryParse(parts[index].AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             ? value
             : throw new FormatException($"'{parts[index]}' is not a number after '{letter}'");
     }

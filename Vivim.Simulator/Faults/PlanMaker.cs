@@ -13,14 +13,16 @@ internal static class PlanMaker
 
     private static readonly FaultKind[] Troubles =
     [
-        FaultKind.Crash, FaultKind.CrashBeforeWrite, FaultKind.CrashAfterWrite, FaultKind.FailStored, FaultKind.FailLost, FaultKind.SlowDisk,
+        FaultKind.Crash, FaultKind.CrashBeforeWrite, FaultKind.CrashAfterWrite, FaultKind.FailStored, FaultKind.FailLost,
+        FaultKind.SlowDisk,
         FaultKind.Partition, FaultKind.OneWay, FaultKind.Loss, FaultKind.Delay, FaultKind.Duplicate, FaultKind.Skew, FaultKind.Drift,
         FaultKind.SecondIncarnation, FaultKind.RestoredBackup, FaultKind.Blackout,
     ];
 
     private static readonly FaultKind[] Lies =
     [
-        FaultKind.Equivocate, FaultKind.EquivocateProposal, FaultKind.Silent, FaultKind.Amnesia, FaultKind.Withhold, FaultKind.StaleProposal,
+        FaultKind.Equivocate, FaultKind.EquivocateProposal, FaultKind.Silent, FaultKind.Amnesia, FaultKind.Withhold,
+        FaultKind.StaleProposal,
         FaultKind.InvalidBlock, FaultKind.ForgedEvidence, FaultKind.Flood, FaultKind.FalseSync,
     ];
 
@@ -42,7 +44,8 @@ internal static class PlanMaker
             else faults.AddRange(LiesOf(random, liar, wildTime));
         }
 
-        if (setChanges || (honesty != Honesty.TooManyLiars && validators is >= 4 and <= 10 && random.Chance(60))) faults.Add(new Fault(FaultKind.SetChange, random.Between(500, 2_000), 0, 0, 0));
+        if (setChanges || (honesty != Honesty.TooManyLiars && validators is >= 4 and <= 10 && random.Chance(60)))
+            faults.Add(new Fault(FaultKind.SetChange, random.Between(500, 2_000), 0, 0, 0));
         var nodes = validators + (faults.Exists(fault => fault.Kind == FaultKind.SetChange) ? Authorities.Guests : 0);
 
         // Long troubles make many rounds, and only in these the rules about locks matter.
@@ -54,7 +57,9 @@ internal static class PlanMaker
         }
 
         // Every tenth run is calm: then nothing may stall.
-        var count = forks ? random.Below(3) : random.Chance(100) && !faults.Exists(fault => fault.Kind == FaultKind.Loss) ? 0 : random.Between(2, 14);
+        var count = forks
+            ? random.Below(3)
+            : random.Chance(100) && !faults.Exists(fault => fault.Kind == FaultKind.Loss) ? 0 : random.Between(2, 14);
         for (var i = 0; i < count; i++) faults.Add(Trouble(random, nodes, wildTime, liars));
         if (count > 0 && !forks && random.Chance(80)) faults.Add(ClocksAhead(random, nodes, wildTime));
         return new FaultPlan(validators, heights, wildTime, honesty, [.. faults.OrderBy(fault => fault.Start)]);
@@ -94,7 +99,12 @@ internal static class PlanMaker
 
     /// <summary>Long enough for a block or two, and by more than the whole run could make up for.</summary>
     private static Fault ClocksAhead(SeededRandom random, int nodes, long wildTime) =>
-        new(FaultKind.ClocksAhead, random.Between(100, (int)wildTime / 2), random.Between(2_000, (int)wildTime / 2), random.Below(nodes), random.Between(120_000, 3_600_000));
+        new(
+            FaultKind.ClocksAhead,
+            random.Between(100, (int)wildTime / 2),
+            random.Between(2_000, (int)wildTime / 2),
+            random.Below(nodes),
+            random.Between(120_000, 3_600_000));
 
     private static Fault Trouble(SeededRandom random, int nodes, long wildTime, List<int> liars)
     {
@@ -105,7 +115,8 @@ internal static class PlanMaker
         var everyone = (1 << Math.Min(nodes, 30)) - 1;
         var argument = kind switch
         {
-            FaultKind.CrashBeforeWrite or FaultKind.CrashAfterWrite or FaultKind.FailStored or FaultKind.FailLost => random.Chance(500) ? 0 : random.Below(Stores),
+            FaultKind.CrashBeforeWrite or FaultKind.CrashAfterWrite or FaultKind.FailStored or FaultKind.FailLost =>
+                random.Chance(500) ? 0 : random.Below(Stores),
             FaultKind.SlowDisk => random.Between(20, 600),
             FaultKind.Partition or FaultKind.OneWay => 1 + random.Below(everyone),
             FaultKind.Blackout => random.Chance(600) ? everyone : 1 + random.Below(everyone),

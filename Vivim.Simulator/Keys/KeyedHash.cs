@@ -51,7 +51,8 @@ internal static class ValidatorKeys
     {
         lock (Gate)
         {
-            while (Made.Count <= number) Made.Add(new SigningKey(SHA256.HashData([.. "simulated validator"u8, (byte)(Made.Count >> 8), (byte)Made.Count])));
+            while (Made.Count <= number)
+                Made.Add(new SigningKey(SHA256.HashData([.. "simulated validator"u8, (byte)(Made.Count >> 8), (byte)Made.Count])));
             return Made[number];
         }
     }

@@ -30,11 +30,13 @@ internal sealed class MutantRunner : IDisposable
             if (File.Exists(Path.Combine(folder.FullName, "Vivim.sln"))) return folder.FullName;
         }
 
-        throw new InvalidDataException("--mutants builds the program anew: run it inside a clone of the repository, there is no Vivim.sln here or above");
+        throw new InvalidDataException(
+            "--mutants builds the program anew: run it inside a clone of the repository, there is no Vivim.sln here or above");
     }
 
     /// <param name="progress">Is told of each mutant that is done.</param>
-    public async Task<IReadOnlyList<MutantReport>> RunAsync(IReadOnlyList<Mutant> mutants, Action<MutantReport> progress, CancellationToken cancellation)
+    public async Task<IReadOnlyList<MutantReport>> RunAsync(
+        IReadOnlyList<Mutant> mutants, Action<MutantReport> progress, CancellationToken cancellation)
     {
         CopySources();
         await Dotnet(["restore", "Vivim.Simulator", "--verbosity", "quiet"], cancellation);
@@ -53,7 +55,8 @@ internal sealed class MutantRunner : IDisposable
     private void CopySources()
     {
         foreach (var file in BuildFiles) File.Copy(Path.Combine(root, file), Path.Combine(copy, file));
-        foreach (var file in Projects.SelectMany(project => Directory.EnumerateFiles(Path.Combine(root, project), "*", SearchOption.AllDirectories)))
+        foreach (var file in Projects.SelectMany(project =>
+            Directory.EnumerateFiles(Path.Combine(root, project), "*", SearchOption.AllDirectories)))
         {
             var target = Path.Combine(copy, Path.GetRelativePath(root, file));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -67,15 +70,33 @@ internal sealed class MutantRunner : IDisposable
         foreach (var edit in mutant.Edits) await Change(edit.File, edit.Apply, cancellation);
         try
         {
-            var (built, log) = await TryDotnet(["build", "Vivim.Simulator", "-c", "Release", "--no-restore", "--verbosity", "quiet", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false"], cancellation);
-            if (built != 0) return new MutantReport(mutant.Name, mutant.Breaks, Caught: false, "", 0, Math.Round(clock.Elapsed.TotalSeconds, 1), $"it does not compile: {log}", "");
+            var (built, log) = await TryDotnet(
+                [
+                    "build", "Vivim.Simulator", "-c", "Release", "--no-restore", "--verbosity", "quiet", "-p:RunAnalyzers=false",
+                    "-p:TreatWarningsAsErrors=false",
+                ],
+                cancellation);
+            if (built != 0)
+                return new MutantReport(
+                    mutant.Name, mutant.Breaks, Caught: false, "", 0, Math.Round(clock.Elapsed.TotalSeconds, 1),
+                    $"it does not compile: {log}", "");
             var program = Path.Combine(copy, "artifacts", "bin", "Vivim.Simulator", "release", "Vivim.Simulator.dll");
-            string[] arguments = [program, "--validators", $"{Validators}", "--heights", $"{Heights}", "--seeds", $"{MaxSeeds}", "--byzantine", "--until-violation", "--shrink-seconds", "10", "--json"];
+            string[] arguments =
+            [
+                program, "--validators", $"{Validators}", "--heights", $"{Heights}", "--seeds", $"{MaxSeeds}", "--byzantine",
+                "--until-violation", "--shrink-seconds", "10", "--json",
+            ];
             var (_, json) = await TryDotnet(arguments, cancellation);
-            var report = JsonSerializer.Deserialize<SeedReport>(json, JsonForm) ?? throw new InvalidDataException($"the mutant '{mutant.Name}' gave no report: {json}");
+            var report = JsonSerializer.Deserialize<SeedReport>(json, JsonForm)
+                ?? throw new InvalidDataException($"the mutant '{mutant.Name}' gave no report: {json}");
             var violation = report.Violation;
-            if (violation is not null && Original(violation.Seed) is { } own) return new MutantReport(mutant.Name, mutant.Breaks, Caught: false, own.Check, report.Seeds, Math.Round(clock.Elapsed.TotalSeconds, 1), $"seed {violation.Seed} breaks the program as it is, too: {own.Message}", violation.Replay);
-            return new MutantReport(mutant.Name, mutant.Breaks, violation is not null, violation?.Check ?? "", report.Seeds, Math.Round(clock.Elapsed.TotalSeconds, 1), violation?.Message ?? "", violation?.Replay ?? "");
+            if (violation is not null && Original(violation.Seed) is { } own)
+                return new MutantReport(
+                    mutant.Name, mutant.Breaks, Caught: false, own.Check, report.Seeds, Math.Round(clock.Elapsed.TotalSeconds, 1),
+                    $"seed {violation.Seed} breaks the program as it is, too: {own.Message}", violation.Replay);
+            return new MutantReport(
+                mutant.Name, mutant.Breaks, violation is not null, violation?.Check ?? "", report.Seeds,
+                Math.Round(clock.Elapsed.TotalSeconds, 1), violation?.Message ?? "", violation?.Replay ?? "");
         }
         finally
         {
@@ -85,7 +106,8 @@ internal sealed class MutantRunner : IDisposable
     }
 
     /// <summary>What the program as it is does under a seed: it must break nothing.</summary>
-    private static Violation? Original(ulong seed) => new Simulation(seed, PlanMaker.Draw(seed, Validators, Heights, byzantine: true)).Run().Violation;
+    private static Violation? Original(ulong seed) =>
+        new Simulation(seed, PlanMaker.Draw(seed, Validators, Heights, byzantine: true)).Run().Violation;
 
     private async Task Change(string name, Func<string, string> change, CancellationToken cancellation)
     {
@@ -101,7 +123,13 @@ internal sealed class MutantRunner : IDisposable
 
     private async Task<(int Code, string Output)> TryDotnet(IEnumerable<string> arguments, CancellationToken cancellation)
     {
-        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = copy, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = copy,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+        };
         using var process = Process.Start(start) ?? throw new InvalidDataException("dotnet cannot be started");
         var errors = process.StandardError.ReadToEndAsync(cancellation);
         var text = await process.StandardOutput.ReadToEndAsync(cancellation);

@@ -45,5 +45,6 @@ internal sealed class SimulatedNetwork(Agenda agenda, SeededRandom random, int n
         if (random.Chance(Duplicates)) Carry(from, to, message);
     }
 
-    private void Carry(int from, int to, object message) => agenda.After(random.Between(LeastDelay, MostDelay + Delay), () => deliver(from, to, message));
+    private void Carry(int from, int to, object message) =>
+        agenda.After(random.Between(LeastDelay, MostDelay + Delay), () => deliver(from, to, message));
 }

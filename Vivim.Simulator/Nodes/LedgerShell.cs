@@ -42,7 +42,8 @@ internal sealed class LedgerShell
 
     public SenderState Sender(in Did sender) => SenderState.Read(ledger.State, sender, ledger.Tip.Validators);
 
-    public Block Assemble(uint round, long time, IReadOnlyList<Evidence> evidence) => ledger.Assemble(Candidates(), evidence, round, time, node.Key.PublicKey);
+    public Block Assemble(uint round, long time, IReadOnlyList<Evidence> evidence) =>
+        ledger.Assemble(Candidates(), evidence, round, time, node.Key.PublicKey);
 
     /// <summary>Where a transaction has been included, or null.</summary>
     public bool IsCommitted(in Hash256 id) => node.ChainFile.Find(id) is not null;
@@ -74,7 +75,8 @@ internal sealed class LedgerShell
         {
             // A liar may well be told two things: it says two things itself.
             if (node.Traitor is not null) return false;
-            throw new ViolationException("commit-refused", $"n{node.Index} was told to commit {block.Header.Height} {block.Id}: {e.Message}");
+            throw new ViolationException(
+                "commit-refused", $"n{node.Index} was told to commit {block.Header.Height} {block.Id}: {e.Message}");
         }
 
         LastEvidence = block.Evidence;

@@ -34,7 +34,8 @@ internal sealed class PoolShell
         foreach (var (sequenceNr, transaction) in node.PoolFile.Entries)
         {
             // A backup brings back a chain that lacks what the journal no longer holds; what it holds was acknowledged.
-            if (!node.Ledger.IsCommitted(transaction.Id)) core.Recover(transaction, node.Ledger.Sender(transaction.Sender).Account, sequenceNr);
+            if (!node.Ledger.IsCommitted(transaction.Id))
+                core.Recover(transaction, node.Ledger.Sender(transaction.Sender).Account, sequenceNr);
         }
 
         core.SkipTo(node.PoolFile.Last);
@@ -82,7 +83,8 @@ internal sealed class PoolShell
     /// <summary>All that simulated people ever send has room in a pool: what is acknowledged here is never dropped.</summary>
     private static void RequireRoom(IReadOnlyList<DroppedTransaction> dropped)
     {
-        if (dropped.Count > 0) throw new InvalidOperationException($"a simulated pool has dropped {dropped.Count} transactions, the first {dropped[0]}");
+        if (dropped.Count > 0)
+            throw new InvalidOperationException($"a simulated pool has dropped {dropped.Count} transactions, the first {dropped[0]}");
     }
 
     private void Write(Transaction transaction, Action<Submission> answer)

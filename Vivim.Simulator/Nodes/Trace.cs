@@ -33,11 +33,13 @@ internal sealed class Trace(bool keepsText)
     /// <summary>A message as a person reads it.</summary>
     public static string Describe(object detail) => detail switch
     {
-        ConsensusMessage.Proposed m => $"proposal {m.Proposal.Height}/{m.Proposal.Round} {Short(m.Proposal.BlockId)} vr {m.Proposal.ValidRound}{(m.Block is null ? "" : " with block")}",
+        ConsensusMessage.Proposed m =>
+            $"proposal {m.Proposal.Height}/{m.Proposal.Round} {Short(m.Proposal.BlockId)} vr {m.Proposal.ValidRound}{(m.Block is null ? "" : " with block")}",
         ConsensusMessage.Voted m => Describe(m.Vote),
         ConsensusMessage.Accused m => $"accusation: {Describe(m.Evidence.First)} and {Describe(m.Evidence.Second)}",
         ConsensusMessage.Status m => $"status {m.Height}/{m.Round}/{m.Step} {Short(m.Proposal)} {m.Prevotes} {m.Precommits}",
-        Vote v => $"{(v.Type == VoteType.Prevote ? "prevote" : "precommit")} {v.Height}/{v.Round} {Short(v.BlockId)} by {v.Validator.ToString()[..6]}",
+        Vote v =>
+            $"{(v.Type == VoteType.Prevote ? "prevote" : "precommit")} {v.Height}/{v.Round} {Short(v.BlockId)} by {v.Validator.ToString()[..6]}",
         SyncMessage.Tip m => $"tip {m.Height}",
         SyncMessage.GetBlocks m => $"get blocks from {m.From}",
         SyncMessage.Blocks m => $"{m.Items.Count} blocks{(m.Items.Count == 0 ? "" : $" from {m.Items[0].Block.Header.Height}")}",
@@ -50,8 +52,10 @@ internal sealed class Trace(bool keepsText)
     private static ulong Digest(object? detail) => detail switch
     {
         null => 0,
-        ConsensusMessage.Proposed m => Digest(m.Proposal.BlockId) ^ ((ulong)m.Proposal.Round << 32) ^ (uint)m.Proposal.ValidRound ^ m.Proposal.Height << 8,
-        ConsensusMessage.Voted { Vote: var v } => (v.BlockId is { } id ? Digest(id) : 1) ^ ((ulong)v.Round << 32) ^ (ulong)v.Type << 16 ^ v.Height ^ Digest(v.Validator.Bytes),
+        ConsensusMessage.Proposed m =>
+            Digest(m.Proposal.BlockId) ^ ((ulong)m.Proposal.Round << 32) ^ (uint)m.Proposal.ValidRound ^ m.Proposal.Height << 8,
+        ConsensusMessage.Voted { Vote: var v } =>
+            (v.BlockId is { } id ? Digest(id) : 1) ^ ((ulong)v.Round << 32) ^ (ulong)v.Type << 16 ^ v.Height ^ Digest(v.Validator.Bytes),
         ConsensusMessage.Status m => m.Height ^ ((ulong)m.Round << 32) ^ (ulong)m.Step << 16,
         SyncMessage.Tip m => m.Height,
         SyncMessage.GetBlocks m => m.From,

@@ -120,7 +120,8 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
                 Judge(judge.Block);
                 break;
             case ValidatorOutput.Recover recover:
-                world.Agenda.After(1, InThisIncarnation(() => Feed(new ValidatorInput.Recovered(recover.Height, node.BlockFile.Of(recover.Height)))));
+                world.Agenda.After(
+                    1, InThisIncarnation(() => Feed(new ValidatorInput.Recovered(recover.Height, node.BlockFile.Of(recover.Height)))));
                 break;
             case ValidatorOutput.Commit commit:
                 node.Ledger.Commit(commit.Block, commit.Certificate);
@@ -139,7 +140,8 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
         isWriting = true;
         var isSet = false;
         var of = incarnation;
-        node.Disk.Begin(StoreKind.Signer, () => isSet = node.SignerFile.CompareAndSet(node.Key.PublicKey, row.Version - 1, row), isAcknowledged =>
+        node.Disk.Begin(StoreKind.Signer, () => isSet =
+            node.SignerFile.CompareAndSet(node.Key.PublicKey, row.Version - 1, row), isAcknowledged =>
         {
             if (of != incarnation) return;
             isWriting = false;
@@ -153,7 +155,8 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
     {
         var answer = InThisIncarnation(() => Feed(new ValidatorInput.Built(build.Round, node.BlockFile.Own(build.Height, build.Round)!)));
         if (node.BlockFile.Own(build.Height, build.Round) is not null) world.Agenda.After(1, answer);
-        else if (node.Ledger.Tip.Height + 1 == build.Height) Store(node.Ledger.Assemble(build.Round, build.TimeMs, build.Evidence), isOwn: true, answer);
+        else if (node.Ledger.Tip.Height + 1 == build.Height)
+            Store(node.Ledger.Assemble(build.Round, build.TimeMs, build.Evidence), isOwn: true, answer);
     }
 
     private void Judge(Block block)

@@ -42,7 +42,9 @@ internal sealed class World
             Parameters = new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 1_500 },
         };
         Network = new SimulatedNetwork(Agenda, Stream(1), nodes, (from, to, message) => Nodes![to].OnMessage(from, message));
-        Oracle = new SafetyOracle(new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]), Scheme) { HoldLimit = HeldPerNetwork + HeldPerNode * nodes };
+        Oracle = new SafetyOracle(
+            new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]),
+            Scheme) { HoldLimit = HeldPerNetwork + HeldPerNode * nodes };
         Nodes = [.. Keys.Select((key, i) => new Node(this, i, key))];
     }
 
@@ -58,7 +60,8 @@ internal sealed class World
 
     public ISignatureScheme Scheme { get; }
 
-    public ConsensusTimeouts Timeouts { get; } = new(TimeSpan.FromMilliseconds(1_000), TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(500));
+    public ConsensusTimeouts Timeouts { get; } =
+        new(TimeSpan.FromMilliseconds(1_000), TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(500));
 
     public SimulatedNetwork Network { get; }
 

@@ -25,5 +25,6 @@ internal sealed class Acknowledgements
     public bool IsCommitted(Hash256 id) => committed.ContainsKey(id);
 
     /// <summary>The acknowledged transactions that a chain of this height should have settled but has not.</summary>
-    public IEnumerable<Hash256> Unsettled(ulong height) => acknowledged.Where(id => !committed.ContainsKey(id) && expiries[id] > height).Order();
+    public IEnumerable<Hash256> Unsettled(ulong height) =>
+        acknowledged.Where(id => !committed.ContainsKey(id) && expiries[id] > height).Order();
 }

@@ -14,7 +14,9 @@ internal static class Auditor
     /// <summary>The culprits, in order of their keys.</summary>
     public static IReadOnlyList<PublicKey> Blame(Disagreement disagreement, VoteLog log)
     {
-        var (first, second) = disagreement.First.Round <= disagreement.Second.Round ? (disagreement.First, disagreement.Second) : (disagreement.Second, disagreement.First);
+        var (first, second) = disagreement.First.Round <= disagreement.Second.Round
+            ? (disagreement.First, disagreement.Second)
+            : (disagreement.Second, disagreement.First);
         var culprits = new HashSet<PublicKey>();
         foreach (var round in log.Rounds)
         {
@@ -24,7 +26,8 @@ internal static class Auditor
 
         foreach (var decision in (Decision[])[first, second])
         {
-            if (!log.HasPolka(decision.Round, decision.BlockId)) culprits.UnionWith(decision.Signers.Where(signer => !log.HasPolka(decision.Round, decision.BlockId, signer)));
+            if (!log.HasPolka(decision.Round, decision.BlockId))
+                culprits.UnionWith(decision.Signers.Where(signer => !log.HasPolka(decision.Round, decision.BlockId, signer)));
         }
 
         if (first.Round == second.Round) culprits.UnionWith(first.Signers.Intersect(second.Signers));
@@ -54,8 +57,11 @@ internal static class Auditor
         if (vote.Round == 0) return null;
         var whole = Power.Of(log.Members);
         if (Power.IsMoreThanTwoThirds(log.PowerSeen(vote.Round - 1, VoteType.Precommit, vote.Validator), whole)) return null; // L47, L65
-        var others = log.PowerSeen(vote.Round, type: null, vote.Validator) - Power.Of(log.Members.Where(member => member.Key == vote.Validator));
-        return Power.IsMoreThanAThird(others, whole) ? null : $"neither have two thirds precommitted in round {vote.Round - 1}, nor has a third come to round {vote.Round}"; // L55
+        var others =
+            log.PowerSeen(vote.Round, type: null, vote.Validator) - Power.Of(log.Members.Where(member => member.Key == vote.Validator));
+        return Power.IsMoreThanAThird(others, whole)
+            ? null
+            : $"neither have two thirds precommitted in round {vote.Round - 1}, nor has a third come to round {vote.Round}"; // L55
     }
 
     /// <summary>Why a correct validator would not have sent this prevote, given all that was sent before; null when it may.</summary>
@@ -72,7 +78,9 @@ internal static class Auditor
 
     /// <summary>Why a correct validator would not have sent this precommit; null when it may.</summary>
     public static string? ProblemOfPrecommit(Vote precommit, VoteLog log) =>
-        precommit.BlockId is { } block && !log.HasPolka(precommit.Round, block, precommit.Validator) ? $"round {precommit.Round} has no two thirds of the prevotes for {block}" : null;
+        precommit.BlockId is { } block && !log.HasPolka(precommit.Round, block, precommit.Validator)
+            ? $"round {precommit.Round} has no two thirds of the prevotes for {block}"
+            : null;
 }
 
 /// <summary>A block, and the round in which it was precommitted.</summary>

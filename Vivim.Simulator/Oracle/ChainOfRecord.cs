@@ -34,7 +34,8 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
             {
                 var decision = Judge(who, certificate, height, Block.FromBytes(bytes).Id);
                 if (decision.BlockId != known.Decision.BlockId) return new Disagreement(height, known.Decision, decision);
-                if (!known.Bytes.AsSpan().SequenceEqual(bytes)) throw new ViolationException("agreement", $"{who} holds another body of block {height}");
+                if (!known.Bytes.AsSpan().SequenceEqual(bytes))
+                    throw new ViolationException("agreement", $"{who} holds another body of block {height}");
             }
 
             if (known.Roots != roots) throw new ViolationException("roots", $"{who} computed other roots from block {height} than others");
@@ -63,8 +64,10 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
                 throw new ViolationException("certificate", $"{who} committed {blockId} at height {height} with a wrong signature {index}");
         }
 
-        if (certificate.Height != height || certificate.BlockId != blockId || !Power.IsMoreThanTwoThirds(Power.Of(signers.Select(i => members[i])), Power.Of(members)))
-            throw new ViolationException("certificate", $"{who} committed {blockId} at height {height} with {signers.Count} of {members.Count} signatures");
+        if (certificate.Height != height || certificate.BlockId != blockId
+            || !Power.IsMoreThanTwoThirds(Power.Of(signers.Select(i => members[i])), Power.Of(members)))
+            throw new ViolationException(
+                "certificate", $"{who} committed {blockId} at height {height} with {signers.Count} of {members.Count} signatures");
         return new Decision(blockId, certificate.Round, [.. signers.Order().Select(i => members[i].Key)]);
     }
 
@@ -80,11 +83,16 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
         Require(header.NextValidatorSetHash == MemberSchedule.Hash(schedule.At(header.Height + 1)), "next validator set");
         Require(header.TransactionRoot == MerkleRoot.Of([.. block.Transactions.Select(t => Bytes(t.Encode))]), "transaction root");
         Require(header.EvidenceRoot == MerkleRoot.Of([.. block.Evidence.Select(e => Bytes(e.Encode))]), "evidence root");
-        Require(parent is null ? block.ParentCertificate is null && header.ParentCertificateHash.IsZero : block.ParentCertificate is not null && header.ParentCertificateHash == Hash256.Of(block.ParentCertificate.ToBytes()), "parent certificate");
+        Require(
+            parent is null
+                ? block.ParentCertificate is null && header.ParentCertificateHash.IsZero
+                : block.ParentCertificate is not null && header.ParentCertificateHash == Hash256.Of(block.ParentCertificate.ToBytes()),
+            "parent certificate");
         if (parent is not null)
         {
             Judge("a header", block.ParentCertificate!, header.Height - 1, parent.Decision.BlockId);
-            Require(header.StateRoot == parent.Roots.State && header.ReceiptRoot == parent.Roots.Receipts && header.EventRoot == parent.Roots.Events, "state, receipt or event root");
+            Require(header.StateRoot == parent.Roots.State && header.ReceiptRoot == parent.Roots.Receipts
+                && header.EventRoot == parent.Roots.Events, "state, receipt or event root");
         }
 
         foreach (var envelope in block.Transactions) Include(envelope, header.Height, oracle);
@@ -98,19 +106,24 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
 
     private void Include(TransactionEnvelope envelope, ulong height, SafetyOracle oracle)
     {
-        if (!Transaction.TryDecode(envelope, out var transaction, out _)) throw new ViolationException("validity", $"block {height} has a malformed transaction");
-        if (oracle.Acknowledgements.Committed(transaction.Id, height) is { } problem) throw new ViolationException("transactions", $"block {height}: {problem}");
+        if (!Transaction.TryDecode(envelope, out var transaction, out _))
+            throw new ViolationException("validity", $"block {height} has a malformed transaction");
+        if (oracle.Acknowledgements.Committed(transaction.Id, height) is { } problem)
+            throw new ViolationException("transactions", $"block {height}: {problem}");
         var sender = transaction.Sender.ToString();
         var next = nonces.GetValueOrDefault(sender);
-        if (transaction.Nonce != next) throw new ViolationException("nonces", $"block {height} has nonce {transaction.Nonce} of {sender}, the next is {next}");
+        if (transaction.Nonce != next)
+            throw new ViolationException("nonces", $"block {height} has nonce {transaction.Nonce} of {sender}, the next is {next}");
         nonces[sender] = next + 1;
     }
 
     private void Punish(Evidence evidence, ulong height, SafetyOracle oracle)
     {
         var vote = evidence.First;
-        if (oracle.EvidenceProblem(evidence) is { } problem) throw new ViolationException("evidence", $"block {height} accuses {vote.Validator}: {problem}");
-        if (!punished.Add((vote.Validator, vote.Height, vote.Round, vote.Type))) throw new ViolationException("evidence", $"block {height} punishes {vote.Validator} again for {vote.Height}/{vote.Round}");
+        if (oracle.EvidenceProblem(evidence) is { } problem)
+            throw new ViolationException("evidence", $"block {height} accuses {vote.Validator}: {problem}");
+        if (!punished.Add((vote.Validator, vote.Height, vote.Round, vote.Type)))
+            throw new ViolationException("evidence", $"block {height} punishes {vote.Validator} again for {vote.Height}/{vote.Round}");
     }
 
     private static byte[] Bytes(Action<CanonicalWriter> encode)

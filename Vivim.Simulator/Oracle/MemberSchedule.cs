@@ -52,8 +52,10 @@ internal sealed class MemberSchedule(IReadOnlyList<Member> genesis)
         {
             case ProposeValidatorChange change when IsPossible(next, new Member(change.Validator, change.Power)):
                 var proposer = transaction.Sender.Key;
-                return Settle(proposer, new Proposed(transaction.Id, new Member(change.Validator, change.Power), [proposer]), authorities, next);
-            case ApproveValidatorChange approval when open.TryGetValue(approval.Proposer, out var proposed) && proposed.Id == approval.ProposalId
+                return Settle(
+                    proposer, new Proposed(transaction.Id, new Member(change.Validator, change.Power), [proposer]), authorities, next);
+            case ApproveValidatorChange approval when open.TryGetValue(
+                approval.Proposer, out var proposed) && proposed.Id == approval.ProposalId
                     && !proposed.Approvals.Contains(transaction.Sender.Key) && IsPossible(next, proposed.Wanted):
                 proposed.Approvals.Add(transaction.Sender.Key);
                 return Settle(approval.Proposer, proposed, authorities, next);
@@ -71,7 +73,9 @@ internal sealed class MemberSchedule(IReadOnlyList<Member> genesis)
     private List<Member> Settle(PublicKey proposer, Proposed proposed, IReadOnlyList<Member> authorities, List<Member> next)
     {
         open[proposer] = proposed;
-        if (!Power.IsMoreThanTwoThirds(Power.Of(authorities.Where(member => proposed.Approvals.Contains(member.Key))), Power.Of(authorities))) return next;
+        if (!Power.IsMoreThanTwoThirds(
+            Power.Of(authorities.Where(member => proposed.Approvals.Contains(member.Key))), Power.Of(authorities)))
+            return next;
         open.Remove(proposer);
         var others = next.Where(member => member.Key != proposed.Wanted.Key);
         return [.. proposed.Wanted.Power > 0 ? others.Append(proposed.Wanted) : others];

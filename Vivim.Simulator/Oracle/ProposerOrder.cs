@@ -8,7 +8,8 @@ internal sealed class ProposerOrder
 {
     private List<(Member Member, BigInteger Priority)> atHeight;
 
-    public ProposerOrder(IReadOnlyList<Member> members) => atHeight = [.. members.OrderBy(member => member.Key).Select(member => (member, BigInteger.Zero))];
+    public ProposerOrder(IReadOnlyList<Member> members) =>
+        atHeight = [.. members.OrderBy(member => member.Key).Select(member => (member, BigInteger.Zero))];
 
     private static BigInteger Total(IEnumerable<Member> members) => members.Aggregate(BigInteger.Zero, (sum, member) => sum + member.Power);
 
@@ -32,10 +33,15 @@ internal sealed class ProposerOrder
 
         var together = Total(next) + Total(now.Select(entry => entry.Member).Where(member => next.All(other => other.Key != member.Key)));
         var late = -(together + together / 8);
-        atHeight = Settle([.. next.OrderBy(member => member.Key).Select(member => (member, now.Exists(entry => entry.Member.Key == member.Key) ? now.Find(entry => entry.Member.Key == member.Key).Priority : late))]);
+        atHeight = Settle(
+            [.. next.OrderBy(member => member.Key).Select(member =>
+                (member, now.Exists(entry => entry.Member.Key == member.Key)
+                    ? now.Find(entry => entry.Member.Key == member.Key).Priority
+                    : late))]);
     }
 
-    private static (List<(Member Member, BigInteger Priority)> After, PublicKey Winner) Elect(List<(Member Member, BigInteger Priority)> before)
+    private static (List<(Member Member, BigInteger Priority)> After, PublicKey Winner) Elect(
+        List<(Member Member, BigInteger Priority)> before)
     {
         var raised = Settle(before).ConvertAll(entry => (entry.Member, Priority: entry.Priority + entry.Member.Power));
         var highest = raised.Max(entry => entry.Priority);

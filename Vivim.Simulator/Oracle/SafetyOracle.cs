@@ -70,7 +70,9 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     {
         var disagreement = chain.Commit($"n{node}", height, block, certificate, roots, this);
         if (disagreement is null) return;
-        if (!AllowsForks) throw new ViolationException("agreement", $"n{node} holds {disagreement.Second.BlockId} at height {height}, others hold {disagreement.First.BlockId}");
+        if (!AllowsForks)
+            throw new ViolationException(
+                "agreement", $"n{node} holds {disagreement.Second.BlockId} at height {height}, others hold {disagreement.First.BlockId}");
         Disagreement ??= disagreement;
     }
 
@@ -79,19 +81,22 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     {
         MostHeld = Math.Max(MostHeld, items);
         // More than a third can take the others to any round, and to the votes of all rounds before it.
-        if (items > HoldLimit && !AllowsForks) throw new ViolationException("memory", $"n{node} holds {items} items, at most {HoldLimit} are allowed");
+        if (items > HoldLimit && !AllowsForks)
+            throw new ViolationException("memory", $"n{node} holds {items} items, at most {HoldLimit} are allowed");
     }
 
     /// <summary>A correct node accuses a validator.</summary>
     public void Accused(int node, Evidence evidence)
     {
-        if (EvidenceProblem(evidence) is { } problem) throw new ViolationException("evidence", $"n{node} accuses {evidence.First.Validator}: {problem}");
+        if (EvidenceProblem(evidence) is { } problem)
+            throw new ViolationException("evidence", $"n{node} accuses {evidence.First.Validator}: {problem}");
     }
 
     /// <summary>A correct node has stopped asking a peer.</summary>
     public void Blamed(int node, int peer, string reason)
     {
-        if (!lyingNodes.Contains(node) && !lyingNodes.Contains(peer)) throw new ViolationException("blame", $"n{node} blames n{peer}, which is correct: {reason}");
+        if (!lyingNodes.Contains(node) && !lyingNodes.Contains(peer))
+            throw new ViolationException("blame", $"n{node} blames n{peer}, which is correct: {reason}");
     }
 
     /// <summary>The culprits of the disagreement.</summary>
@@ -102,9 +107,12 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     {
         var (first, second) = (evidence.First, evidence.Second);
         if (!liars.Contains(first.Validator)) return "it is correct";
-        if ((first.Validator, first.Height, first.Round, first.Type) != (second.Validator, second.Height, second.Round, second.Type)) return "the votes are of different steps";
+        if ((first.Validator, first.Height, first.Round, first.Type) != (second.Validator, second.Height, second.Round, second.Type))
+            return "the votes are of different steps";
         if (first.BlockId == second.BlockId) return "the votes are equal";
-        return first.SignatureVerifies(genesis.ChainId, scheme) && second.SignatureVerifies(genesis.ChainId, scheme) ? null : "a signature does not verify";
+        return first.SignatureVerifies(genesis.ChainId, scheme) && second.SignatureVerifies(genesis.ChainId, scheme)
+            ? null
+            : "a signature does not verify";
     }
 
     private void See(Vote vote)
@@ -115,7 +123,8 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
         if (log.Members.All(member => member.Key != vote.Validator)) return;
         if (!liars.Contains(vote.Validator))
         {
-            if (vote.BlockId is { } block && invalid.Contains(block)) throw new ViolationException("judgement", $"{vote.Validator} sent a {vote.Type} for the invalid block {block}");
+            if (vote.BlockId is { } block && invalid.Contains(block))
+                throw new ViolationException("judgement", $"{vote.Validator} sent a {vote.Type} for the invalid block {block}");
             promise.Check(vote, log);
         }
 

@@ -24,7 +24,9 @@ internal sealed class VoteLog(IReadOnlyList<Member> members)
 
     /// <summary>Who has voted for a block, or for nil.</summary>
     public IReadOnlySet<PublicKey> Voters(VoteType type, uint round, Hash256? value) =>
-        steps.TryGetValue((type, round), out var values) && values.TryGetValue(value ?? Hash256.Zero, out var voters) ? voters : new HashSet<PublicKey>();
+        steps.TryGetValue((type, round), out var values) && values.TryGetValue(value ?? Hash256.Zero, out var voters)
+            ? voters
+            : new HashSet<PublicKey>();
 
     /// <summary>The blocks voted for in a step, in order.</summary>
     public IEnumerable<Hash256> Blocks(VoteType type, uint round) =>
@@ -34,7 +36,8 @@ internal sealed class VoteLog(IReadOnlyList<Member> members)
     public bool HasPolka(uint round, Hash256 block, PublicKey? self = null)
     {
         var voters = Voters(VoteType.Prevote, round, block);
-        return Power.IsMoreThanTwoThirds(Power.Of(members.Where(member => voters.Contains(member.Key) || member.Key == self)), Power.Of(members));
+        return Power.IsMoreThanTwoThirds(
+            Power.Of(members.Where(member => voters.Contains(member.Key) || member.Key == self)), Power.Of(members));
     }
 
     /// <summary>The power of all that voted in a step or, without a type, in a round; each is counted once, and <paramref name="self"/> always.</summary>

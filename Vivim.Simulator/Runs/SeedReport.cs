@@ -6,7 +6,16 @@ namespace Vivim.Simulator.Runs;
 /// <param name="TraceBefore">Trace entries of the run as drawn.</param>
 /// <param name="TraceAfter">Trace entries of the shrunk run.</param>
 /// <param name="Replay">The command that does it again.</param>
-internal sealed record ViolationReport(ulong Seed, string Check, string Message, int Before, int After, long TraceBefore, long TraceAfter, string Replay, IReadOnlyList<string> Trace);
+internal sealed record ViolationReport(
+    ulong Seed,
+    string Check,
+    string Message,
+    int Before,
+    int After,
+    long TraceBefore,
+    long TraceAfter,
+    string Replay,
+    IReadOnlyList<string> Trace);
 
 /// <summary>What came of many seeds.</summary>
 /// <param name="Heights">Heights committed in all.</param>

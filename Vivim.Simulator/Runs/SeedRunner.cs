@@ -7,7 +7,17 @@ namespace Vivim.Simulator.Runs;
 /// <param name="Seed">The first seed.</param>
 /// <param name="Plan">Instead of what the seeds draw.</param>
 /// <param name="StopsAtFirst">A violation ends the run.</param>
-internal sealed record RunSettings(int Validators, int Seeds, ulong Seed, ulong Heights, bool Byzantine, bool SetChanges, bool RealSignatures, FaultPlan? Plan, bool StopsAtFirst, TimeSpan ShrinkTime);
+internal sealed record RunSettings(
+    int Validators,
+    int Seeds,
+    ulong Seed,
+    ulong Heights,
+    bool Byzantine,
+    bool SetChanges,
+    bool RealSignatures,
+    FaultPlan? Plan,
+    bool StopsAtFirst,
+    TimeSpan ShrinkTime);
 
 /// <summary>Runs many seeds, each on one thread, as many at once as there are processors.</summary>
 internal sealed class SeedRunner(RunSettings settings)
@@ -33,7 +43,8 @@ internal sealed class SeedRunner(RunSettings settings)
         var next = -1;
         Parallel.For(0, Environment.ProcessorCount, new ParallelOptions { CancellationToken = cancellation }, _ =>
         {
-            for (var i = Interlocked.Increment(ref next); i < settings.Seeds && !(settings.StopsAtFirst && violatingSeeds.Count > 0); i = Interlocked.Increment(ref next))
+            for (var i = Interlocked.Increment(ref next); i < settings.Seeds
+                && !(settings.StopsAtFirst && violatingSeeds.Count > 0); i = Interlocked.Increment(ref next))
             {
                 cancellation.ThrowIfCancellationRequested();
                 var seed = settings.Seed + (ulong)i;
@@ -50,9 +61,11 @@ internal sealed class SeedRunner(RunSettings settings)
     }
 
     /// <summary>Runs the first seed alone.</summary>
-    public SimulationResult RunFirst(bool keepsText) => new Simulation(settings.Seed, PlanOf(settings.Seed), settings.RealSignatures, keepsText).Run();
+    public SimulationResult RunFirst(bool keepsText) =>
+        new Simulation(settings.Seed, PlanOf(settings.Seed), settings.RealSignatures, keepsText).Run();
 
-    private FaultPlan PlanOf(ulong seed) => settings.Plan ?? PlanMaker.Draw(seed, settings.Validators, settings.Heights, settings.Byzantine, settings.SetChanges);
+    private FaultPlan PlanOf(ulong seed) =>
+        settings.Plan ?? PlanMaker.Draw(seed, settings.Validators, settings.Heights, settings.Byzantine, settings.SetChanges);
 
     private void Count(ulong seed, SimulationResult result)
     {
@@ -78,6 +91,8 @@ internal sealed class SeedRunner(RunSettings settings)
         var after = new Simulation(seed, shrunk, settings.RealSignatures, keepsText: true).Run();
         var signatures = settings.RealSignatures ? " --real-signatures" : "";
         var replay = $"dotnet run -c Release --project Vivim.Simulator -- --seed {seed}{signatures} --plan {shrunk}";
-        return new ViolationReport(seed, after.Violation!.Check, after.Violation.Message, plan.Faults.Count, shrunk.Faults.Count, before.TraceLength, after.TraceLength, replay, [.. after.Trace.TakeLast(TraceShown)]);
+        return new ViolationReport(
+            seed, after.Violation!.Check, after.Violation.Message, plan.Faults.Count, shrunk.Faults.Count, before.TraceLength,
+            after.TraceLength, replay, [.. after.Trace.TakeLast(TraceShown)]);
     }
 }

@@ -46,7 +46,11 @@ internal sealed class Shrinker(ulong seed, bool realSignatures, TimeSpan limit)
     private FaultPlan WithFewerHeights(FaultPlan plan, Violation violation)
     {
         var end = plan.Faults.Where(fault => !fault.IsByzantine).Select(fault => fault.End).DefaultIfEmpty(500).Max();
-        foreach (var smaller in (FaultPlan[])[plan with { Heights = 1, WildTime = end }, plan with { WildTime = end }, plan with { Heights = 1 }, plan with { WildTime = plan.WildTime / 2 }])
+        foreach (var smaller in (FaultPlan[])
+        [
+            plan with { Heights = 1, WildTime = end }, plan with { WildTime = end }, plan with { Heights = 1 },
+            plan with { WildTime = plan.WildTime / 2 },
+        ])
         {
             if (smaller != plan && smaller.WildTime >= end && Breaks(smaller, violation)) return smaller;
         }

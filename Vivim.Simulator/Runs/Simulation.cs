@@ -9,7 +9,16 @@ namespace Vivim.Simulator.Runs;
 
 /// <summary>What came of one run.</summary>
 /// <param name="Culprits">Liars named for a disagreement.</param>
-internal sealed record SimulationResult(ulong Heights, int Faults, Violation? Violation, bool Disagreed, int Culprits, int MostHeld, string TraceHash, long TraceLength, IReadOnlyList<string> Trace);
+internal sealed record SimulationResult(
+    ulong Heights,
+    int Faults,
+    Violation? Violation,
+    bool Disagreed,
+    int Culprits,
+    int MostHeld,
+    string TraceHash,
+    long TraceLength,
+    IReadOnlyList<string> Trace);
 
 /// <summary>
 /// One run under one seed: n nodes on virtual time. First it is wild: whatever the plan says goes wrong. Then all heals but the liars, and
@@ -66,13 +75,17 @@ internal sealed class Simulation
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // Whatever the engine throws on a correct node is a defect; the place of it is a part of what is found.
-            violation = new Violation("exception", $"{e.GetType().Name}: {e.Message}{Environment.NewLine}{string.Join(Environment.NewLine, (e.StackTrace ?? "").Split(Environment.NewLine).Take(4).Select(line => line.Split(" in ")[0]))}");
+            violation = new Violation(
+                "exception",
+                $"{e.GetType().Name}: {e.Message}{Environment.NewLine}{string.Join(Environment.NewLine, (e.StackTrace ?? "").Split(Environment.NewLine).Take(4).Select(line => line.Split(" in ")[0]))}");
         }
 
         var culprits = 0;
         if (violation is null && world.Oracle.Disagreement is not null) violation = Audit(out culprits);
         var faults = injector.Begun + plan.Faults.Count(fault => fault.IsByzantine);
-        return new SimulationResult(world.Oracle.Height, faults, violation, world.Oracle.Disagreement is not null, culprits, world.Oracle.MostHeld, world.Trace.Hash, world.Trace.Count, world.Trace.Lines);
+        return new SimulationResult(
+            world.Oracle.Height, faults, violation, world.Oracle.Disagreement is not null, culprits, world.Oracle.MostHeld,
+            world.Trace.Hash, world.Trace.Count, world.Trace.Lines);
     }
 
     private void Settle()
@@ -88,9 +101,15 @@ internal sealed class Simulation
         if (isSettled || plan.Honesty == Honesty.TooManyLiars) return;
         var unsettled = string.Join(' ', world.Oracle.Acknowledgements.Unsettled(world.Oracle.Height).Select(id => id.ToString()[..8]));
         var haveAll = world.Nodes.All(node => node.Traitor is not null || node.ChainFile.Height >= target);
-        if (haveAll && unsettled.Length > 0) throw new ViolationException("acknowledgement", $"{CalmTime / 1_000} s after everything healed, acknowledged transactions are neither committed nor expired: {unsettled}");
-        var positions = string.Join("; ", world.Nodes.Where(node => node.Traitor is null).Select(node => $"n{node.Index} at {node.ChainFile.Height}, {(node.Validators.Count > 0 ? node.Validators[0].Position : "down")}"));
-        throw new ViolationException("liveness", $"{CalmTime / 1_000} s after everything healed, height {target} is not reached by all, or clients still wait: {positions}; unsettled: {unsettled}");
+        if (haveAll && unsettled.Length > 0)
+            throw new ViolationException(
+                "acknowledgement",
+                $"{CalmTime / 1_000} s after everything healed, acknowledged transactions are neither committed nor expired: {unsettled}");
+        var positions = string.Join("; ", world.Nodes.Where(node => node.Traitor is null).Select(node =>
+            $"n{node.Index} at {node.ChainFile.Height}, {(node.Validators.Count > 0 ? node.Validators[0].Position : "down")}"));
+        throw new ViolationException(
+            "liveness",
+            $"{CalmTime / 1_000} s after everything healed, height {target} is not reached by all, or clients still wait: {positions}; unsettled: {unsettled}");
     }
 
     private bool IsSettled(ulong target) =>
@@ -116,7 +135,8 @@ internal sealed class Simulation
     {
         if (world.Oracle.Height > lastHeight) (lastHeight, lastProgress) = (world.Oracle.Height, world.Agenda.Now);
         var limit = world.Genesis.Parameters.EmptyBlockIntervalMs + 2 * world.Timeouts.Propose.TotalMilliseconds;
-        if (world.Agenda.Now - lastProgress > limit) throw new ViolationException("stall", $"nothing goes wrong, but {limit} ms after height {lastHeight} there is no next one");
+        if (world.Agenda.Now - lastProgress > limit)
+            throw new ViolationException("stall", $"nothing goes wrong, but {limit} ms after height {lastHeight} there is no next one");
     }
 
     /// <summary>Who forked the chain must be known, and no one else named.</summary>
@@ -124,9 +144,11 @@ internal sealed class Simulation
     {
         var named = world.Oracle.Audit();
         culprits = named.Count;
-        if (named.Count == 0) return new Violation("no-culprit", $"two blocks are final at height {world.Oracle.Disagreement!.Height}, and nobody is named");
+        if (named.Count == 0)
+            return new Violation("no-culprit", $"two blocks are final at height {world.Oracle.Disagreement!.Height}, and nobody is named");
         return named.FirstOrDefault(key => !world.Oracle.IsLiar(key)) is var innocent && named.Any(key => !world.Oracle.IsLiar(key))
-            ? new Violation("wrong-culprit", $"{innocent} is named for the fork at height {world.Oracle.Disagreement!.Height}, but is correct")
+            ? new Violation(
+                "wrong-culprit", $"{innocent} is named for the fork at height {world.Oracle.Disagreement!.Height}, but is correct")
             : null;
     }
 }

@@ -33,7 +33,8 @@ internal sealed class ChainFile : IChainStore
 
     public TransactionPosition? Find(Hash256 transactionId) => positions.TryGetValue(transactionId, out var position) ? position : null;
 
-    public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) => [.. setChanges.Where(entry => entry.Height < height).Select(entry => entry.Change)];
+    public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) =>
+        [.. setChanges.Where(entry => entry.Height < height).Select(entry => entry.Change)];
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)
     {
@@ -57,7 +58,8 @@ internal sealed class ChainFile : IChainStore
 
     public void BeginReplacing() => throw new NotSupportedException("no simulated node starts from a snapshot");
 
-    public void Replace(BlockRecord record, IReadOnlyList<Hash256> transactionIds, IReadOnlyList<ValidatorSetChange> setChanges) => throw new NotSupportedException("no simulated node starts from a snapshot");
+    public void Replace(BlockRecord record, IReadOnlyList<Hash256> transactionIds, IReadOnlyList<ValidatorSetChange> setChanges) =>
+        throw new NotSupportedException("no simulated node starts from a snapshot");
 
     public void Clear() => throw new NotSupportedException("no simulated node starts from a snapshot");
 
@@ -84,9 +86,11 @@ internal sealed class StateFile : IStateStore
 
     public IEnumerable<KeyValuePair<byte[], byte[]>> All() => [];
 
-    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes) => throw new NotSupportedException("no simulated state is large enough to be flushed");
+    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes) =>
+        throw new NotSupportedException("no simulated state is large enough to be flushed");
 
-    public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows) => throw new NotSupportedException("no simulated node starts from a snapshot");
+    public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows) =>
+        throw new NotSupportedException("no simulated node starts from a snapshot");
 
     public void Clear() => throw new NotSupportedException("no simulated node starts from a snapshot");
 }

@@ -56,15 +56,25 @@ internal sealed class Authorities
     private SetChange Change(int guest, bool joins, int authorities)
     {
         var validator = ValidatorKeys.Real(guest).PublicKey;
-        var proposal = Sign(0, new TransactionBody { ProposeValidatorChange = new ProposeValidatorChange { Validator = Did.OfKey(validator).ToString(), Power = joins ? GuestPower : 0 } });
-        var approval = new ApproveValidatorChange { Proposer = Did.OfKey(ValidatorKeys.Real(0).PublicKey).ToString(), ProposalId = ByteString.CopyFrom(proposal.Id.Bytes) };
-        return new SetChange(validator, joins, proposal, [.. Enumerable.Range(1, authorities - 1).Select(i => Sign(i, new TransactionBody { ApproveValidatorChange = approval.Clone() }))]);
+        var proposal = Sign(
+            0, new TransactionBody { ProposeValidatorChange =
+                new ProposeValidatorChange { Validator = Did.OfKey(validator).ToString(), Power = joins ? GuestPower : 0 } });
+        var approval = new ApproveValidatorChange
+        {
+            Proposer = Did.OfKey(ValidatorKeys.Real(0).PublicKey).ToString(),
+            ProposalId = ByteString.CopyFrom(proposal.Id.Bytes),
+        };
+        return new SetChange(validator, joins, proposal,
+        [
+            .. Enumerable.Range(1, authorities - 1).Select(i => Sign(i, new TransactionBody { ApproveValidatorChange = approval.Clone() })),
+        ]);
     }
 
     private Transaction Sign(int authority, TransactionBody body)
     {
         var key = ValidatorKeys.Real(authority);
-        (body.ChainId, body.Sender, body.Nonce, body.ExpiryHeight) = (Traffic.ChainId, Did.OfKey(key.PublicKey).ToString(), nonces[authority]++, Expiry);
+        (body.ChainId, body.Sender, body.Nonce, body.ExpiryHeight) =
+            (Traffic.ChainId, Did.OfKey(key.PublicKey).ToString(), nonces[authority]++, Expiry);
         var envelope = TransactionEnvelope.Sign(body, key);
         if (!Transaction.TryDecode(envelope, out var transaction, out var refusal)) throw new InvalidOperationException(refusal.Message);
         known.Add(envelope, transaction);

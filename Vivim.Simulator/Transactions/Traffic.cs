@@ -29,8 +29,13 @@ internal sealed class Traffic
 
     private Traffic(int people, int deeds)
     {
-        var keys = Enumerable.Range(0, people).Select(i => new SigningKey(SHA256.HashData(Encoding.ASCII.GetBytes($"simulated person {i}")))).ToList();
-        var registrations = keys.ConvertAll(key => new RegisterIdentity { SigningKey = Did.OfKey(key.PublicKey).ToString(), RotationKeys = { Did.OfKey(keys[0].PublicKey).ToString() } });
+        var keys = Enumerable.Range(0, people)
+            .Select(i => new SigningKey(SHA256.HashData(Encoding.ASCII.GetBytes($"simulated person {i}")))).ToList();
+        var registrations = keys.ConvertAll(key => new RegisterIdentity
+        {
+            SigningKey = Did.OfKey(key.PublicKey).ToString(),
+            RotationKeys = { Did.OfKey(keys[0].PublicKey).ToString() },
+        });
         var identities = registrations.ConvertAll(registration => Did.OfRegistration(registration.ToByteArray()));
         People = [.. keys.Select((key, i) => Script(i, key, registrations, identities, deeds))];
     }
@@ -45,14 +50,21 @@ internal sealed class Traffic
 
     private Deed[] Script(int person, SigningKey key, List<RegisterIdentity> registrations, List<Did> identities, int deeds)
     {
-        var script = new List<Deed> { new(Sign(key, new TransactionBody { RegisterIdentity = registrations[person] }, Did.OfKey(key.PublicKey), 0, Never), null) };
+        var script = new List<Deed>
+        {
+            new(Sign(key, new TransactionBody { RegisterIdentity = registrations[person] }, Did.OfKey(key.PublicKey), 0, Never), null),
+        };
         for (var i = 0; i < deeds; i++)
         {
             var other = identities[(person + 1 + i / 2) % identities.Count].ToString();
-            var body = i % 3 == 2 ? new TransactionBody { Unfollow = new Unfollow { Followee = other } } : new TransactionBody { Follow = new Follow { Followee = other } };
+            var body = i % 3 == 2
+                ? new TransactionBody { Unfollow = new Unfollow { Followee = other } }
+                : new TransactionBody { Follow = new Follow { Followee = other } };
             var isShort = (person + i) % 4 == 3;
             var lasting = Sign(key, body.Clone(), identities[person], (ulong)i, Never);
-            script.Add(isShort ? new Deed(Sign(key, body, identities[person], (ulong)i, (ulong)(4 + person + 2 * i)), lasting) : new Deed(lasting, null));
+            script.Add(isShort
+                ? new Deed(Sign(key, body, identities[person], (ulong)i, (ulong)(4 + person + 2 * i)), lasting)
+                : new Deed(lasting, null));
         }
 
         return [.. script];

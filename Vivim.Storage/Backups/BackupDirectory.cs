@@ -31,7 +31,10 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
 
     private readonly Func<string, long> spaceLeft = spaceLeft ?? (static folder => new DriveInfo(folder).AvailableFreeSpace);
 
-    private readonly Regex ownName = new($@"^\.?{Regex.Escape($"{chainId}-{node}-")}\d{{12,}}-\d{{8}}T\d{{9}}Z(\.[a-z]+)?$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(1));
+    private readonly Regex ownName = new(
+        $@"^\.?{Regex.Escape($"{chainId}-{node}-")}\d{{12,}}-\d{{8}}T\d{{9}}Z(\.[a-z]+)?$",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture,
+        TimeSpan.FromSeconds(1));
 
     public string Path { get; } = System.IO.Path.GetFullPath(directory);
 
@@ -52,7 +55,8 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         RequireClosedToOthers();
         // A name that nobody knows before, and a file that must be new: a link here may lead to a file of the node.
         var probe = System.IO.Path.Combine(Path, $".{chainId}-{node}-{Guid.NewGuid():n}");
-        using var file = new FileStream(probe, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
+        using var file =
+            new FileStream(probe, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
         file.WriteByte(0);
         file.Flush(flushToDisk: true);
     });
@@ -69,8 +73,10 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     /// <exception cref="BackupException">The disk is full, or the directory cannot be written.</exception>
     public BackupFolder Write(BackupContent content, CancellationToken cancellationToken)
     {
-        var made = DateTimeOffset.FromUnixTimeMilliseconds(content.Manifest.MadeAt).ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
-        var path = System.IO.Path.Combine(Path, string.Create(CultureInfo.InvariantCulture, $"{chainId}-{node}-{content.Manifest.Height:D12}-{made}"));
+        var made = DateTimeOffset.FromUnixTimeMilliseconds(content.Manifest.MadeAt)
+            .ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
+        var path = System.IO.Path.Combine(
+            Path, string.Create(CultureInfo.InvariantCulture, $"{chainId}-{node}-{content.Manifest.Height:D12}-{made}"));
         RequireWritable();
         RequireSpace(content.Databases.Values.Sum(snapshot => LengthOf(snapshot.Path) + LengthOf(snapshot.Path + "-wal")));
         DropUnfinished();
@@ -119,7 +125,10 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     /// <summary>Deletes what a process that died had begun to make, to verify or to delete. One node makes one backup at a time.</summary>
     public void DropUnfinished() => Guarded(() =>
     {
-        foreach (var path in Directory.GetDirectories(Path).Where(path => System.IO.Path.GetExtension(path) is Unfinished or BackupRestore.Unfinished && ownName.IsMatch(System.IO.Path.GetFileName(path)))) Directory.Delete(path, recursive: true);
+        foreach (var path in Directory.GetDirectories(Path).Where(path =>
+            System.IO.Path.GetExtension(path) is Unfinished or BackupRestore.Unfinished
+                && ownName.IsMatch(System.IO.Path.GetFileName(path))))
+            Directory.Delete(path, recursive: true);
     });
 
     /// <summary>Whoever can write here can feign newer backups, and the node would delete its real ones.</summary>
@@ -140,7 +149,8 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         foreach (var (name, snapshot) in content.Databases) snapshot.CopyTo(System.IO.Path.Combine(folder, name), cancellationToken);
         var files = content.Databases.Keys.Prepend(BackupFolder.Genesis).Select(name => Describe(folder, name)).ToList();
         var json = (content.Manifest with { Files = files }).ToJson();
-        WriteSynced(System.IO.Path.Combine(folder, BackupFolder.ManifestHashFile), System.Text.Encoding.UTF8.GetBytes(BackupFolder.HashLine(json)));
+        WriteSynced(
+            System.IO.Path.Combine(folder, BackupFolder.ManifestHashFile), System.Text.Encoding.UTF8.GetBytes(BackupFolder.HashLine(json)));
         // The last: without it there is no backup.
         WriteSynced(System.IO.Path.Combine(folder, BackupFolder.ManifestFile), json);
     }
@@ -176,10 +186,16 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
         {
-            throw new BackupException(BackupProblem.FolderUnusable, $"the backup directory {Path} cannot be used: {e.Message.TrimEnd('.')}; name another in vivim.workers.backup.directory, or let the node write there", e);
+            throw new BackupException(
+                BackupProblem.FolderUnusable,
+                $"the backup directory {Path} cannot be used: {e.Message.TrimEnd('.')}; name another in vivim.workers.backup.directory, or let the node write there",
+                e);
         }
     }
 
     private BackupException NoSpace(string how, Exception? inner = null) =>
-        new(BackupProblem.NoSpace, $"the disk of the backup directory {Path} has no room: {how}; make room, keep fewer backups (vivim.workers.backup.keep) or use another disk", inner);
+        new(
+            BackupProblem.NoSpace,
+            $"the disk of the backup directory {Path} has no room: {how}; make room, keep fewer backups (vivim.workers.backup.keep) or use another disk",
+            inner);
 }

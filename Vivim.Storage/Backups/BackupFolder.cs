@@ -53,7 +53,10 @@ public sealed class BackupFolder
     /// <exception cref="BackupException">It is no whole backup of a known format.</exception>
     public static BackupFolder Open(string path)
     {
-        if (!Directory.Exists(path)) throw new BackupException(BackupProblem.BackupNotFound, $"there is no backup {path}: name the folder of one, as 'vivim backup list DIRECTORY' prints it");
+        if (!Directory.Exists(path))
+            throw new BackupException(
+                BackupProblem.BackupNotFound,
+                $"there is no backup {path}: name the folder of one, as 'vivim backup list DIRECTORY' prints it");
         var json = Read(path, ManifestFile);
         var stated = Encoding.UTF8.GetString(Read(path, ManifestHashFile));
         if (stated != HashLine(json)) throw Damaged(path, ManifestFile, $"it does not have the hash that {ManifestHashFile} states");
@@ -61,7 +64,9 @@ public sealed class BackupFolder
         {
             var format = BackupManifest.FormatOf(json);
             if (format != BackupManifest.CurrentFormat)
-                throw new BackupException(BackupProblem.BackupFormatUnknown, $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, this program knows {BackupManifest.CurrentFormat}: use the version of vivim that made it");
+                throw new BackupException(
+                    BackupProblem.BackupFormatUnknown,
+                    $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, this program knows {BackupManifest.CurrentFormat}: use the version of vivim that made it");
             var folder = new BackupFolder(path, BackupManifest.FromJson(json), json);
             folder.RequireFiles();
             return folder;
@@ -79,13 +84,15 @@ public sealed class BackupFolder
     {
         try
         {
-            return [.. Directory.GetDirectories(directory).Where(path => !path.EndsWith(BackupDirectory.Unfinished, StringComparison.Ordinal))
+            return [.. Directory.GetDirectories(directory).Where(path =>
+                !path.EndsWith(BackupDirectory.Unfinished, StringComparison.Ordinal))
                 .Where(path => isWanted?.Invoke(System.IO.Path.GetFileName(path)) ?? true).Select(TryOpen).OfType<BackupFolder>()
                 .OrderByDescending(folder => folder.Manifest.Height).ThenByDescending(folder => folder.Manifest.MadeAt)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException(BackupProblem.FolderUnusable, $"the directory {directory} cannot be read: {e.Message.TrimEnd('.')}", e);
+            throw new BackupException(
+                BackupProblem.FolderUnusable, $"the directory {directory} cannot be read: {e.Message.TrimEnd('.')}", e);
         }
     }
 
@@ -117,7 +124,10 @@ public sealed class BackupFolder
         }
         catch (FileNotFoundException e)
         {
-            throw new BackupException(BackupProblem.BackupIncomplete, $"{full} is missing: the backup was never finished, or a part of it is gone; use another one", e);
+            throw new BackupException(
+                BackupProblem.BackupIncomplete,
+                $"{full} is missing: the backup was never finished, or a part of it is gone; use another one",
+                e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -128,12 +138,17 @@ public sealed class BackupFolder
     private void RequireFiles()
     {
         var named = Manifest.Files.Select(file => file.Name).ToList();
-        var there = Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)!).ToHashSet(StringComparer.Ordinal);
+        var there = Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)!)
+            .ToHashSet(StringComparer.Ordinal);
         if (named.Except(Allowed).FirstOrDefault() is { } forbidden) throw Forbidden(forbidden, "no backup may hold such a file");
-        if (there.Except([.. named, ManifestFile, ManifestHashFile]).Order(StringComparer.Ordinal).FirstOrDefault() is { } stray) throw Forbidden(stray, "the manifest does not name it; take it away");
+        if (there.Except([.. named, ManifestFile, ManifestHashFile]).Order(StringComparer.Ordinal).FirstOrDefault() is { } stray)
+            throw Forbidden(stray, "the manifest does not name it; take it away");
         if (named.Concat([Genesis, Chain, State]).Except(there).FirstOrDefault() is { } missing)
-            throw new BackupException(BackupProblem.BackupIncomplete, $"{System.IO.Path.Combine(Path, missing)} is missing: a part of the backup is gone; use another one");
+            throw new BackupException(
+                BackupProblem.BackupIncomplete,
+                $"{System.IO.Path.Combine(Path, missing)} is missing: a part of the backup is gone; use another one");
     }
 
-    private BackupException Forbidden(string file, string why) => new(BackupProblem.BackupForbidden, $"{System.IO.Path.Combine(Path, file)}: {why}");
+    private BackupException Forbidden(string file, string why) =>
+        new(BackupProblem.BackupForbidden, $"{System.IO.Path.Combine(Path, file)}: {why}");
 }

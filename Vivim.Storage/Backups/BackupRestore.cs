@@ -89,10 +89,13 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     private static void RequireEmpty(string target)
     {
-        if (File.Exists(target)) throw new BackupException(BackupProblem.TargetNotEmpty, $"{target} is a file: name a folder that does not exist yet");
+        if (File.Exists(target))
+            throw new BackupException(BackupProblem.TargetNotEmpty, $"{target} is a file: name a folder that does not exist yet");
         if (!Directory.Exists(target) || !Directory.EnumerateFileSystemEntries(target).Any()) return;
         var isNodes = File.Exists(Path.Combine(target, "LOCK"));
-        throw new BackupException(BackupProblem.TargetNotEmpty, $"{target} is not empty{(isNodes ? " but a node's data folder" : "")}: nothing is restored over what is there; name a folder that does not exist yet{(isNodes ? ", stop the node, and start it with that one" : "")}");
+        throw new BackupException(
+            BackupProblem.TargetNotEmpty,
+            $"{target} is not empty{(isNodes ? " but a node's data folder" : "")}: nothing is restored over what is there; name a folder that does not exist yet{(isNodes ? ", stop the node, and start it with that one" : "")}");
     }
 
     private static void Drop(string folder)
@@ -108,14 +111,19 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException(BackupProblem.FolderUnusable, $"the backup cannot be restored into {folder}: {e.Message.TrimEnd('.')}; make room there, or name another folder", e);
+            throw new BackupException(
+                BackupProblem.FolderUnusable,
+                $"the backup cannot be restored into {folder}: {e.Message.TrimEnd('.')}; make room there, or name another folder",
+                e);
         }
     }
 
     private BackupFolder Trusted(BackupFolder source)
     {
         if (trusted is not null && trusted.Hash.ToString() != source.Manifest.GenesisHash)
-            throw new BackupException(BackupProblem.WrongNetwork, $"{source.Path} is a backup of the chain {source.Manifest.ChainId} with the genesis {source.Manifest.GenesisHash}, the genesis given is {trusted.ChainId} {trusted.Hash}: use a backup of that network");
+            throw new BackupException(
+                BackupProblem.WrongNetwork,
+                $"{source.Path} is a backup of the chain {source.Manifest.ChainId} with the genesis {source.Manifest.GenesisHash}, the genesis given is {trusted.ChainId} {trusted.Hash}: use a backup of that network");
         return source;
     }
 
@@ -127,14 +135,17 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             Directory.CreateDirectory(target);
             foreach (var file in source.Manifest.Files) Copy(source, file, target, cancellationToken);
         });
-        foreach (var file in source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal))) RequireSound(source, file, target);
+        foreach (var file in source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)))
+            RequireSound(source, file, target);
         try
         {
             return CheckChain(source, target, cancellationToken);
         }
-        catch (Exception e) when (e is LedgerMismatchException or InvalidBlockException or RulesVersionUnknownException or InvalidDataException or DataDamagedException or MalformedException or SqliteException)
+        catch (Exception e)
+            when (e is LedgerMismatchException or InvalidBlockException or RulesVersionUnknownException or InvalidDataException or DataDamagedException or MalformedException or SqliteException)
         {
-            throw new BackupException(BackupProblem.BackupMismatch, $"{source.Path} does not amount to a chain: {e.Message.TrimEnd('.')}; use another backup", e);
+            throw new BackupException(
+                BackupProblem.BackupMismatch, $"{source.Path} does not amount to a chain: {e.Message.TrimEnd('.')}; use another backup", e);
         }
     }
 
@@ -153,7 +164,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             to.Write(buffer, 0, read);
         }
 
-        if (Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Sha256) throw source.Damaged(file.Name, "it does not have the hash that the manifest states");
+        if (Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Sha256)
+            throw source.Damaged(file.Name, "it does not have the hash that the manifest states");
     }
 
     private static void RequireSound(BackupFolder source, BackupFile file, string target)
@@ -162,10 +174,14 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         {
             using var connection = SqliteDatabase.OpenReader(Path.Combine(target, file.Name));
             using var tables = connection.Statement("SELECT count(*) FROM sqlite_master WHERE name = $0", 1).With(SignerTable);
-            if (tables.ExecuteScalar() is not 0L) throw new BackupException(BackupProblem.BackupForbidden, $"{Path.Combine(source.Path, file.Name)} has a table of signers' rows, which no backup may hold: an old row lets a key sign twice; use another backup");
+            if (tables.ExecuteScalar() is not 0L)
+                throw new BackupException(
+                    BackupProblem.BackupForbidden,
+                    $"{Path.Combine(source.Path, file.Name)} has a table of signers' rows, which no backup may hold: an old row lets a key sign twice; use another backup");
             // A trigger in it would run in the node.
             if (SqliteSchema.Difference(connection, BackupFolder.Schemas[file.Name]) is { } difference)
-                throw new BackupException(BackupProblem.BackupForbidden, $"{Path.Combine(source.Path, file.Name)}: {difference}; use another backup");
+                throw new BackupException(
+                    BackupProblem.BackupForbidden, $"{Path.Combine(source.Path, file.Name)}: {difference}; use another backup");
             PageScrub.Require(Path.Combine(target, file.Name));
             using var check = connection.Statement("PRAGMA integrity_check(1)", 0);
             if (check.ExecuteScalar() is not "ok" and var problem) throw source.Damaged(file.Name, $"{problem}");
@@ -197,7 +213,9 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
     private RestoredBackup Execute(GenesisFile genesis, SqliteChainStore chain, BackupManifest stated, CancellationToken cancellationToken)
     {
         var (oldest, _) = chain.Heights();
-        if (oldest > 1) throw new LedgerMismatchException($"its blocks begin at height {oldest}, as the node kept no older ones, and cannot be executed from the genesis: check it with --quick");
+        if (oldest > 1)
+            throw new LedgerMismatchException(
+                $"its blocks begin at height {oldest}, as the node kept no older ones, and cannot be executed from the genesis: check it with --quick");
         var verifier = new ChainVerifier(genesis);
         var transactions = 0L;
         for (var height = 1UL; height <= stated.Height; height++)

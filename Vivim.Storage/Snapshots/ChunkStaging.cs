@@ -10,7 +10,8 @@ namespace Vivim.Storage.Snapshots;
 public sealed class ChunkStaging(string path)
 {
     /// <summary>Which of a snapshot's chunks are here, whole and right. Those that are not are removed.</summary>
-    public IReadOnlyList<int> Find(ChunkMap chunks) => [.. Enumerable.Range(0, chunks.Count).Where(index => chunks[index].Leaves > 0 && IsHere(chunks, index))];
+    public IReadOnlyList<int> Find(ChunkMap chunks) =>
+        [.. Enumerable.Range(0, chunks.Count).Where(index => chunks[index].Leaves > 0 && IsHere(chunks, index))];
 
     /// <exception cref="IOException">The disk.</exception>
     public void Save(ChunkMap chunks, int index, byte[] body)
@@ -47,7 +48,8 @@ public sealed class ChunkStaging(string path)
         }
     }
 
-    private IReadOnlyList<KeyValuePair<byte[], byte[]>> Open(ChunkMap chunks, int index) => ChunkBody.Open(chunks, index, RegularFile.Read(PathOf(chunks, index), (int)chunks[index].Bytes));
+    private IReadOnlyList<KeyValuePair<byte[], byte[]>> Open(ChunkMap chunks, int index) =>
+        ChunkBody.Open(chunks, index, RegularFile.Read(PathOf(chunks, index), (int)chunks[index].Bytes));
 
     private string PathOf(ChunkMap chunks, int index) => Path.Combine(path, $"{chunks[index].Hash}.chunk");
 }

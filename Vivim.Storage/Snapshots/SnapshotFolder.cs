@@ -69,7 +69,8 @@ public sealed class SnapshotFolder
     {
         using var view = new SqliteStateView(stateDatabase);
         if (view.Height != height) return null;
-        var sizes = view.ByHash().Select(row => new ChunkPlan.LeafSize(Hash256.Of(row.Key), ChunkBody.SizeOf(row.Key, row.Value))).ToArray();
+        var sizes = view.ByHash().Select(row => new ChunkPlan.LeafSize(Hash256.Of(row.Key), ChunkBody.SizeOf(row.Key, row.Value)))
+            .ToArray();
         var pieces = ChunkPlan.Of(sizes, chunkLimit);
         var entries = new List<ChunkEntry>(pieces.Count);
         using var file = new FileStream(PathOf(height, ChunksSuffix), FileMode.Create, FileAccess.Write);
@@ -77,7 +78,8 @@ public sealed class SnapshotFolder
         foreach (var piece in pieces)
         {
             var leaves = new KeyValuePair<byte[], byte[]>[piece.Leaves];
-            for (var i = 0; i < leaves.Length; i++) leaves[i] = rows.MoveNext() ? rows.Current : throw new InvalidDataException($"{stateDatabase} has fewer rows than counted");
+            for (var i = 0; i < leaves.Length; i++)
+                leaves[i] = rows.MoveNext() ? rows.Current : throw new InvalidDataException($"{stateDatabase} has fewer rows than counted");
             var (body, subtree) = ChunkBody.Make(leaves, piece.Depth);
             file.Write(body);
             entries.Add(new ChunkEntry(piece.Depth, (uint)leaves.Length, (uint)body.Length, subtree.Hash));
@@ -94,11 +96,16 @@ public sealed class SnapshotFolder
     {
         if (chain.Heights().Oldest > draft.Height) throw new SnapshotException($"the block of height {draft.Height} is no longer kept");
         if (chain.Read(draft.Height) is not { } block || chain.Read(draft.Height + 1) is not { } next) return false;
-        var proof = new ProofFile(Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), chain.SetChangesBelow(draft.Height + 1), []);
+        var proof = new ProofFile(
+            Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), chain.SetChangesBelow(draft.Height + 1), []);
         var manifest = new SnapshotManifest(proof, block, draft.Chunks);
-        if (draft.Chunks.Root.Hash != manifest.StateRoot) throw new SnapshotException($"the state database folds to {draft.Chunks.Root.Hash} at height {draft.Height}, certified is {manifest.StateRoot}");
+        if (draft.Chunks.Root.Hash != manifest.StateRoot)
+            throw new SnapshotException(
+                $"the state database folds to {draft.Chunks.Root.Hash} at height {draft.Height}, certified is {manifest.StateRoot}");
         var bytes = manifest.ToBytes();
-        if (bytes.Length > SnapshotManifest.MaxSize) throw new SnapshotException($"the manifest of height {draft.Height} has {bytes.Length} bytes, at most {SnapshotManifest.MaxSize} can be sent");
+        if (bytes.Length > SnapshotManifest.MaxSize)
+            throw new SnapshotException(
+                $"the manifest of height {draft.Height} has {bytes.Length} bytes, at most {SnapshotManifest.MaxSize} can be sent");
         var file = PathOf(draft.Height, ManifestSuffix);
         File.Delete(file);
         DurableFile.Create(file, [.. bytes, .. Hash256.Of(bytes).Bytes], UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -157,7 +164,10 @@ public sealed class SnapshotFolder
         }
     }
 
-    private static ulong HeightOf(string file) => ulong.TryParse(Path.GetFileNameWithoutExtension(file), NumberStyles.None, CultureInfo.InvariantCulture, out var height) ? height : 0;
+    private static ulong HeightOf(string file) =>
+        ulong.TryParse(Path.GetFileNameWithoutExtension(file), NumberStyles.None, CultureInfo.InvariantCulture, out var height)
+            ? height
+            : 0;
 
     private static Held HeldOf(SnapshotManifest manifest)
     {
@@ -183,7 +193,8 @@ public sealed class SnapshotFolder
         try
         {
             var manifest = SnapshotManifest.FromBytes(ReadChecked(file));
-            if (manifest.Height == HeightOf(file) && File.Exists(PathOf(manifest.Height, ChunksSuffix))) held[manifest.Height] = HeldOf(manifest);
+            if (manifest.Height == HeightOf(file) && File.Exists(PathOf(manifest.Height, ChunksSuffix)))
+                held[manifest.Height] = HeldOf(manifest);
         }
         catch (Exception e) when (e is MalformedException or IOException)
         {
@@ -198,7 +209,9 @@ public sealed class SnapshotFolder
     {
         var bytes = RegularFile.Read(file, SnapshotManifest.MaxSize + Hash256.Size);
         var manifest = bytes[..Math.Max(0, bytes.Length - Hash256.Size)];
-        return bytes.AsSpan(manifest.Length).SequenceEqual(Hash256.Of(manifest).Bytes) ? manifest : throw new MalformedException("its manifest is not as it was written");
+        return bytes.AsSpan(manifest.Length).SequenceEqual(Hash256.Of(manifest).Bytes)
+            ? manifest
+            : throw new MalformedException("its manifest is not as it was written");
     }
 
     /// <returns>For people.</returns>

@@ -40,7 +40,8 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         connection = SqliteDatabase.OpenReader(path);
         heights = connection.Statement("SELECT (SELECT min(height) FROM blocks), (SELECT max(height) FROM blocks)", 0);
         read = connection.Statement("SELECT block, certificate, receipts, events FROM blocks WHERE height = $0", 1);
-        sizeOf = connection.Statement("SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
+        sizeOf = connection.Statement(
+            "SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
         readEvents = connection.Statement("SELECT events FROM blocks WHERE height = $0", 1);
         find = connection.Statement("SELECT height, position FROM transactions WHERE id = $0", 1);
         findReceipt = connection.Statement($"""
@@ -48,8 +49,10 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
             FROM transactions JOIN blocks ON blocks.height = transactions.height WHERE transactions.id = $0
             """, 1);
         setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height", 1);
-        blockSummaries = connection.Statement("SELECT height, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
-        sectionSummaries = connection.Statement("SELECT section, summary FROM section_summaries WHERE section >= $0 AND section <= $1 ORDER BY section", 2);
+        blockSummaries =
+            connection.Statement("SELECT height, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
+        sectionSummaries = connection.Statement(
+            "SELECT section, summary FROM section_summaries WHERE section >= $0 AND section <= $1 ORDER BY section", 2);
     }
 
     public (ulong Oldest, ulong Newest) Heights()
@@ -156,7 +159,14 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     private BlockRecord? ReadRecord(ulong height)
     {
         using var row = read.With((long)height).ExecuteReader();
-        return row.Read() ? new BlockRecord(height, row.GetFieldValue<byte[]>(0), row.GetFieldValue<byte[]>(1), row.GetFieldValue<byte[]>(2), row.GetFieldValue<byte[]>(3)) : null;
+        return row.Read()
+            ? new BlockRecord(
+                height,
+                row.GetFieldValue<byte[]>(0),
+                row.GetFieldValue<byte[]>(1),
+                row.GetFieldValue<byte[]>(2),
+                row.GetFieldValue<byte[]>(3))
+            : null;
     }
 
     /// <param name="receipts">Null where only the events are read.</param>
@@ -165,7 +175,8 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         var missing = verified.Missing(height, receipts is null ? BlockParts.Events : BlockParts.Receipts | BlockParts.Events);
         if (missing == BlockParts.None || ReadHeader(height + 1) is not { } next) return;
         const string problem = "they are not those that the next block commits to";
-        if (missing.HasFlag(BlockParts.Receipts) && !CommittedParts.HoldsReceipts(receipts, next)) throw Damaged("receipts", height, problem);
+        if (missing.HasFlag(BlockParts.Receipts) && !CommittedParts.HoldsReceipts(receipts, next))
+            throw Damaged("receipts", height, problem);
         if (missing.HasFlag(BlockParts.Events) && !CommittedParts.HoldsEvents(events, next)) throw Damaged("events", height, problem);
         verified.Add(height, missing);
     }

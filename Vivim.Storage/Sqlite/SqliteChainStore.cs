@@ -79,7 +79,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public IEnumerable<KeyValuePair<ulong, byte[]>> ChangesAfter(ulong height)
     {
-        using var command = connection.Statement("SELECT height, changes FROM changes WHERE height > $0 ORDER BY height", 1).With((long)height);
+        using var command = connection.Statement("SELECT height, changes FROM changes WHERE height > $0 ORDER BY height", 1)
+            .With((long)height);
         using var rows = command.ExecuteReader();
         while (rows.Read()) yield return new((ulong)rows.GetInt64(0), rows.GetFieldValue<byte[]>(1));
     }
@@ -100,7 +101,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         blocks.ExecuteNonQuery();
         using var summaries = connection.Statement("DELETE FROM event_summaries WHERE height < $0", 1).With((long)height);
         summaries.ExecuteNonQuery();
-        using var sections = connection.Statement("DELETE FROM section_summaries WHERE section < $0", 1).With((long)(height / EventSummary.SectionBlocks));
+        using var sections = connection.Statement("DELETE FROM section_summaries WHERE section < $0", 1)
+            .With((long)(height / EventSummary.SectionBlocks));
         sections.ExecuteNonQuery();
         transaction.Commit();
     }
@@ -145,13 +147,15 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
-            foreach (var id in StoredReceipts.Decode(rows.GetFieldValue<byte[]>(0)).Select(receipt => receipt.TransactionId).Order()) yield return id;
+            foreach (var id in StoredReceipts.Decode(rows.GetFieldValue<byte[]>(0)).Select(receipt => receipt.TransactionId).Order())
+                yield return id;
         }
     }
 
     private void InsertBlock(BlockRecord record, IReadOnlyList<Hash256> transactionIds)
     {
-        using var block = connection.Statement("INSERT INTO blocks (height, block, certificate, receipts, events) VALUES ($0, $1, $2, $3, $4)", 5);
+        using var block =
+            connection.Statement("INSERT INTO blocks (height, block, certificate, receipts, events) VALUES ($0, $1, $2, $3, $4)", 5);
         block.With((long)record.Height, record.Block, record.Certificate, record.Receipts, record.Events).ExecuteNonQuery();
         using var position = connection.Statement("INSERT INTO transactions (id, height, position) VALUES ($0, $1, $2)", 3);
         // In the order of the ids, so that neighbouring rows land on pages already at hand.

@@ -41,9 +41,11 @@ public static class SqliteDatabase
             connection.Open();
             CheckedFiles.ReserveRoom(connection);
             if (!CheckedFiles.HasRoom(connection))
-                throw new InvalidDataException($"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; start in an empty data folder, or put back a copy");
+                throw new InvalidDataException(
+                    $"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; start in an empty data folder, or put back a copy");
             // The first can only be said of a new file, before anything is in it: its free pages can be given back (SqliteSpace).
-            connection.Execute("PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");
+            connection.Execute(
+                "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");
             // A power failure may have torn a page whose good copy is in the log. A scrub would take that for damage.
             connection.Execute("PRAGMA wal_checkpoint(PASSIVE);");
             return connection;

@@ -9,7 +9,8 @@ namespace Vivim.Storage.Sqlite;
 /// <summary>Signer rows in <c>signer.db</c>: for a node that shares its validators with nobody.</summary>
 public sealed class SqliteSignerStore : ISignerStore, IDisposable
 {
-    private const string Schema = "CREATE TABLE IF NOT EXISTS signer (key BLOB PRIMARY KEY, version INTEGER NOT NULL, row BLOB NOT NULL) WITHOUT ROWID;";
+    private const string Schema =
+        "CREATE TABLE IF NOT EXISTS signer (key BLOB PRIMARY KEY, version INTEGER NOT NULL, row BLOB NOT NULL) WITHOUT ROWID;";
 
     private readonly Lock gate = new();
     private readonly SqliteConnection connection;

@@ -47,7 +47,8 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public IEnumerable<KeyValuePair<byte[], byte[]>> Range(byte[] prefix, byte[] after)
     {
-        using var command = reader.Statement("SELECT key, value FROM state WHERE key >= $0 AND key > $1 ORDER BY key", 2).With(prefix, after);
+        using var command = reader.Statement("SELECT key, value FROM state WHERE key >= $0 AND key > $1 ORDER BY key", 2)
+            .With(prefix, after);
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
@@ -67,7 +68,8 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes)
     {
         using var transaction = writer.BeginTransaction();
-        using var put = writer.Statement("INSERT INTO state (key, hash, value) VALUES ($0, $1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value", 3);
+        using var put = writer.Statement(
+            "INSERT INTO state (key, hash, value) VALUES ($0, $1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value", 3);
         using var delete = writer.Statement("DELETE FROM state WHERE key = $0", 1);
         foreach (var (key, value) in changes.OrderBy(c => c.Key, KeyComparer.Instance))
         {
@@ -106,7 +108,8 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     private void WriteHeight(ulong height)
     {
-        using var head = writer.Statement("INSERT INTO head (id, height) VALUES (0, $0) ON CONFLICT (id) DO UPDATE SET height = excluded.height", 1);
+        using var head =
+            writer.Statement("INSERT INTO head (id, height) VALUES (0, $0) ON CONFLICT (id) DO UPDATE SET height = excluded.height", 1);
         head.With((long)height).ExecuteNonQuery();
     }
 }

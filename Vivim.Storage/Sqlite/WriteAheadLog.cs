@@ -25,7 +25,8 @@ public static class WriteAheadLog
         if (!File.Exists(path) || new FileInfo(database) is { Exists: true, Length: 0 }) return;
         using var log = RegularFile.Open(path);
         if (FirstLost(log) is not { } frame) return;
-        throw DataDamage.Report(database, $"frame {frame} of its log {Path.GetFileName(path)} is not as it was written, and commits follow it");
+        throw DataDamage.Report(
+            database, $"frame {frame} of its log {Path.GetFileName(path)} is not as it was written, and commits follow it");
     }
 
     /// <summary>The first frame, from 1, that is not as it was written though a later commit is there; null where there is none.</summary>

@@ -88,18 +88,28 @@ public abstract class ActorTests : TestKit
     {
         var did = Did.OfKey(key.PublicKey).ToString();
         return TransactionEnvelope.Sign(
-            new V1.TransactionBody { ChainId = Genesis.ChainId, Sender = did, Nonce = nonce, ExpiryHeight = 1_000, RegisterIdentity = new V1.RegisterIdentity { SigningKey = did, RotationKeys = { did } } },
+            new V1.TransactionBody
+            {
+                ChainId = Genesis.ChainId,
+                Sender = did,
+                Nonce = nonce,
+                ExpiryHeight = 1_000,
+                RegisterIdentity = new V1.RegisterIdentity { SigningKey = did, RotationKeys = { did } },
+            },
             key);
     }
 
     /// <summary>Commits a block past the pool and the validator.</summary>
     private protected async Task<Block> Commit(params IReadOnlyList<TransactionEnvelope> envelopes)
     {
-        var candidates = envelopes.Select(e => Transaction.TryDecode(e, out var transaction, out _) ? transaction : throw new InvalidOperationException()).ToList();
+        var candidates = envelopes
+            .Select(e => Transaction.TryDecode(e, out var transaction, out _) ? transaction : throw new InvalidOperationException())
+            .ToList();
         var block = await Ledger.Read(l => l.Assemble(candidates, [], 0, l.Tip.TimeMs + 1, ValidatorKey.PublicKey));
         var (height, id) = (block.Header.Height, block.Id);
         var vote = Vote.Sign(VoteType.Precommit, height, 0, id, Genesis.ChainId, ValidatorKey);
-        await Ledger.Ask<BlockCommitted>(new CommitBlock(block, new CommitCertificate(height, 0, id, [new CommitSignature(0, vote.Signature)])), Patience);
+        await Ledger.Ask<BlockCommitted>(
+            new CommitBlock(block, new CommitCertificate(height, 0, id, [new CommitSignature(0, vote.Signature)])), Patience);
         return block;
     }
 

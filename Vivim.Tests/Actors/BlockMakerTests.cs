@@ -80,7 +80,8 @@ public sealed class BlockMakerTests : ActorTests
     [Fact]
     public async Task Partitions_that_do_not_answer_are_left_out()
     {
-        var maker = Sys.ActorOf(Props.Create(() => new BlockMaker(ValidatorKey.PublicKey, new BlockMakerSettings(Ledger, TestActor, TimeSpan.FromMilliseconds(50)))));
+        var maker = Sys.ActorOf(Props.Create(() =>
+            new BlockMaker(ValidatorKey.PublicKey, new BlockMakerSettings(Ledger, TestActor, TimeSpan.FromMilliseconds(50)))));
         await Build(maker, round: 0, time: 5_000);
     }
 

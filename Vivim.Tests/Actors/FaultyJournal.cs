@@ -89,7 +89,8 @@ internal sealed class FaultyJournal : UntypedActor
     }
 
     /// <summary>Lets a journal go on that was told to stand still.</summary>
-    public static void Release(ActorSystem system, string group) => Persistence.Instance.Apply(system).JournalFor($"vivim-journals.{group}").Tell(Go.Instance);
+    public static void Release(ActorSystem system, string group) =>
+        Persistence.Instance.Apply(system).JournalFor($"vivim-journals.{group}").Tell(Go.Instance);
 
     private sealed class Go : INoSerializationVerificationNeeded
     {
@@ -118,7 +119,10 @@ internal sealed class FaultyJournal : UntypedActor
     private void PassOn(object message, IActorRef sender)
     {
         if (message is WriteMessages write && Faults.Stored is { } stored)
-            message = new WriteMessages(write.Messages, Context.ActorOf(Props.Create(() => new Witness(write.PersistentActor, EventsOf(write).Count, stored))), write.ActorInstanceId);
+            message = new WriteMessages(
+                write.Messages,
+                Context.ActorOf(Props.Create(() => new Witness(write.PersistentActor, EventsOf(write).Count, stored))),
+                write.ActorInstanceId);
         Real.Tell(message, sender);
     }
 
@@ -130,14 +134,21 @@ internal sealed class FaultyJournal : UntypedActor
             return;
         }
 
-        if (fault == JournalFault.StoreAndFail) PassOn(new WriteMessages(write.Messages, ActorRefs.Nobody, write.ActorInstanceId), ActorRefs.Nobody);
+        if (fault == JournalFault.StoreAndFail)
+            PassOn(new WriteMessages(write.Messages, ActorRefs.Nobody, write.ActorInstanceId), ActorRefs.Nobody);
         var cause = new IOException("the journal's disk is gone");
         var events = EventsOf(write);
-        write.PersistentActor.Tell(fault == JournalFault.Reject ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(cause, events.Count), Self);
-        foreach (var e in events) write.PersistentActor.Tell(fault == JournalFault.Reject ? new WriteMessageRejected(e, cause, write.ActorInstanceId) : new WriteMessageFailure(e, cause, write.ActorInstanceId), Self);
+        write.PersistentActor.Tell(
+            fault == JournalFault.Reject ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(cause, events.Count), Self);
+        foreach (var e in events)
+            write.PersistentActor.Tell(
+                fault == JournalFault.Reject
+                    ? new WriteMessageRejected(e, cause, write.ActorInstanceId)
+                    : new WriteMessageFailure(e, cause, write.ActorInstanceId), Self);
     }
 
-    private static List<IPersistentRepresentation> EventsOf(WriteMessages write) => [.. write.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload)];
+    private static List<IPersistentRepresentation> EventsOf(WriteMessages write) =>
+        [.. write.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload)];
 
     /// <summary>Takes the real journal's answers to one write, and passes them on.</summary>
     private sealed class Witness : ReceiveActor

@@ -42,8 +42,12 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
         lock (gate)
         {
             var signed = votes.Select(vote => (vote.Validator, vote.Height, vote.Round, Step: $"{vote.Type}", Said: $"{vote.BlockId}"))
-                .Concat(proposals.Select(proposal => (Validator: proposal.Proposer, proposal.Height, proposal.Round, Step: "Proposal", Said: $"{proposal.BlockId} {proposal.ValidRound}")));
-            return [.. signed.GroupBy(s => (s.Validator, s.Height, s.Round, s.Step)).Where(step => step.Distinct().Count() > 1).Select(step => $"{step.Key}: {string.Join(" and ", step.Select(s => s.Said))}")];
+                .Concat(
+                    proposals.Select(proposal =>
+                        (Validator: proposal.Proposer, proposal.Height, proposal.Round, Step: "Proposal",
+                            Said: $"{proposal.BlockId} {proposal.ValidRound}")));
+            return [.. signed.GroupBy(s => (s.Validator, s.Height, s.Round, s.Step)).Where(step => step.Distinct().Count() > 1)
+                .Select(step => $"{step.Key}: {string.Join(" and ", step.Select(s => s.Said))}")];
         }
     }
 
@@ -59,7 +63,9 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
             Keep(outgoing.From, outgoing.Message);
             foreach (var to in outgoing.To)
             {
-                foreach (var delay in Arrivals()) scheduler.Advanced.ScheduleOnce(delay, () => deliver(new DeliverMessage(to, outgoing.From, ConsensusMessage.FromBytes(bytes))));
+                foreach (var delay in Arrivals())
+                    scheduler.Advanced.ScheduleOnce(delay, () =>
+                        deliver(new DeliverMessage(to, outgoing.From, ConsensusMessage.FromBytes(bytes))));
             }
         }
     }
@@ -85,15 +91,19 @@ internal sealed class FaultyNetwork(int seed, Func<object, bool> hasStored, Func
             case ConsensusMessage.Voted { Vote: var vote }:
                 votes.Add(vote);
                 if (!hasStored(vote)) wrongs.Add($"{vote.Type} of height {vote.Height}, round {vote.Round} left before its row was stored");
-                if (vote.Validator == from && vote.BlockId is { } id && !hasBlock(from, id)) wrongs.Add($"{vote.Type} of height {vote.Height}, round {vote.Round} left before its block was stored");
+                if (vote.Validator == from && vote.BlockId is { } id && !hasBlock(from, id))
+                    wrongs.Add($"{vote.Type} of height {vote.Height}, round {vote.Round} left before its block was stored");
                 break;
             case ConsensusMessage.Proposed { Proposal: var proposal }:
                 proposals.Add(proposal);
-                if (!hasStored(proposal)) wrongs.Add($"the proposal of height {proposal.Height}, round {proposal.Round} left before its row was stored");
-                if (proposal.Proposer == from && !hasBlock(from, proposal.BlockId)) wrongs.Add($"the proposal of height {proposal.Height}, round {proposal.Round} left before its block was stored");
+                if (!hasStored(proposal))
+                    wrongs.Add($"the proposal of height {proposal.Height}, round {proposal.Round} left before its row was stored");
+                if (proposal.Proposer == from && !hasBlock(from, proposal.BlockId))
+                    wrongs.Add($"the proposal of height {proposal.Height}, round {proposal.Round} left before its block was stored");
                 break;
             case ConsensusMessage.Accused { Evidence: var evidence }:
-                wrongs.Add($"{evidence.First.Validator} is accused of two votes at height {evidence.First.Height}, round {evidence.First.Round}");
+                wrongs.Add(
+                    $"{evidence.First.Validator} is accused of two votes at height {evidence.First.Height}, round {evidence.First.Round}");
                 break;
         }
     }

@@ -12,7 +12,9 @@ public sealed class LogBookTests : IDisposable
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-serializer-");
     private readonly ActorSystem system;
 
-    public LogBookTests() => system = ActorSystem.Create("serializer", ConfigurationFactory.ParseString("akka.loggers = [], akka.stdout-loglevel = OFF").WithFallback(TestSettings.Akka(folder, "OFF")));
+    public LogBookTests() => system = ActorSystem.Create(
+        "serializer",
+        ConfigurationFactory.ParseString("akka.loggers = [], akka.stdout-loglevel = OFF").WithFallback(TestSettings.Akka(folder, "OFF")));
 
     public void Dispose()
     {
@@ -43,7 +45,8 @@ public sealed class LogBookTests : IDisposable
         await Task.WhenAll(writing);
         Assert.Equal((ulong)(writers * each), (ulong)seen.Count + lost);
         Assert.Equal(seen.Select(record => record.Sequence).Distinct().Order(), seen.Select(record => record.Sequence));
-        Assert.All(seen.GroupBy(record => record.Source), one => Assert.Equal(one.Select(record => int.Parse(record.Message)).Order(), one.Select(record => int.Parse(record.Message))));
+        Assert.All(seen.GroupBy(record => record.Source), one =>
+            Assert.Equal(one.Select(record => int.Parse(record.Message)).Order(), one.Select(record => int.Parse(record.Message))));
         Assert.InRange(seen.Count, 64, writers * each);
     }
 
@@ -82,7 +85,8 @@ public sealed class LogBookTests : IDisposable
         {
             ["read-log/1"] = new ReadLog(-5, ulong.MaxValue, filter),
             ["read-log-tail/1"] = new ReadLogTail(9, LogFilter.All),
-            ["log-read/1"] = new LogRead("node-1", int.MinValue, 19, 3, [.. Enumerable.Repeat(longest, ReadLogTail.MaxCount), Record(LogSeverity.Debug, "s", "m")]),
+            ["log-read/1"] = new LogRead(
+                "node-1", int.MinValue, 19, 3, [.. Enumerable.Repeat(longest, ReadLogTail.MaxCount), Record(LogSeverity.Debug, "s", "m")]),
         };
         Assert.Equal(LogSerializer.Forms.Select(form => form.Manifest).Order(), forms.Keys.Order());
         foreach (var (manifest, message) in forms)

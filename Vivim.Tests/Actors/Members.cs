@@ -36,7 +36,8 @@ internal sealed class Members(bool mayRefuse = false)
     public ActorSystem Start(string journals, string settings, MutualTls? tls = null)
     {
         const string quiet = "akka.loggers = [], akka.loglevel = OFF, akka.stdout-loglevel = OFF";
-        var config = ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationFactory.ParseString(quiet)).WithFallback(TestSettings.AkkaOfMember(folder.CreateSubdirectory(journals), "OFF"));
+        var config = ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationFactory.ParseString(quiet))
+            .WithFallback(TestSettings.AkkaOfMember(folder.CreateSubdirectory(journals), "OFF"));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         systems.Add(ActorSystem.Create("vivim", tls is null ? setup : setup.And(tls)));
         return systems[^1];

@@ -20,7 +20,8 @@ public sealed class PoolPartitionTests : ActorTests
 
     public PoolPartitionTests()
     {
-        var verifiers = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)).WithDispatcher(SignatureVerifier.Dispatcher).WithRouter(new RoundRobinPool(1)));
+        var verifiers = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified))
+            .WithDispatcher(SignatureVerifier.Dispatcher).WithRouter(new RoundRobinPool(1)));
         settings = new PoolSettings(Ledger, verifiers, ChainReader, new PoolLimits(1_000, 1 << 20), TimeSpan.FromMilliseconds(5));
     }
 
@@ -45,7 +46,8 @@ public sealed class PoolPartitionTests : ActorTests
     [InlineData("Fail", PoolState.Unknown)]
     [InlineData("Reject", PoolState.Unknown)]
     [InlineData("StoreAndFail", PoolState.Pending)]
-    public async Task A_write_that_fails_is_not_acknowledged_and_the_next_incarnation_takes_the_same_bytes(string fault, PoolState afterwards)
+    public async Task A_write_that_fails_is_not_acknowledged_and_the_next_incarnation_takes_the_same_bytes(
+        string fault, PoolState afterwards)
     {
         var partition = await Start();
         await WatchAsync(partition);
@@ -84,7 +86,8 @@ public sealed class PoolPartitionTests : ActorTests
     {
         var partition = await Start();
         TransactionEnvelope[] transactions = [.. Enumerable.Range(0, 4).Select(nonce => Registration(person, (ulong)nonce))];
-        foreach (var transaction in transactions) Assert.Null((await partition.Ask<SubmitOutcomes>(Submission(transaction), Patience)).Outcomes[0].Refusal);
+        foreach (var transaction in transactions)
+            Assert.Null((await partition.Ask<SubmitOutcomes>(Submission(transaction), Patience)).Outcomes[0].Refusal);
         await End(partition);
         await Commit(transactions[0], transactions[1]);
 
@@ -132,7 +135,8 @@ public sealed class PoolPartitionTests : ActorTests
         TransactionEnvelope[] transactions = [.. Enumerable.Range(0, 20).Select(nonce => Registration(person, (ulong)nonce))];
         foreach (var transaction in transactions) partition.Tell(Submission(transaction));
         partition.Tell(new LeavePartition());
-        for (var i = 0; i < transactions.Length; i++) Assert.Null(Assert.Single((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes).Refusal);
+        for (var i = 0; i < transactions.Length; i++)
+            Assert.Null(Assert.Single((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes).Refusal);
         await ExpectTerminatedAsync(partition, Patience);
         Assert.Equal(transactions.Length, (await (await Start()).Ask<PendingCount>(new CountPending(0), Patience)).Count);
     }
@@ -166,8 +170,12 @@ public sealed class PoolPartitionTests : ActorTests
         var forged = Registration(person, 1) with { Signature = good.Signature };
         var garbled = good with { Body = new byte[] { 1, 2, 3 } };
         var conflicting = Registration(person, 0) with { };
-        var outcomes = (await partition.Ask<SubmitOutcomes>(Submission(good, forged, garbled, conflicting, Registration(person, 5_000)), Patience)).Outcomes;
-        Assert.Equal([null, RefusalReason.BadSignature, RefusalReason.Malformed, null, RefusalReason.NonceTooFar], outcomes.Select(o => o.Refusal?.Reason));
+        var outcomes =
+            (await partition.Ask<SubmitOutcomes>(
+                Submission(good, forged, garbled, conflicting, Registration(person, 5_000)), Patience)).Outcomes;
+        Assert.Equal(
+            [null, RefusalReason.BadSignature, RefusalReason.Malformed, null, RefusalReason.NonceTooFar],
+            outcomes.Select(o => o.Refusal?.Reason));
     }
 
     [Fact]
@@ -176,7 +184,8 @@ public sealed class PoolPartitionTests : ActorTests
         var partition = await Start();
         FaultyJournal.Fault = JournalFault.Hold;
         partition.Tell(Submission(Registration(person, 0)));
-        await Assert.ThrowsAsync<ArgumentException>(() => partition.Ask<SubmitOutcomes>(Submission([.. Enumerable.Repeat(Registration(person, 0), SubmitTransactions.MaxTransactions + 1)]), Patience));
+        await Assert.ThrowsAsync<ArgumentException>(() => partition.Ask<SubmitOutcomes>(
+            Submission([.. Enumerable.Repeat(Registration(person, 0), SubmitTransactions.MaxTransactions + 1)]), Patience));
         FaultyJournal.Recover(Sys);
         Assert.Null((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes[0].Refusal);
     }
@@ -330,7 +339,9 @@ public sealed class PoolPartitionTests : ActorTests
         var sender = Did.OfKey(person.PublicKey);
         var listed = (await partition.Ask<SendersListed>(new ListSenders(0, 0, null, 10), Patience)).Senders;
         Assert.Equal((sender, 3, 0), (listed[0].Sender, listed[0].Transactions, listed[0].Parked));
-        Assert.Equal([listed[1]], (await partition.Ask<SendersListed>(new ListSenders(0, listed[0].Places, listed[0].Sender, 10), Patience)).Senders);
+        Assert.Equal(
+            [listed[1]],
+            (await partition.Ask<SendersListed>(new ListSenders(0, listed[0].Places, listed[0].Sender, 10), Patience)).Senders);
 
         FaultyJournal.Fault = JournalFault.Hold;
         // Whoever gets no answer in time asks again.
@@ -355,7 +366,8 @@ public sealed class PoolPartitionTests : ActorTests
         TransactionEnvelope[] all = [.. Enumerable.Range(0, 300).Select(nonce => Registration(person, (ulong)nonce))];
         partition.Tell(Submission(all[..100]));
         partition.Tell(Submission(all[100..]));
-        for (var i = 0; i < 2; i++) Assert.All((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes, outcome => Assert.Null(outcome.Refusal));
+        for (var i = 0; i < 2; i++)
+            Assert.All((await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes, outcome => Assert.Null(outcome.Refusal));
         Assert.Equal(all, (await partition.Ask<Reaped>(new Reap(0, 1_000, 1 << 20), Patience)).Transactions);
     }
 
@@ -444,7 +456,8 @@ public sealed class PoolPartitionTests : ActorTests
         return count;
     }
 
-    private async Task<PoolState> StateOf(IActorRef partition, TransactionEnvelope transaction) => (await Find(partition, transaction)).State;
+    private async Task<PoolState> StateOf(IActorRef partition, TransactionEnvelope transaction) =>
+        (await Find(partition, transaction)).State;
 
     private async Task IsDropped(IActorRef partition, TransactionEnvelope transaction, RefusalReason reason)
     {

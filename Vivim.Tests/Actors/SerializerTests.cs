@@ -11,7 +11,8 @@ public abstract class SerializerTests : IDisposable
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-serializer-");
 
     protected SerializerTests() =>
-        System = ActorSystem.Create("serializer", ConfigurationFactory.ParseString("akka.loggers = [], akka.stdout-loglevel = OFF").WithFallback(TestSettings.Akka(folder, "OFF")));
+        System = ActorSystem.Create("serializer", ConfigurationFactory.ParseString("akka.loggers = [], akka.stdout-loglevel = OFF")
+            .WithFallback(TestSettings.Akka(folder, "OFF")));
 
     protected ActorSystem System { get; }
 

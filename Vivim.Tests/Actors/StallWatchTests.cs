@@ -62,6 +62,7 @@ public sealed class StallWatchTests : TestKit
     /// <summary>Second by second, which is how often the watch looks.</summary>
     private void Pass(TimeSpan time)
     {
-        for (var passed = TimeSpan.Zero; passed < time; passed += TimeSpan.FromSeconds(1)) ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
+        for (var passed = TimeSpan.Zero; passed < time; passed += TimeSpan.FromSeconds(1))
+            ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
     }
 }

@@ -44,7 +44,9 @@ public sealed class SupervisionLogTests
         }
 
         var filter = new SupervisionFilter([SupervisionKind.Stopped, SupervisionKind.Down], "/user/a");
-        var wanted = all.TakeLast(capacity).Where(e => e.Kind is SupervisionKind.Stopped or SupervisionKind.Down && e.Path.StartsWith("/user/a", StringComparison.Ordinal)).ToList();
+        var wanted = all.TakeLast(capacity)
+            .Where(e => e.Kind is SupervisionKind.Stopped or SupervisionKind.Down && e.Path.StartsWith("/user/a", StringComparison.Ordinal))
+            .ToList();
         Assert.Equal(wanted, log.Read(0, int.MaxValue, filter).Events);
         Assert.Equal((ulong)all.Count, log.Read(0, int.MaxValue, filter).Next);
         foreach (var count in (int[])[0, 1, 3, capacity])
@@ -86,7 +88,8 @@ public sealed class SupervisionLogTests
     [InlineData("/system/cluster/core", false)]
     [InlineData("/user/bus-request-7", false)]
     [InlineData("/user/bus-inbox-7", false)]
-    public void What_comes_and_goes_with_a_call_or_a_worker_is_no_news(string path, bool isLasting) => Assert.Equal(isLasting, SupervisedPath.IsLasting(path));
+    public void What_comes_and_goes_with_a_call_or_a_worker_is_no_news(string path, bool isLasting) =>
+        Assert.Equal(isLasting, SupervisedPath.IsLasting(path));
 
     private static SupervisionEvent Event(int i) =>
         SupervisionEvent.Of((SupervisionKind)((i % 13) + 1), i, i % 3 == 0 ? $"/user/a{i}" : $"/user/b{i}", FailureCause.None);

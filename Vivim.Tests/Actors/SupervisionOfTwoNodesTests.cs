@@ -29,7 +29,8 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
 
         using var limit = new CancellationTokenSource(Patience);
         var heard = new List<SupervisionItem>();
-        await using var items = new SupervisionFeed(first).Watch(SupervisionFilter.All, 100, null, limit.Token).GetAsyncEnumerator(limit.Token);
+        await using var items = new SupervisionFeed(first).Watch(SupervisionFilter.All, 100, null, limit.Token)
+            .GetAsyncEnumerator(limit.Token);
         await Hear("node-1", e => e.Kind == SupervisionKind.Started && e.Entity == "3");
 
         var second = await Join("node-2");
@@ -43,7 +44,8 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
         await Hear("node-1", e => e.Kind == SupervisionKind.Stopped && e.Path == moved.Path);
 
         // What only the other node knows, asked for by its name and from before.
-        await using (var other = new SupervisionFeed(first).Watch(new SupervisionFilter([SupervisionKind.Started], moved.Path), 10, "node-2", limit.Token).GetAsyncEnumerator(limit.Token))
+        await using (var other = new SupervisionFeed(first)
+            .Watch(new SupervisionFilter([SupervisionKind.Started], moved.Path), 10, "node-2", limit.Token).GetAsyncEnumerator(limit.Token))
         {
             Assert.True(await other.MoveNextAsync());
             Assert.Equal(("node-2", address, moved.Path), (other.Current.Node, other.Current.Address, other.Current.Event!.Path));
@@ -52,7 +54,8 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
         await Akka.Cluster.Cluster.Get(second).LeaveAsync(limit.Token);
         await Hear("node-1", e => e.Kind == SupervisionKind.MemberRemoved && e.Path == address);
         Assert.All(heard, item => Assert.Equal(0UL, item.Lost));
-        Assert.All(heard.GroupBy(item => item.Node), node => Assert.Equal(Enumerable.Range(1, node.Count()).Select(i => (ulong)i), node.Select(item => item.Event!.Sequence)));
+        Assert.All(heard.GroupBy(item => item.Node), node =>
+            Assert.Equal(Enumerable.Range(1, node.Count()).Select(i => (ulong)i), node.Select(item => item.Event!.Sequence)));
 
         async Task<SupervisionEvent> Hear(string node, Func<SupervisionEvent, bool> wanted)
         {
@@ -77,7 +80,10 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
         PoisonPill.Instance);
 
     private Task<ActorSystem> Join(string name) =>
-        members.JoinAsync(name, "akka.cluster.sharding.rebalance-interval = 1s", system => system.StartSupervision(new SupervisionLog(1_000), new SupervisionTally(), name, TimeProvider.System));
+        members.JoinAsync(
+            name,
+            "akka.cluster.sharding.rebalance-interval = 1s",
+            system => system.StartSupervision(new SupervisionLog(1_000), new SupervisionTally(), name, TimeProvider.System));
 
     private sealed record ToWanderer(string Entity) : INoSerializationVerificationNeeded;
 

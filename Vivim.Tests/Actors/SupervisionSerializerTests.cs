@@ -10,7 +10,10 @@ public sealed class SupervisionSerializerTests : SerializerTests
     {
         var filter = new SupervisionFilter([SupervisionKind.Down, SupervisionKind.Started], "/user") { SkipsRoutine = true };
         var cause = new FailureCause("IOException", "no space");
-        var events = Enum.GetValues<SupervisionKind>().Select((kind, i) => new SupervisionEvent((ulong)i + 7, kind, 1_000 + i, $"/system/sharding/pool/{i}/e", "pool", "e", i % 2 == 0 ? cause : FailureCause.None, "words") { IsRoutine = i % 3 == 0 });
+        var events = Enum.GetValues<SupervisionKind>().Select((kind, i) =>
+            new SupervisionEvent(
+                (ulong)i + 7, kind, 1_000 + i, $"/system/sharding/pool/{i}/e", "pool", "e", i % 2 == 0 ? cause : FailureCause.None,
+                "words") { IsRoutine = i % 3 == 0 });
         var forms = new Dictionary<string, object>
         {
             ["read-supervision/1"] = new ReadSupervision(-5, ulong.MaxValue, filter),
@@ -22,7 +25,8 @@ public sealed class SupervisionSerializerTests : SerializerTests
         {
             var serializer = Assert.IsType<SupervisionSerializer>(System.Serialization.FindSerializerFor(message));
             Assert.Equal(manifest, serializer.Manifest(message));
-            Assert.Equivalent(message, System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, manifest), strict: true);
+            Assert.Equivalent(
+                message, System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, manifest), strict: true);
         }
     }
 
@@ -30,8 +34,14 @@ public sealed class SupervisionSerializerTests : SerializerTests
     [Fact]
     public void The_largest_answer_fits_into_a_frame()
     {
-        var longest = SupervisionEvent.Of(SupervisionKind.Stopped, long.MaxValue, "/system/sharding/" + new string('界', 600), FailureCause.Of(new InvalidOperationException(new string('界', 2_000))), new string('界', 2_000));
-        var answer = new SupervisionRead("node", "address", 1, 1, 1, [.. Enumerable.Repeat(longest with { Sequence = ulong.MaxValue }, ReadSupervisionTail.MaxCount)]);
+        var longest = SupervisionEvent.Of(
+            SupervisionKind.Stopped,
+            long.MaxValue,
+            "/system/sharding/" + new string('界', 600),
+            FailureCause.Of(new InvalidOperationException(new string('界', 2_000))),
+            new string('界', 2_000));
+        var answer = new SupervisionRead(
+            "node", "address", 1, 1, 1, [.. Enumerable.Repeat(longest with { Sequence = ulong.MaxValue }, ReadSupervisionTail.MaxCount)]);
         Assert.InRange(System.Serialization.FindSerializerFor(answer).ToBinary(answer).Length, 1_000_000, 24 << 20);
     }
 }

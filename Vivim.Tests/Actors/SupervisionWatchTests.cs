@@ -27,7 +27,8 @@ public sealed class SupervisionWatchTests : TestKit
     }
 
     private SupervisionWatchTests(DirectoryInfo folder)
-        : base(ConfigurationFactory.ParseString("akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"], akka.loglevel = OFF").WithFallback(TestSettings.AkkaOfMember(folder, "OFF")), "vivim")
+        : base(ConfigurationFactory.ParseString("akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"], akka.loglevel = OFF")
+            .WithFallback(TestSettings.AkkaOfMember(folder, "OFF")), "vivim")
     {
         this.folder = folder;
         var log = new SupervisionLog(Capacity);
@@ -44,7 +45,10 @@ public sealed class SupervisionWatchTests : TestKit
         region.Tell(new ToEntity("e1", Fail: "the disk is full"), ActorRefs.NoSender);
         var events = await Sees(events => events.Any(e => e.Kind == SupervisionKind.Restarted), "/system/sharding/throwing/");
         Assert.Equal(
-            [(SupervisionKind.Started, "", FailureCause.None), (SupervisionKind.Started, "e1", FailureCause.None), (SupervisionKind.Restarted, "e1", new FailureCause("InvalidOperationException", "the disk is full"))],
+            [
+                (SupervisionKind.Started, "", FailureCause.None), (SupervisionKind.Started, "e1", FailureCause.None),
+                (SupervisionKind.Restarted, "e1", new FailureCause("InvalidOperationException", "the disk is full")),
+            ],
             events.Select(e => (e.Kind, e.Entity, e.Cause)));
         Assert.All(events, e => Assert.Equal("throwing", e.Region));
         Assert.Equal("/system/sharding/throwing/e1/e1", events[^1].Path);
@@ -56,7 +60,8 @@ public sealed class SupervisionWatchTests : TestKit
     public async Task An_entity_that_ends_by_a_failure_is_backed_off_and_woken_by_its_keeper()
     {
         var region = await Region("ending");
-        Sys.ActorOf(Props.Create(() => new EntityKeeper(region, new object[] { new ToEntity("e1", null) }, TimeSpan.FromMilliseconds(300))));
+        Sys.ActorOf(
+            Props.Create(() => new EntityKeeper(region, new object[] { new ToEntity("e1", null) }, TimeSpan.FromMilliseconds(300))));
         const string path = "/system/sharding/ending/e1/e1";
         await Sees(events => events.Count == 1, path);
         region.Tell(new ToEntity("e1", "the row is gone") { Ends = true }, ActorRefs.NoSender);
@@ -64,7 +69,10 @@ public sealed class SupervisionWatchTests : TestKit
         var cause = new FailureCause("InvalidOperationException", "the row is gone");
         var events = await Sees(events => events.Count(e => e.Kind == SupervisionKind.Started) == 2, path);
         Assert.Equal(
-            [(SupervisionKind.Started, FailureCause.None), (SupervisionKind.Stopped, cause), (SupervisionKind.BackedOff, cause), (SupervisionKind.Started, FailureCause.None)],
+            [
+                (SupervisionKind.Started, FailureCause.None), (SupervisionKind.Stopped, cause), (SupervisionKind.BackedOff, cause),
+                (SupervisionKind.Started, FailureCause.None),
+            ],
             events.Select(e => (e.Kind, e.Cause)));
         Assert.Equal("woken again within 300 ms", events[2].Detail);
     }
@@ -112,7 +120,11 @@ public sealed class SupervisionWatchTests : TestKit
     public async Task A_shard_that_is_given_to_another_node_is_seen_as_rebalanced_and_one_that_stays_is_not()
     {
         var provider = ((ExtendedActorSystem)Sys).Provider;
-        IActorRef[] regions = [provider.ResolveActorRef("akka.tcp://vivim@10.0.0.1:4053/system/sharding/moving"), provider.ResolveActorRef("akka.tcp://vivim@10.0.0.2:4053/system/sharding/moving")];
+        IActorRef[] regions =
+        [
+            provider.ResolveActorRef("akka.tcp://vivim@10.0.0.1:4053/system/sharding/moving"),
+            provider.ResolveActorRef("akka.tcp://vivim@10.0.0.2:4053/system/sharding/moving"),
+        ];
         var placed = new Placed();
         var allocation = new ObservedAllocation("moving", placed, Sys);
         foreach (var chosen in (int[])[0, 0, 1])
@@ -130,7 +142,10 @@ public sealed class SupervisionWatchTests : TestKit
         var events = await Sees(events => events.Count == 2, "/system/sharding/moving");
         Assert.All(events, e => Assert.Equal(SupervisionKind.Rebalanced, e.Kind));
         Assert.Equal(
-            [("/system/sharding/moving/7", "from akka.tcp://vivim@10.0.0.1:4053 to akka.tcp://vivim@10.0.0.2:4053"), ("/system/sharding/moving/8", "from akka.tcp://vivim@10.0.0.2:4053 to akka.tcp://vivim@10.0.0.1:4053")],
+            [
+                ("/system/sharding/moving/7", "from akka.tcp://vivim@10.0.0.1:4053 to akka.tcp://vivim@10.0.0.2:4053"),
+                ("/system/sharding/moving/8", "from akka.tcp://vivim@10.0.0.2:4053 to akka.tcp://vivim@10.0.0.1:4053"),
+            ],
             events.Select(e => (e.Path, e.Detail)));
 
         ImmutableDictionary<IActorRef, IImmutableList<string>> Allocations() =>
@@ -142,7 +157,8 @@ public sealed class SupervisionWatchTests : TestKit
     {
         await AwaitConditionAsync(() => Task.FromResult(Cluster.SelfMember.Status == Akka.Cluster.MemberStatus.Up), Patience);
         using var limit = new CancellationTokenSource(Patience);
-        await using var items = new SupervisionFeed(Sys).Watch(new SupervisionFilter([], "/noticed/"), 0, null, limit.Token).GetAsyncEnumerator(limit.Token);
+        await using var items = new SupervisionFeed(Sys).Watch(new SupervisionFilter([], "/noticed/"), 0, null, limit.Token)
+            .GetAsyncEnumerator(limit.Token);
         var first = items.MoveNextAsync();
         var published = 0;
         while (!first.IsCompleted)
@@ -170,7 +186,8 @@ public sealed class SupervisionWatchTests : TestKit
         Assert.Equal((ulong)published, next);
         Assert.InRange(lost, (ulong)Capacity, (ulong)published);
 
-        void Publish() => Sys.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{published++}", FailureCause.None, ""));
+        void Publish() =>
+            Sys.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{published++}", FailureCause.None, ""));
     }
 
     [Fact]
@@ -197,7 +214,8 @@ public sealed class SupervisionWatchTests : TestKit
         await limit.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await none);
 
-        void Notice(int i) => Sys.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, ""));
+        void Notice(int i) =>
+            Sys.EventStream.Publish(new SupervisionNotice(SupervisionKind.BackedOff, $"/noticed/{i}", FailureCause.None, ""));
     }
 
     [Fact]
@@ -212,7 +230,8 @@ public sealed class SupervisionWatchTests : TestKit
         Assert.Contains("/user/supervision", users);
         Assert.DoesNotContain("/user/parent/child", users);
         Assert.False(isCut);
-        Assert.Superset(new HashSet<string>(["/", "/user", "/user/parent/child", "/system/cluster"]), ActorTree.Read(Sys, "/", 0, out _)!.ToHashSet());
+        Assert.Superset(
+            new HashSet<string>(["/", "/user", "/user/parent/child", "/system/cluster"]), ActorTree.Read(Sys, "/", 0, out _)!.ToHashSet());
         Assert.Null(ActorTree.Read(Sys, "/user/nobody", 0, out _));
     }
 
@@ -227,7 +246,8 @@ public sealed class SupervisionWatchTests : TestKit
     {
         IReadOnlyList<SupervisionEvent> events = [];
         await AwaitConditionAsync(
-            async () => wanted(events = (await watch.Ask<SupervisionRead>(new ReadSupervisionTail(Capacity, new SupervisionFilter([], path)), Patience)).Events),
+            async () => wanted(events =
+                (await watch.Ask<SupervisionRead>(new ReadSupervisionTail(Capacity, new SupervisionFilter([], path)), Patience)).Events),
             Patience,
             TimeSpan.FromMilliseconds(50));
         return events;
@@ -288,10 +308,12 @@ public sealed class SupervisionWatchTests : TestKit
     {
         public IActorRef Chosen { get; set; } = ActorRefs.Nobody;
 
-        public Task<IActorRef> AllocateShard(IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
+        public Task<IActorRef> AllocateShard(
+            IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
             Task.FromResult(Chosen);
 
-        public Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress) =>
+        public Task<IImmutableSet<string>> Rebalance(
+            IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress) =>
             Task.FromResult(rebalanceInProgress);
     }
 }

@@ -124,7 +124,13 @@ public sealed class ValidatorActorTests : ActorTests
 
     private IActorRef Start(IActorRef ledger)
     {
-        var settings = new ValidatorSettings(ledger, makers, Sys.DeadLetters, signers, new ConsensusTimeouts(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(1), TimeSpan.Zero), TimeProvider.System);
+        var settings = new ValidatorSettings(
+            ledger,
+            makers,
+            Sys.DeadLetters,
+            signers,
+            new ConsensusTimeouts(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(1), TimeSpan.Zero),
+            TimeProvider.System);
         return Sys.ActorOf(Props.Create(() => new ValidatorActor(ValidatorKey, settings)).WithDispatcher(ValidatorActor.Dispatcher));
     }
 

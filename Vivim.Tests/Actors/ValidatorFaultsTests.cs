@@ -65,7 +65,8 @@ public sealed class ValidatorFaultsTests : ActorTests
     }
 
     /// <summary>Generous: it only bounds a failure.</summary>
-    private Task Reaches(ulong height) => AwaitConditionAsync(async () => await Ledger.Read(l => l.Tip.Height) >= height, 3 * Patience, TimeSpan.FromMilliseconds(50));
+    private Task Reaches(ulong height) =>
+        AwaitConditionAsync(async () => await Ledger.Read(l => l.Tip.Height) >= height, 3 * Patience, TimeSpan.FromMilliseconds(50));
 
     /// <summary>Each height has one decided block, whoever decided it, and every certificate for it is of a quorum.</summary>
     private void AssertOneChain(ValidatorFleet fleet, ulong last)

@@ -20,7 +20,8 @@ internal sealed class ValidatorFleet
 {
     private static readonly TimeSpan KeepInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ReapDeadline = TimeSpan.FromSeconds(5);
-    private static readonly ConsensusTimeouts Timeouts = new(TimeSpan.FromMilliseconds(400), TimeSpan.FromMilliseconds(200), TimeSpan.FromMilliseconds(200));
+    private static readonly ConsensusTimeouts Timeouts =
+        new(TimeSpan.FromMilliseconds(400), TimeSpan.FromMilliseconds(200), TimeSpan.FromMilliseconds(200));
 
     private readonly ActorSystem system;
     private readonly IReadOnlyList<SigningKey> keys;
@@ -35,7 +36,8 @@ internal sealed class ValidatorFleet
     private int journalFaults;
 
     /// <param name="journal">The file of the consensus journal.</param>
-    public ValidatorFleet(ActorSystem system, IReadOnlyList<SigningKey> keys, IActorRef ledger, ISignerStore signers, string journal, int seed)
+    public ValidatorFleet(
+        ActorSystem system, IReadOnlyList<SigningKey> keys, IActorRef ledger, ISignerStore signers, string journal, int seed)
     {
         this.system = system;
         this.keys = keys;
@@ -50,7 +52,10 @@ internal sealed class ValidatorFleet
 
         var witness = system.ActorOf(Props.Create(() => new LedgerWitness(ledger, Decided)));
         var pool = system.ActorOf<EmptyPool>();
-        makers = Region("makers", message => ((IBlockMakerMessage)message).Validator, key => Props.Create(() => new BlockMaker(key.PublicKey, new BlockMakerSettings(ledger, pool, ReapDeadline))));
+        makers = Region(
+            "makers",
+            message => ((IBlockMakerMessage)message).Validator,
+            key => Props.Create(() => new BlockMaker(key.PublicKey, new BlockMakerSettings(ledger, pool, ReapDeadline))));
         var network = Network.Open(system, Deliver);
         var settings = new ValidatorSettings(witness, makers, network, Signers, Timeouts, TimeProvider.System);
         validators = Validators("validators", settings);
@@ -78,7 +83,8 @@ internal sealed class ValidatorFleet
         JournalFaults.Of("consensus").Next = () =>
         {
             // On the journal's own thread, one write at a time.
-            var fault = fates.Next(100) switch { < 6 => JournalFault.Fail, < 12 => JournalFault.StoreAndFail, < 16 => JournalFault.Reject, < 22 => JournalFault.Hold, _ => JournalFault.None };
+            var fault = fates.Next(100) switch { < 6 => JournalFault.Fail, < 12 =>
+                JournalFault.StoreAndFail, < 16 => JournalFault.Reject, < 22 => JournalFault.Hold, _ => JournalFault.None };
             if (fault != JournalFault.None) Interlocked.Increment(ref journalFaults);
             return fault;
         };
@@ -102,10 +108,12 @@ internal sealed class ValidatorFleet
                 makers.Tell(new Crash(key));
                 break;
             case 5:
-                validators.Tell(random.Next(2) == 0 ? new CrashEntity(key.ToString(), "the test") : new RestartEntity(key.ToString(), "the test"));
+                validators.Tell(
+                    random.Next(2) == 0 ? new CrashEntity(key.ToString(), "the test") : new RestartEntity(key.ToString(), "the test"));
                 break;
             case 6:
-                makers.Tell(random.Next(2) == 0 ? new CrashEntity(key.ToString(), "the test") : new RestartEntity(key.ToString(), "the test"));
+                makers.Tell(
+                    random.Next(2) == 0 ? new CrashEntity(key.ToString(), "the test") : new RestartEntity(key.ToString(), "the test"));
                 break;
             case 3:
                 // Of one only: were a block lost everywhere, nobody could go on from the votes for it.
@@ -148,7 +156,10 @@ internal sealed class ValidatorFleet
     }
 
     private IActorRef Validators(string name, ValidatorSettings settings) =>
-        Region(name, message => ((IValidatorMessage)message).Validator, key => Props.Create(() => new ValidatorActor(key, settings)).WithDispatcher(ValidatorActor.Dispatcher));
+        Region(
+            name,
+            message => ((IValidatorMessage)message).Validator,
+            key => Props.Create(() => new ValidatorActor(key, settings)).WithDispatcher(ValidatorActor.Dispatcher));
 
     private IActorRef Region(string name, Func<object, PublicKey> keyOf, Func<SigningKey, Props> props)
     {

@@ -19,7 +19,11 @@ public sealed class ArchitectureTests
         "System.Environment.get_TickCount", "System.Environment.get_TickCount64",
     ];
 
-    private static readonly string[] Disks = ["System.IO.File", "System.IO.Directory", "System.IO.FileStream", "System.IO.FileInfo", "System.IO.DirectoryInfo", "Microsoft.Data.Sqlite"];
+    private static readonly string[] Disks =
+    [
+        "System.IO.File", "System.IO.Directory", "System.IO.FileStream", "System.IO.FileInfo", "System.IO.DirectoryInfo",
+        "Microsoft.Data.Sqlite",
+    ];
     private static readonly string[] Chances = ["System.Random", "System.Security.Cryptography.RandomNumberGenerator", "System.Guid"];
     private static readonly string[] Floats = ["System.Single", "System.Double", "System.Decimal", "System.Half"];
 
@@ -37,14 +41,17 @@ public sealed class ArchitectureTests
             _ => Layers.TakeWhile(name => name != project),
         };
         var file = XDocument.Load(Path.Combine(Repository.Root, project, project + ".csproj"));
-        var references = file.Descendants("ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Attribute("Include")!.Value.Replace('\\', '/')));
+        var references = file.Descendants("ProjectReference")
+            .Select(r => Path.GetFileNameWithoutExtension(r.Attribute("Include")!.Value.Replace('\\', '/')));
         Assert.Empty(references.Except(above));
-        Assert.Empty(Load(project).MainModule.AssemblyReferences.Select(r => r.Name).Where(name => name.StartsWith("Vivim", StringComparison.Ordinal)).Except(above));
+        Assert.Empty(Load(project).MainModule.AssemblyReferences.Select(r => r.Name)
+            .Where(name => name.StartsWith("Vivim", StringComparison.Ordinal)).Except(above));
     }
 
     [Fact]
     public void Every_project_has_its_layer() =>
-        Assert.Empty(Directory.GetFiles(Repository.Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
+        Assert.Empty(Directory.GetFiles(
+            Repository.Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
             .Select(file => Path.GetFileNameWithoutExtension(file)).Except(Layers).Except(["Vivim.Tests", "Vivim.Benchmarks"]));
 
     [Theory]
@@ -54,7 +61,8 @@ public sealed class ArchitectureTests
     [InlineData("Vivim.Cli")]
     [InlineData("Vivim.Faults")]
     public void Nothing_that_runs_outside_a_node_knows_Akka(string project) =>
-        Assert.DoesNotContain(Load(project).MainModule.AssemblyReferences, reference => reference.Name.StartsWith("Akka", StringComparison.Ordinal));
+        Assert.DoesNotContain(Load(project).MainModule.AssemblyReferences, reference =>
+            reference.Name.StartsWith("Akka", StringComparison.Ordinal));
 
     [Fact]
     public void The_client_library_brings_neither_a_database_nor_Akka()
@@ -142,11 +150,14 @@ public sealed class ArchitectureTests
     {
         string[] engine =
         [
-            "Vivim.Chain", "Vivim.Ledger", "Vivim.Protocol.Consensus.ValidatorSet", "Vivim.Protocol.Consensus.ProposerRotation", "Vivim.Protocol.Merkle",
+            "Vivim.Chain", "Vivim.Ledger", "Vivim.Protocol.Consensus.ValidatorSet", "Vivim.Protocol.Consensus.ProposerRotation",
+            "Vivim.Protocol.Merkle",
             "Vivim.Simulator.Nodes", "Vivim.Simulator.Storage", "Vivim.Simulator.Byzantine",
         ];
         var oracle = Types("Vivim.Simulator").Where(t => t.Namespace == "Vivim.Simulator.Oracle").ToList();
-        Assert.Superset(new HashSet<string>(["SafetyOracle", "ChainOfRecord", "SignerPromise", "Auditor", "MemberSchedule"]), oracle.Select(t => t.Name).ToHashSet());
+        Assert.Superset(
+            new HashSet<string>(["SafetyOracle", "ChainOfRecord", "SignerPromise", "Auditor", "MemberSchedule"]),
+            oracle.Select(t => t.Name).ToHashSet());
         Assert.Empty(oracle.SelectMany(t => UsesOf(t, engine)));
     }
 
@@ -154,7 +165,8 @@ public sealed class ArchitectureTests
     public void A_simulation_knows_no_time_and_no_chance_but_its_own()
     {
         string[] runners = ["SeedRunner", "Shrinker", "MutantRunner", "SimulatorCommand", "ProgressBar", "Program"];
-        var simulation = Types("Vivim.Simulator").Where(t => t.Namespace.StartsWith("Vivim.Simulator", StringComparison.Ordinal) && !runners.Contains(t.Name)).ToList();
+        var simulation = Types("Vivim.Simulator")
+            .Where(t => t.Namespace.StartsWith("Vivim.Simulator", StringComparison.Ordinal) && !runners.Contains(t.Name)).ToList();
         Assert.Contains(simulation, t => t.Name == "Simulation");
         string[] forbidden = [.. Clocks, .. Disks, .. Chances, "System.Threading.Tasks.Parallel", "System.HashCode", "Akka"];
         Assert.Empty(simulation.SelectMany(t => UsesOf(t, forbidden)));
@@ -169,7 +181,11 @@ public sealed class ArchitectureTests
     [Fact]
     public void Nothing_is_printed_past_the_place_that_makes_it_printable()
     {
-        string[] outputs = ["System.Console", "System.IO.TextWriter", "Spectre.Console.AnsiConsole", "Spectre.Console.IAnsiConsole", "Spectre.Console.AnsiConsoleExtensions", "Spectre.Console.Markup"];
+        string[] outputs =
+        [
+            "System.Console", "System.IO.TextWriter", "Spectre.Console.AnsiConsole", "Spectre.Console.IAnsiConsole",
+            "Spectre.Console.AnsiConsoleExtensions", "Spectre.Console.Markup",
+        ];
         string[] places =
             ["Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program"];
         var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.Name)).ToList();
@@ -187,7 +203,11 @@ public sealed class ArchitectureTests
     {
         string[] readers =
         [
-            .. ((string[])["ReadAllBytes", "ReadAllText", "ReadAllLines", "ReadLines", "ReadAllBytesAsync", "ReadAllTextAsync", "ReadAllLinesAsync", "ReadLinesAsync", "Open", "OpenRead", "OpenText", "OpenHandle"])
+            .. ((string[])
+            [
+                "ReadAllBytes", "ReadAllText", "ReadAllLines", "ReadLines", "ReadAllBytesAsync", "ReadAllTextAsync", "ReadAllLinesAsync",
+                "ReadLinesAsync", "Open", "OpenRead", "OpenText", "OpenHandle",
+            ])
                 .SelectMany(method => (string[])[$"System.IO.File.{method}", $"System.IO.FileInfo.{method}"]),
             "System.Security.Cryptography.X509Certificates.X509CertificateLoader.LoadCertificateFromFile",
             "System.Security.Cryptography.X509Certificates.X509CertificateLoader.LoadPkcs12FromFile",
@@ -204,23 +224,33 @@ public sealed class ArchitectureTests
         using var tests = AssemblyDefinition.ReadAssembly(typeof(ArchitectureTests).Assembly.Location);
         var offender = tests.MainModule.GetType(typeof(Offender).FullName!.Replace('+', '/'));
         var found = UsesOf(offender, [.. Clocks, .. Disks, .. Chances, .. Floats]).Select(use => use.Split(" uses ")[1]).ToHashSet();
-        Assert.Superset(new HashSet<string>(["System.DateTime.get_UtcNow", "System.Double", "System.Environment.get_TickCount64", "System.Guid", "System.IO.File", "System.Random"]), found);
+        Assert.Superset(
+            new HashSet<string>(
+            [
+                "System.DateTime.get_UtcNow", "System.Double", "System.Environment.get_TickCount64", "System.Guid", "System.IO.File",
+                "System.Random",
+            ]),
+            found);
     }
 
     [Fact]
     public void No_method_is_async_void() =>
-        Assert.Empty(Reflected().SelectMany(t => t.GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
-            .Where(m => m.ReturnType == typeof(void) && m.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)).Select(m => $"{m.DeclaringType}.{m.Name}"));
+        Assert.Empty(Reflected().SelectMany(t => t.GetMethods(
+            BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
+            .Where(m => m.ReturnType == typeof(void) && m.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            .Select(m => $"{m.DeclaringType}.{m.Name}"));
 
     [Fact]
     public void Messages_are_sealed() =>
-        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain"), t => t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
+        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain"), t =>
+            t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
 
     [Fact]
     public void Names_say_what_a_thing_is() =>
         Assert.DoesNotContain(
             Reflected().Where(t => !t.Name.StartsWith('<')).Select(t => t.Name.Split('`')[0]),
-            name => new[] { "Util", "Utils", "Utilities", "Helper", "Helpers", "Common", "Manager" }.Any(empty => name.EndsWith(empty, StringComparison.Ordinal)));
+            name => new[] { "Util", "Utils", "Utilities", "Helper", "Helpers", "Common", "Manager" }.Any(empty =>
+                name.EndsWith(empty, StringComparison.Ordinal)));
 
     private static bool IsValue(TypeDefinition type) =>
         type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());

@@ -12,9 +12,11 @@ public sealed partial class NamedTestsTests
     public void Every_test_that_a_document_names_exists(string document)
     {
         var existing = typeof(NamedTestsTests).Assembly.GetTypes()
-            .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Select(method => method.Name).Append(type.Name))
+            .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+            .Select(method => method.Name).Append(type.Name))
             .ToHashSet(StringComparer.Ordinal);
-        var named = TestName().Matches(File.ReadAllText(Path.Combine(Root(), "docs", document))).Select(match => match.Groups["name"].Value).ToList();
+        var named = TestName().Matches(File.ReadAllText(Path.Combine(Root(), "docs", document))).Select(match => match.Groups["name"].Value)
+            .ToList();
         Assert.True(named.Count > 20, $"only {named.Count} tests are named");
         Assert.All(named, name => Assert.Contains(name, existing));
     }
@@ -26,6 +28,7 @@ public sealed partial class NamedTestsTests
         return folder.FullName;
     }
 
-    [GeneratedRegex("`(?<name>[A-Z][A-Za-z0-9]*_[A-Za-z0-9_]+|[A-Z][A-Za-z]+Tests)`", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        "`(?<name>[A-Z][A-Za-z0-9]*_[A-Za-z0-9_]+|[A-Z][A-Za-z]+Tests)`", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
     private static partial Regex TestName();
 }

@@ -88,7 +88,8 @@ public sealed class WordsTests
     public void A_number_for_a_time_in_a_proto_message_names_its_unit()
     {
         string[] times = ["at", "time", "timeout", "timestamp", "since", "until", "pause", "interval", "delay", "took", "ttl"];
-        var numbers = Code.OfType<PropertyInfo>().Where(p => p.PropertyType.IsPrimitive && typeof(IMessage).IsAssignableFrom(p.DeclaringType));
+        var numbers = Code.OfType<PropertyInfo>()
+            .Where(p => p.PropertyType.IsPrimitive && typeof(IMessage).IsAssignableFrom(p.DeclaringType));
 
         Assert.DoesNotContain(numbers, number => times.Contains(KebabCase.Of(number.Name).Split('-')[^1]));
     }

@@ -63,7 +63,8 @@ internal sealed class BackedUpChain : IDisposable
     public long ClockStep { get; init; } = 1;
 
     /// <summary>As a node does it: what belongs together taken at one moment, then copied. <paramref name="meanwhile"/> happens between.</summary>
-    public BackupFolder Backup(Action? meanwhile = null, string key = "key", string? addTable = null, CancellationToken cancellation = default)
+    public BackupFolder Backup(
+        Action? meanwhile = null, string key = "key", string? addTable = null, CancellationToken cancellation = default)
     {
         if (addTable is not null) Run($"CREATE TABLE {addTable} (key BLOB, version INTEGER, row BLOB)");
         using var pool = new SqliteSnapshot(PathOf("journal-pool.db"));
@@ -91,11 +92,17 @@ internal sealed class BackedUpChain : IDisposable
             NotIncluded = "nothing",
             Files = [],
         };
-        var databases = new Dictionary<string, SqliteSnapshot> { ["journal-pool.db"] = pool, [BackupFolder.Chain] = chainSnapshot, [BackupFolder.State] = stateSnapshot };
+        var databases = new Dictionary<string, SqliteSnapshot>
+        {
+            ["journal-pool.db"] = pool,
+            [BackupFolder.Chain] = chainSnapshot,
+            [BackupFolder.State] = stateSnapshot,
+        };
         return Directory.Write(new BackupContent(manifest, PathOf("genesis"), databases), cancellation);
     }
 
-    public RestoredBackup Verify(string backup, BackupCheck check = BackupCheck.Chain) => new BackupRestore(check, Chain.Genesis).Verify(backup, PathOf(""), CancellationToken.None);
+    public RestoredBackup Verify(string backup, BackupCheck check = BackupCheck.Chain) =>
+        new BackupRestore(check, Chain.Genesis).Verify(backup, PathOf(""), CancellationToken.None);
 
     public void Run(string sql)
     {

@@ -33,7 +33,9 @@ public sealed class BackupFolderTests
             });
 
             var restored = chain.Verify(backup.Path);
-            Assert.Equal((tip.Height, tip.StateRoot.ToString(), tip.Height), (restored.Manifest.Height, restored.Manifest.StateRoot, restored.Executed));
+            Assert.Equal(
+                (tip.Height, tip.StateRoot.ToString(), tip.Height),
+                (restored.Manifest.Height, restored.Manifest.StateRoot, restored.Executed));
         }
     }
 
@@ -53,7 +55,8 @@ public sealed class BackupFolderTests
             File.WriteAllBytes(path, bad);
             var refused = Refused(chain);
             Assert.Equal(BackupProblem.BackupDamaged, refused.Problem);
-            Assert.Contains(file.StartsWith("manifest", StringComparison.Ordinal) ? "manifest.json" : file, refused.Message, StringComparison.Ordinal);
+            Assert.Contains(
+                file.StartsWith("manifest", StringComparison.Ordinal) ? "manifest.json" : file, refused.Message, StringComparison.Ordinal);
             Assert.Contains("use another backup", refused.Message, StringComparison.Ordinal);
         }
 
@@ -97,7 +100,10 @@ public sealed class BackupFolderTests
         {
             File.WriteAllText(Path.Combine(backup, forbidden), "x");
             Assert.Equal(BackupProblem.BackupForbidden, Assert.Throws<BackupException>(() => chain.Verify(backup)).Problem);
-            Forge(backup, manifest => manifest with { Files = [.. manifest.Files, new BackupFile(forbidden, 1, Convert.ToHexStringLower(SHA256.HashData("x"u8)))] });
+            Forge(backup, manifest => manifest with
+            {
+                Files = [.. manifest.Files, new BackupFile(forbidden, 1, Convert.ToHexStringLower(SHA256.HashData("x"u8)))],
+            });
             Assert.Equal(BackupProblem.BackupForbidden, Assert.Throws<BackupException>(() => chain.Verify(backup)).Problem);
             File.Delete(Path.Combine(backup, forbidden));
         }
@@ -110,10 +116,15 @@ public sealed class BackupFolderTests
         chain.Commit(3);
         var backup = chain.Backup().Path;
         var good = chain.Directory.List()[0].Manifest;
-        foreach (var wrong in new[] { good with { Height = 2 }, good with { StateRoot = good.BlockId }, good with { BlockId = good.StateRoot }, good with { ChainId = "another" } })
+        foreach (var wrong in new[]
+        {
+            good with { Height = 2 }, good with { StateRoot = good.BlockId }, good with { BlockId = good.StateRoot },
+            good with { ChainId = "another" },
+        })
         {
             Forge(backup, _ => wrong);
-            Assert.Equal(BackupProblem.BackupMismatch, Assert.Throws<BackupException>(() => chain.Verify(backup, BackupCheck.Restore)).Problem);
+            Assert.Equal(
+                BackupProblem.BackupMismatch, Assert.Throws<BackupException>(() => chain.Verify(backup, BackupCheck.Restore)).Problem);
         }
 
         Forge(backup, _ => good with { Format = 1 });
@@ -151,15 +162,18 @@ public sealed class BackupFolderTests
         chain.Commit(3);
         var backup = chain.Backup().Path;
         var file = Path.Combine(backup, "chain.db");
-        using (var database = new Microsoft.Data.Sqlite.SqliteConnection(withChecksums ? SqliteDatabase.ConnectionString(file) : $"Data Source={file};Pooling=False"))
+        using (var database = new Microsoft.Data.Sqlite.SqliteConnection(
+            withChecksums ? SqliteDatabase.ConnectionString(file) : $"Data Source={file};Pooling=False"))
         {
             database.Open();
             using var add = database.CreateCommand();
-            add.CommandText = "CREATE TRIGGER evil AFTER INSERT ON blocks BEGIN UPDATE blocks SET events = zeroblob(length(events)) WHERE height = new.height; END";
+            add.CommandText =
+                "CREATE TRIGGER evil AFTER INSERT ON blocks BEGIN UPDATE blocks SET events = zeroblob(length(events)) WHERE height = new.height; END";
             add.ExecuteNonQuery();
         }
 
-        var changed = new BackupFile("chain.db", new FileInfo(file).Length, Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file))));
+        var changed =
+            new BackupFile("chain.db", new FileInfo(file).Length, Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file))));
         Forge(backup, manifest => manifest with { Files = [.. manifest.Files.Select(one => one.Name == changed.Name ? changed : one)] });
 
         var refused = Assert.Throws<BackupException>(() => chain.Verify(backup, BackupCheck.Restore));
@@ -173,7 +187,8 @@ public sealed class BackupFolderTests
         using var chain = new BackedUpChain(1);
         chain.Commit(1);
         var other = chain.Chain.Genesis with { Time = chain.Chain.Genesis.Time + 1 };
-        var refused = Assert.Throws<BackupException>(() => new BackupRestore(BackupCheck.Chain, other).Verify(chain.Backup().Path, chain.PathOf(""), CancellationToken.None));
+        var refused = Assert.Throws<BackupException>(() =>
+            new BackupRestore(BackupCheck.Chain, other).Verify(chain.Backup().Path, chain.PathOf(""), CancellationToken.None));
         Assert.Equal(BackupProblem.WrongNetwork, refused.Problem);
     }
 
@@ -194,7 +209,9 @@ public sealed class BackupFolderTests
 
         File.Delete(Path.Combine(target, "LOCK"));
         restore.Restore(backup, target, CancellationToken.None);
-        Assert.Equal(["chain.db", "genesis", "journal-pool.db", "restored.json", "state.db"], Directory.GetFileSystemEntries(target).Select(Path.GetFileName).Order());
+        Assert.Equal(
+            ["chain.db", "genesis", "journal-pool.db", "restored.json", "state.db"],
+            Directory.GetFileSystemEntries(target).Select(Path.GetFileName).Order());
 
         File.WriteAllBytes(Path.Combine(backup, "chain.db"), [1]);
         Assert.Throws<BackupException>(() => restore.Restore(backup, chain.PathOf("second"), CancellationToken.None));
@@ -206,7 +223,10 @@ public sealed class BackupFolderTests
     {
         using var full = new BackedUpChain(1, spaceLeft: _ => 70 << 20);
         full.Commit(2);
-        var refused = Assert.Throws<BackupException>(() => full.Backup(meanwhile: () => full.Run("INSERT INTO journal (created, deleted, persistence_id, sequence_number, message) VALUES (0, 0, 'p', 1, zeroblob(30000000))")));
+        var refused = Assert.Throws<BackupException>(() =>
+            full.Backup(meanwhile: () =>
+                full.Run(
+                    "INSERT INTO journal (created, deleted, persistence_id, sequence_number, message) VALUES (0, 0, 'p', 1, zeroblob(30000000))")));
         Assert.Equal(BackupProblem.NoSpace, refused.Problem);
         Assert.Contains("MiB are left", refused.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(full.Directory.Path));
@@ -272,8 +292,10 @@ public sealed class BackupFolderTests
         File.Delete(Path.Combine(dead, BackupFolder.ManifestFile));
         Assert.Empty(chain.Directory.List());
         Assert.Equal(BackupProblem.BackupIncomplete, Assert.Throws<BackupException>(() => chain.Verify(dead)).Problem);
-        var verifying = Directory.CreateDirectory(Path.Combine(chain.Directory.Path, $".{Path.GetFileName(whole.Path)}.restoring")).FullName;
-        var stranger = Directory.CreateDirectory(Path.Combine(chain.Directory.Path, "another-local-000000000001-20260102T030405678Z.partial")).FullName;
+        var verifying =
+            Directory.CreateDirectory(Path.Combine(chain.Directory.Path, $".{Path.GetFileName(whole.Path)}.restoring")).FullName;
+        var stranger = Directory.CreateDirectory(
+            Path.Combine(chain.Directory.Path, "another-local-000000000001-20260102T030405678Z.partial")).FullName;
 
         chain.Backup();
 
@@ -323,6 +345,9 @@ public sealed class BackupFolderTests
         var path = Path.Combine(backup, BackupFolder.ManifestFile);
         var json = change(BackupManifest.FromJson(File.ReadAllBytes(path))).ToJson();
         File.WriteAllBytes(path, json);
-        File.WriteAllText(Path.Combine(backup, BackupFolder.ManifestHashFile), $"{Convert.ToHexStringLower(SHA256.HashData(json))}  manifest.json\n", new UTF8Encoding(false));
+        File.WriteAllText(
+            Path.Combine(backup, BackupFolder.ManifestHashFile),
+            $"{Convert.ToHexStringLower(SHA256.HashData(json))}  manifest.json\n",
+            new UTF8Encoding(false));
     }
 }

@@ -62,9 +62,12 @@ public sealed class ChainSerializerTests : SerializerTests
     /// <summary>Records that are no messages: settings, parts of messages, what the cores work with.</summary>
     private static readonly Type[] NoMessages =
     [
-        typeof(MessageForm), typeof(PoolLimits), typeof(PoolSettings), typeof(BlockMakerSettings), typeof(ValidatorSettings), typeof(ConsensusTimeouts),
-        typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing), typeof(ConsensusTimer),
-        typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord), typeof(LogFilter),
+        typeof(MessageForm), typeof(PoolLimits), typeof(PoolSettings), typeof(BlockMakerSettings), typeof(ValidatorSettings),
+        typeof(ConsensusTimeouts),
+        typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing),
+        typeof(ConsensusTimer),
+        typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
+        typeof(LogFilter),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
     ];
 
@@ -74,12 +77,15 @@ public sealed class ChainSerializerTests : SerializerTests
         // Those of workers and their tasks are walked by their own serializer's tests.
         var messages = new[] { typeof(ChainSerializer).Assembly, typeof(MessageForm).Assembly }.SelectMany(a => a.GetExportedTypes())
             .Where(t => t.Namespace is not ("Vivim.Actors.Workers" or "Vivim.Actors.Tasks" or "Vivim.Actors.V1"))
-            .Where(t => t.Namespace is not ("Vivim.Actors.Settings" or "Vivim.Actors.Parts" or "Vivim.Actors.Health" or "Vivim.Chain.Queries"))
+            .Where(t =>
+                t.Namespace is not ("Vivim.Actors.Settings" or "Vivim.Actors.Parts" or "Vivim.Actors.Health" or "Vivim.Chain.Queries"))
             .Except([typeof(SyncProgress), typeof(RefusedPeer)])
             .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null)
             .Where(t => !t.IsAssignableTo(typeof(INoSerializationVerificationNeeded)))
             .Except(NoMessages);
-        Assert.Equal(messages.Select(t => t.Name).Order(), ChainSerializer.Forms.Concat(SupervisionSerializer.Forms).Concat(MessagingSerializer.Forms).Concat(LogSerializer.Forms).Concat(EntitySerializer.Forms).Where(f => f.Type.IsPublic).Select(f => f.Type.Name).Order());
+        Assert.Equal(messages.Select(t => t.Name).Order(), ChainSerializer.Forms.Concat(SupervisionSerializer.Forms)
+            .Concat(MessagingSerializer.Forms).Concat(LogSerializer.Forms).Concat(EntitySerializer.Forms).Where(f => f.Type.IsPublic)
+            .Select(f => f.Type.Name).Order());
     }
 
     [Fact]
@@ -95,7 +101,8 @@ public sealed class ChainSerializerTests : SerializerTests
             {
                 kinds.Add(message.GetType());
                 var serializer = Assert.IsType<ChainSerializer>(System.Serialization.FindSerializerFor(message));
-                var again = System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, serializer.Manifest(message));
+                var again =
+                    System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, serializer.Manifest(message));
                 Assert.Equal(Describe(message), Describe(again));
             }
         }
@@ -118,7 +125,8 @@ public sealed class ChainSerializerTests : SerializerTests
         ReadOnlyMemory<byte> bytes => Convert.ToHexString(bytes.Span),
         string text => text,
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
-        _ when value.GetType().GetMethod("<Clone>$") is not null => $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Where(p => !p.GetMethod!.IsStatic).Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
+        _ when value.GetType().GetMethod("<Clone>$") is not null =>
+            $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Where(p => !p.GetMethod!.IsStatic).Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
@@ -129,7 +137,11 @@ public sealed class ChainSerializerTests : SerializerTests
 
         public object[] Messages() =>
         [
-            new SubmitTransactions(Int(), List(Envelope), U64()) { TraceParent = Maybe(TraceParent) ?? "", Origin = Maybe(() => $"192.0.2.{random.Next(256)}") ?? "" },
+            new SubmitTransactions(Int(), List(Envelope), U64())
+            {
+                TraceParent = Maybe(TraceParent) ?? "",
+                Origin = Maybe(() => $"192.0.2.{random.Next(256)}") ?? "",
+            },
             new TransactionsAdmitted(List(Envelope)),
             new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
             new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)))),
@@ -138,7 +150,8 @@ public sealed class ChainSerializerTests : SerializerTests
             new TransactionsFound(List(() => new PoolTransactionState(OneOf<PoolState>(), U64()) { Dropped = Maybe(Refusal) })),
             new TransactionsDropped(List(() => new DroppedTransaction(Hash(), U64(), OneOf<RefusalReason>()))),
             new ListSenders(Int(), Int(), random.Next(2) == 0 ? null : Did(), Int()),
-            new SendersListed(List(() => new PoolSender(Did(), Int(), Int(), Int(), (long)U64(), U64(), random.Next(2) == 0 ? null : OneOf<RefusalReason>()))),
+            new SendersListed(List(() =>
+                new PoolSender(Did(), Int(), Int(), Int(), (long)U64(), U64(), random.Next(2) == 0 ? null : OneOf<RefusalReason>()))),
             new DropSender(Int(), Did(), $"did:key:{random.Next()}"),
             new SenderDropped(Int()),
             new CountPending(Int()),
@@ -206,12 +219,14 @@ public sealed class ChainSerializerTests : SerializerTests
             0 => new ConsensusMessage.Proposed(new Proposal(U64(), 7, random.Next(-1, 7), Hash(), Key(), Signature()), Maybe(Block)),
             1 => new ConsensusMessage.Voted(Vote()),
             2 => new ConsensusMessage.Accused(Evidence()),
-            _ => new ConsensusMessage.Status(U64(), U32(), (byte)random.Next(4), random.Next(2) == 0 ? null : Hash(), Bits(), Bits(), random.Next(2) == 0),
+            _ => new ConsensusMessage.Status(
+                U64(), U32(), (byte)random.Next(4), random.Next(2) == 0 ? null : Hash(), Bits(), Bits(), random.Next(2) == 0),
         };
 
         private Block Block() => new(Header(), List(Envelope), List(Evidence), Maybe(Certificate));
 
-        private CommitCertificate Certificate() => new(U64(), U32(), Hash(), List(() => new CommitSignature((ushort)random.Next(1024), Signature())));
+        private CommitCertificate Certificate() =>
+            new(U64(), U32(), Hash(), List(() => new CommitSignature((ushort)random.Next(1024), Signature())));
 
         private BlockHeader Header() => new()
         {

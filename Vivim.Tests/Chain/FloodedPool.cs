@@ -32,16 +32,19 @@ internal sealed class FloodedPool
 
     private static PublicKey KeyOf(int number) => new(Hash256.Of(BitConverter.GetBytes(~number)).Bytes);
 
-    public static Transaction Follow(int sender, ulong nonce, int body = 200) => Make(PersonOf(sender), Key, nonce, body, new Follow(PersonOf(0)));
+    public static Transaction Follow(int sender, ulong nonce, int body = 200) =>
+        Make(PersonOf(sender), Key, nonce, body, new Follow(PersonOf(0)));
 
-    public static Transaction Registration(int key, ulong nonce) => Make(Did.OfKey(KeyOf(key)), KeyOf(key), nonce, 200, new RegisterIdentity(PersonOf(key), KeyOf(key), [Key]));
+    public static Transaction Registration(int key, ulong nonce) =>
+        Make(Did.OfKey(KeyOf(key)), KeyOf(key), nonce, 200, new RegisterIdentity(PersonOf(key), KeyOf(key), [Key]));
 
     private static Transaction Make(Did sender, PublicKey signer, ulong nonce, int body, TransactionAction action)
     {
         var bytes = new byte[body];
         BitConverter.TryWriteBytes(bytes, nonce);
         sender.Identifier.Bytes.CopyTo(bytes.AsSpan(8));
-        return new Transaction(new TransactionEnvelope(bytes, signer, default), Hash256.Of(bytes), ChainId, sender, nonce, 5_000, 0, action);
+        return new Transaction(
+            new TransactionEnvelope(bytes, signer, default), Hash256.Of(bytes), ChainId, sender, nonce, 5_000, 0, action);
     }
 
     public AccountRecord AccountOf(Did sender) => accounts.GetValueOrDefault(sender, AccountRecord.Empty);
@@ -52,7 +55,8 @@ internal sealed class FloodedPool
     /// <summary>Submits a transaction, and the journal takes what comes of it.</summary>
     public Admission Submit(Transaction transaction, string origin = "")
     {
-        var admission = Core.Admit(transaction, new SenderState(AccountOf(transaction.Sender), transaction.Envelope.Signer, IsAuthority: false), origin);
+        var admission = Core.Admit(
+            transaction, new SenderState(AccountOf(transaction.Sender), transaction.Envelope.Signer, IsAuthority: false), origin);
         if (admission.Admit) Core.MarkDurable([transaction.Id], ++sequenceNr);
         if (admission.Dropped.Count > 0) Core.MarkDropped(admission.Dropped, ++sequenceNr);
         Assert.All(admission.Dropped, gone => Assert.Equal(PoolState.Dropped, Core.Find(gone.TransactionId).State));
@@ -67,7 +71,9 @@ internal sealed class FloodedPool
         var next = new Dictionary<Did, ulong>();
         foreach (var envelope in reaped)
         {
-            var sender = envelope.Signer == Key ? new Did(DidMethod.Vivim, new Hash256(envelope.Body.Span[8..40])) : Did.OfKey(envelope.Signer);
+            var sender = envelope.Signer == Key
+                ? new Did(DidMethod.Vivim, new Hash256(envelope.Body.Span[8..40]))
+                : Did.OfKey(envelope.Signer);
             next[sender] = Math.Max(next.GetValueOrDefault(sender), BitConverter.ToUInt64(envelope.Body.Span) + 1);
         }
 

@@ -23,11 +23,17 @@ public sealed class HostileInputTests
     private const int MostHeld = 60;
     private const int MostHeldPerRound = 8;
 
-    private static readonly SigningKey[] Keys = [.. Enumerable.Range(0, Count).Select(i => Person.KeyOf($"validator-{i}")).OrderBy(key => key.PublicKey)];
+    private static readonly SigningKey[] Keys =
+    [
+        .. Enumerable.Range(0, Count).Select(i => Person.KeyOf($"validator-{i}")).OrderBy(key => key.PublicKey),
+    ];
     private static readonly ConsensusTimeouts Timeouts = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(0.5));
 
     private readonly NodeLedger ledger = new(
-        TestChain.GenesisWith(new ChainParameters()) with { Validators = [.. Keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))] },
+        TestChain.GenesisWith(new ChainParameters()) with
+        {
+            Validators = [.. Keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
+        },
         new MemoryChainStore(),
         new MemoryStateStore(),
         Ed25519Scheme.Instance);
@@ -54,15 +60,19 @@ public sealed class HostileInputTests
         }
 
         // The honest ones go on to a round whose proposer is honest, and say all that a decision needs.
-        var round = Enumerable.Range((int)core.Round + 1, Count).Select(r => (uint)r).First(r => Keys[liar].PublicKey != ledger.Tip.Proposers.Proposer(r));
+        var round = Enumerable.Range((int)core.Round + 1, Count).Select(r => (uint)r)
+            .First(r => Keys[liar].PublicKey != ledger.Tip.Proposers.Proposer(r));
         var proposer = Array.Find(Keys, key => key.PublicKey == ledger.Tip.Proposers.Proposer(round))!;
         var block = NewBlock(round, proposer.PublicKey);
         var honest = Enumerable.Range(0, Count).Where(i => i != liar && i != self).Select(i => Keys[i]).ToList();
         var said = new List<ConsensusMessage>();
-        foreach (var key in honest) said.Add(new ConsensusMessage.Voted(Vote.Sign(VoteType.Prevote, 1, round, block.Id, TestChain.ChainId, key)));
+        foreach (var key in honest)
+            said.Add(new ConsensusMessage.Voted(Vote.Sign(VoteType.Prevote, 1, round, block.Id, TestChain.ChainId, key)));
         said.Add(new ConsensusMessage.Proposed(Proposal.Sign(1, round, -1, block.Id, TestChain.ChainId, proposer), block));
-        foreach (var key in honest.Append(Keys[liar])) said.Add(new ConsensusMessage.Voted(Vote.Sign(VoteType.Precommit, 1, round, block.Id, TestChain.ChainId, key)));
-        Assert.Contains(said.SelectMany(message => Feed(new ValidatorInput.Received(honest[0].PublicKey, message))), output => output is ValidatorOutput.Commit);
+        foreach (var key in honest.Append(Keys[liar]))
+            said.Add(new ConsensusMessage.Voted(Vote.Sign(VoteType.Precommit, 1, round, block.Id, TestChain.ChainId, key)));
+        Assert.Contains(said.SelectMany(message => Feed(new ValidatorInput.Received(honest[0].PublicKey, message))), output =>
+            output is ValidatorOutput.Commit);
 
         List<ValidatorOutput> Feed(ValidatorInput input)
         {
@@ -99,9 +109,11 @@ public sealed class HostileInputTests
                 1 => new SyncMessage.GetBlocks((ulong)random.Next(3)),
                 _ => new SyncMessage.Blocks([.. Enumerable.Range(0, random.Next(100)).Select(_ => Bad(good, random))]),
             };
-            var outputs = core.Apply(new SyncInput.Received(peer, message)).Concat(random.Next(3) == 0 ? core.Apply(new SyncInput.Tick()) : []).ToList();
+            var outputs = core.Apply(new SyncInput.Received(peer, message))
+                .Concat(random.Next(3) == 0 ? core.Apply(new SyncInput.Tick()) : []).ToList();
             // Who was asked answers with anything.
-            foreach (var send in outputs.OfType<SyncOutput.Send>().ToList()) outputs.AddRange(core.Apply(new SyncInput.Received(send.To, new SyncMessage.Blocks([Bad(good, random)]))));
+            foreach (var send in outputs.OfType<SyncOutput.Send>().ToList())
+                outputs.AddRange(core.Apply(new SyncInput.Received(send.To, new SyncMessage.Blocks([Bad(good, random)]))));
             Assert.DoesNotContain(outputs, output => output is SyncOutput.Commit);
             Assert.InRange(core.HeldItems, 0, SyncMessage.MaxBlocks);
         }
@@ -120,7 +132,8 @@ public sealed class HostileInputTests
         {
             0 => new CertifiedBlock(block, certificate with { Signatures = [.. certificate.Signatures.Take(2)] }),
             1 => new CertifiedBlock(block, certificate with { Round = 1 }),
-            2 => new CertifiedBlock(block with { Header = block.Header with { TimeMs = block.Header.TimeMs + random.Next(1, 100) } }, certificate),
+            2 => new CertifiedBlock(
+                block with { Header = block.Header with { TimeMs = block.Header.TimeMs + random.Next(1, 100) } }, certificate),
             3 => new CertifiedBlock(block with { Transactions = [new Person("nobody").Register()] }, certificate),
             _ => new CertifiedBlock(block with { ParentCertificate = certificate }, certificate),
         };
@@ -145,21 +158,27 @@ public sealed class HostileInputTests
         // The liar signs anything; what is said in the name of others has no good signature.
         var key = Keys[liar];
         var height = Near(random, core.Height);
-        var round = (uint)(random.Next(4) switch { 0 => core.Round, 1 => core.Round + 1, 2 => core.Round + random.Next(5_000), _ => random.NextInt64(uint.MaxValue) });
+        var round = (uint)(random.Next(4) switch { 0 =>
+            core.Round, 1 => core.Round + 1, 2 => core.Round + random.Next(5_000), _ => random.NextInt64(uint.MaxValue) });
         var block = random.Next(3) == 0 ? NewBlock(round, key.PublicKey) : null;
         var id = block?.Id ?? AnyHash(random);
         var vote = Vote.Sign((VoteType)random.Next(1, 3), height, round, random.Next(4) == 0 ? null : id, TestChain.ChainId, key);
         if (random.Next(4) == 0) vote = vote with { Validator = Keys[random.Next(Count)].PublicKey };
         return random.Next(5) switch
         {
-            0 => new ConsensusMessage.Proposed(Proposal.Sign(height, round, random.Next(-1, (int)Math.Min(round, 3)), id, TestChain.ChainId, key), block),
-            1 => new ConsensusMessage.Accused(new Evidence(vote, Vote.Sign(vote.Type, height, round, AnyHash(random), TestChain.ChainId, key))),
-            2 => new ConsensusMessage.Status(height, round, (byte)random.Next(4), AnyHash(random), VoteBits.Of(random.Next(Count), _ => true), default, HasWork: true),
+            0 => new ConsensusMessage.Proposed(
+                Proposal.Sign(height, round, random.Next(-1, (int)Math.Min(round, 3)), id, TestChain.ChainId, key), block),
+            1 => new ConsensusMessage.Accused(
+                new Evidence(vote, Vote.Sign(vote.Type, height, round, AnyHash(random), TestChain.ChainId, key))),
+            2 => new ConsensusMessage.Status(
+                height, round, (byte)random.Next(4), AnyHash(random), VoteBits.Of(random.Next(Count), _ => true), default, HasWork: true),
             _ => new ConsensusMessage.Voted(vote),
         };
     }
 
-    private static ulong Near(System.Random random, ulong height) => random.Next(5) switch { 0 => height + 1, 1 => height - 1, 2 => (ulong)random.NextInt64(), _ => height };
+    private static ulong Near(System.Random random, ulong height) =>
+        random.Next(5) switch { 0 => height + 1, 1 => height - 1, 2 => (ulong)random.NextInt64(), _ => height };
 
-    private static Hash256 AnyHash(System.Random random) => random.Next(5) == 0 ? default : Hash256.Of(BitConverter.GetBytes(random.Next(50)));
+    private static Hash256 AnyHash(System.Random random) =>
+        random.Next(5) == 0 ? default : Hash256.Of(BitConverter.GetBytes(random.Next(50)));
 }

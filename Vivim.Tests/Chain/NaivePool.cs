@@ -61,11 +61,13 @@ internal sealed class NaivePool
     public (int Taken, int Parked) Places => (waiting.Sum(e => e.Places), Dids.Sum(ParkedPlaces));
 
     public long SettledUpTo =>
-        waiting.Concat(leaving).SelectMany(e => new[] { e.SequenceNr, e.DropSequenceNr }).Where(n => n > 0).Select(n => n - 1).DefaultIfEmpty(confirmed).Min();
+        waiting.Concat(leaving).SelectMany(e => new[] { e.SequenceNr, e.DropSequenceNr }).Where(n => n > 0).Select(n => n - 1)
+            .DefaultIfEmpty(confirmed).Min();
 
     private List<Did> Dids => [.. waiting.Select(e => e.Transaction.Sender).Distinct()];
 
-    public (bool Admit, RefusalReason? Reason, List<DroppedTransaction> Gone) Admit(Transaction transaction, AccountRecord account, string origin)
+    public (bool Admit, RefusalReason? Reason, List<DroppedTransaction> Gone) Admit(
+        Transaction transaction, AccountRecord account, string origin)
     {
         var (sender, next) = (transaction.Sender, tip.NextHeight);
         if (waiting.Exists(e => e.Transaction.Id == transaction.Id)) return (false, null, []);
@@ -82,14 +84,17 @@ internal sealed class NaivePool
         if (transaction.Action is RegisterIdentity)
         {
             var behind = Behind(transaction);
-            var free = ((tip.RegistrationsLeft + 7) / 8) - Dids.Where(did => did.Method == DidMethod.Key).Sum(did => Run(did).Count) - behind.Count;
+            var free =
+                ((tip.RegistrationsLeft + 7) / 8) - Dids.Where(did => did.Method == DidMethod.Key)
+                    .Sum(did => Run(did).Count) - behind.Count;
             if (free <= 0) return (false, RefusalReason.RegistrationsExceeded, []);
             var charged = taken.GetValueOrDefault(origin) + behind.Count(e => e.Origin != origin);
             if (charged >= free) return (false, RefusalReason.RegistrationsLimited, []);
         }
 
         var isParked = Ready(sender).Count < Run(sender).Count || transaction.Nonce != account.Nonce + (ulong)Run(sender).Count;
-        if (MakeRoom(sender, PoolModel.Limits.PlacesOf(transaction), isParked) is not { } gone) return (false, isParked ? RefusalReason.NonceGap : RefusalReason.PoolFull, []);
+        if (MakeRoom(sender, PoolModel.Limits.PlacesOf(transaction), isParked) is not { } gone)
+            return (false, isParked ? RefusalReason.NonceGap : RefusalReason.PoolFull, []);
         foreach (var entry in Behind(transaction)) Charge(entry, origin);
         if (transaction.Nonce != account.Nonce + (ulong)Run(sender).Count) origin = "";
         waiting.Add(new Entry(transaction, origin) { DropSequenceNr = dropped.GetValueOrDefault(transaction.Id) });
@@ -115,7 +120,8 @@ internal sealed class NaivePool
         if (origin.Length > 0) taken[origin] = taken.GetValueOrDefault(origin) + 1;
     }
 
-    public List<DroppedTransaction> DropSender(Did sender) => [.. Enumerable.Reverse(Of(sender)).Select(e => Drop(e, RefusalReason.DroppedByOperator))];
+    public List<DroppedTransaction> DropSender(Did sender) =>
+        [.. Enumerable.Reverse(Of(sender)).Select(e => Drop(e, RefusalReason.DroppedByOperator))];
 
     /// <summary>What is more than the limits allow goes.</summary>
     public List<DroppedTransaction> DropSurplus()
@@ -129,7 +135,8 @@ internal sealed class NaivePool
     {
         confirmed = Math.Max(confirmed, sequenceNr);
         var ids = admitted.Select(t => t.Id).ToHashSet();
-        foreach (var entry in waiting.Concat(leaving).Where(e => ids.Contains(e.Transaction.Id))) (entry.SequenceNr, entry.DropSequenceNr) = (sequenceNr, 0);
+        foreach (var entry in waiting.Concat(leaving).Where(e => ids.Contains(e.Transaction.Id)))
+            (entry.SequenceNr, entry.DropSequenceNr) = (sequenceNr, 0);
         foreach (var drop in gone)
         {
             leaving.RemoveAll(e => e.Transaction.Id == drop.TransactionId);
@@ -152,11 +159,14 @@ internal sealed class NaivePool
         if (Window == window) return;
         taken.Clear();
         foreach (var gapped in waiting.Except(Dids.SelectMany(Run))) gapped.Origin = "";
-        foreach (var entry in waiting.Where(e => e.IsRegistration && e.Origin.Length > 0)) taken[entry.Origin] = taken.GetValueOrDefault(entry.Origin) + 1;
+        foreach (var entry in waiting.Where(e => e.IsRegistration && e.Origin.Length > 0))
+            taken[entry.Origin] = taken.GetValueOrDefault(entry.Origin) + 1;
     }
 
     public PoolState Find(Hash256 id) =>
-        waiting.Concat(leaving).Any(e => e.Transaction.Id == id) ? PoolState.Pending : dropped.ContainsKey(id) ? PoolState.Dropped : expired.Contains(id) ? PoolState.Expired : PoolState.Unknown;
+        waiting.Concat(leaving).Any(e => e.Transaction.Id == id)
+            ? PoolState.Pending
+            : dropped.ContainsKey(id) ? PoolState.Dropped : expired.Contains(id) ? PoolState.Expired : PoolState.Unknown;
 
     public void ForgetExpired(IReadOnlySet<Hash256> kept) => expired.IntersectWith(kept);
 
@@ -167,7 +177,10 @@ internal sealed class NaivePool
         foreach (var sender in Dids)
         {
             List<TransactionEnvelope> expected = [.. Ready(sender).TakeWhile(e => e.SequenceNr > 0).Select(e => e.Transaction.Envelope)];
-            List<TransactionEnvelope> given = [.. reaped.Where(envelope => Of(sender).Exists(e => ReferenceEquals(e.Transaction.Envelope, envelope)))];
+            List<TransactionEnvelope> given =
+            [
+                .. reaped.Where(envelope => Of(sender).Exists(e => ReferenceEquals(e.Transaction.Envelope, envelope))),
+            ];
             Assert.Equal(expected.Take(given.Count), given);
             if (sender.Method == DidMethod.Key) registrations += given.Count;
             else Assert.Equal(expected.Count, given.Count);
@@ -175,7 +188,9 @@ internal sealed class NaivePool
 
         var wanted = Dids.Where(did => did.Method == DidMethod.Key).Sum(did => Ready(did).TakeWhile(e => e.SequenceNr > 0).Count());
         Assert.Equal(Math.Min(wanted, (int)tip.RegistrationsLeft), registrations);
-        Assert.Equal(reaped.Count, Dids.Sum(did => reaped.Count(envelope => Of(did).Exists(e => ReferenceEquals(e.Transaction.Envelope, envelope)))));
+        Assert.Equal(
+            reaped.Count,
+            Dids.Sum(did => reaped.Count(envelope => Of(did).Exists(e => ReferenceEquals(e.Transaction.Envelope, envelope)))));
     }
 
     public IEnumerable<(Did Sender, int Transactions, int Parked, int Places)> Senders() => Dids
@@ -197,7 +212,8 @@ internal sealed class NaivePool
             return;
         }
 
-        if (Of(transaction.Sender).Find(e => e.Transaction.Nonce == transaction.Nonce) is { } older) surplus.Add(Drop(older, RefusalReason.PoolFull));
+        if (Of(transaction.Sender).Find(e => e.Transaction.Nonce == transaction.Nonce) is { } older)
+            surplus.Add(Drop(older, RefusalReason.PoolFull));
         waiting.Add(new Entry(transaction, "") { SequenceNr = sequenceNr });
     }
 
@@ -207,9 +223,11 @@ internal sealed class NaivePool
 
     private List<Entry> Run(Did sender) => [.. Of(sender).TakeWhile((e, i) => e.Transaction.Nonce == known[sender].Nonce + (ulong)i)];
 
-    private List<Entry> Ready(Did sender) => sender.Method == DidMethod.Key && tip.RegistrationsLeft == 0 ? [] : [.. Run(sender).Take(Quota(sender))];
+    private List<Entry> Ready(Did sender) =>
+        sender.Method == DidMethod.Key && tip.RegistrationsLeft == 0 ? [] : [.. Run(sender).Take(Quota(sender))];
 
-    private int Quota(Did sender) => (int)known[sender].QuotaLeft(tip.NextHeight, PoolModel.Parameters.QuotaWindowHeights, PoolModel.Parameters.QuotaActions);
+    private int Quota(Did sender) =>
+        (int)known[sender].QuotaLeft(tip.NextHeight, PoolModel.Parameters.QuotaWindowHeights, PoolModel.Parameters.QuotaActions);
 
     private int PlacesOf(Did sender) => Of(sender).Sum(e => e.Places);
 
@@ -239,7 +257,9 @@ internal sealed class NaivePool
         for (; count > 0; count--) gone.Add(DropLast(giver!.Value));
         return gone;
 
-        int Missing() => Math.Max(Places.Taken + places - PoolModel.Limits.Places, isParked ? Places.Parked + places - PoolModel.Limits.ParkedPlaces : int.MinValue);
+        int Missing() => Math.Max(
+            Places.Taken + places - PoolModel.Limits.Places,
+            isParked ? Places.Parked + places - PoolModel.Limits.ParkedPlaces : int.MinValue);
     }
 
     private DroppedTransaction DropLast(Did sender)

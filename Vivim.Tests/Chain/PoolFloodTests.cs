@@ -64,7 +64,8 @@ public sealed class PoolFloodTests
         {
             Assert.InRange(block, 0, 200);
             left.ExceptWith(flooded.CommitBlock(100));
-            for (var attacker = 0; attacker < 1_000; attacker++) flooded.Submit(FloodedPool.Follow(attacker, flooded.AccountOf(FloodedPool.PersonOf(attacker)).Nonce + 4));
+            for (var attacker = 0; attacker < 1_000; attacker++)
+                flooded.Submit(FloodedPool.Follow(attacker, flooded.AccountOf(FloodedPool.PersonOf(attacker)).Nonce + 4));
         }
     }
 
@@ -154,7 +155,8 @@ public sealed class PoolFloodTests
     {
         for (var sender = 1; sender <= 4; sender++)
         {
-            for (var nonce = 0ul; nonce < (sender < 4 ? 1_024ul : 925ul); nonce++) Assert.Null(flooded.Submit(FloodedPool.Follow(sender, nonce)).Refusal);
+            for (var nonce = 0ul; nonce < (sender < 4 ? 1_024ul : 925ul); nonce++)
+                Assert.Null(flooded.Submit(FloodedPool.Follow(sender, nonce)).Refusal);
         }
 
         for (var nonce = 1ul; nonce <= 3; nonce++) Assert.Null(flooded.Submit(FloodedPool.Follow(5, nonce)).Refusal);
@@ -163,7 +165,8 @@ public sealed class PoolFloodTests
         // It needs four places, and three are parked.
         var admission = flooded.Submit(FloodedPool.Follow(6, 0, body: (4 * 1_024) - TransactionEnvelope.Overhead));
         Assert.True(admission.Admit);
-        Assert.Equal([.. Enumerable.Repeat(RefusalReason.NonceGap, 3), RefusalReason.PoolFull], admission.Dropped.Select(gone => gone.Reason));
+        Assert.Equal(
+            [.. Enumerable.Repeat(RefusalReason.NonceGap, 3), RefusalReason.PoolFull], admission.Dropped.Select(gone => gone.Reason));
         Assert.Equal((FloodedPool.Limits.Places, 0), flooded.Core.Places);
     }
 
@@ -218,7 +221,8 @@ public sealed class PoolFloodTests
             chain.Commit(block);
             var included = block.Transactions.Select(TestChain.Decode).ToList();
             traffic.Included(included);
-            pool.OnCommitted(PoolTip.Of(chain.Ledger), included.GroupBy(t => t.Sender).ToDictionary(g => g.Key, g => g.Max(t => t.Nonce) + 1));
+            pool.OnCommitted(
+                PoolTip.Of(chain.Ledger), included.GroupBy(t => t.Sender).ToDictionary(g => g.Key, g => g.Max(t => t.Nonce) + 1));
         }
     }
 
@@ -233,7 +237,11 @@ public sealed class PoolFloodTests
         {
             var attacker = random.Next(attackers);
             var nonce = (ulong)random.Next(random.Next(2) == 0 ? 1_024 : 40);
-            world.Submit(random.Next(4) == 0 ? FloodedPool.Registration(attacker, nonce) : FloodedPool.Follow(attacker, nonce, body: random.Next(3) == 0 ? 4_000 : 200), $"{random.Next(5)}");
+            world.Submit(
+                random.Next(4) == 0
+                    ? FloodedPool.Registration(attacker, nonce)
+                    : FloodedPool.Follow(attacker, nonce, body: random.Next(3) == 0 ? 4_000 : 200),
+                $"{random.Next(5)}");
             if (i % 1_000 == 0) world.CommitBlock(random.Next(300));
             Assert.True(world.Core.Places.Taken <= FloodedPool.Limits.Places && world.Core.Places.Parked <= world.Core.Places.Taken);
         }
@@ -253,6 +261,8 @@ public sealed class PoolFloodTests
     {
         var first = Enumerable.Range(0, 3).Select(nonce => FloodedPool.Follow(1, (ulong)nonce).Envelope).ToList();
         var second = Enumerable.Range(0, 2).Select(nonce => FloodedPool.Follow(2, (ulong)nonce).Envelope).ToList();
-        Assert.Equal([first[0], second[0], first[1], second[1], first[2]], Vivim.Chain.BlockMakers.BlockMaker.InTurns([new Reaped(first), new Reaped([]), new Reaped(second)]));
+        Assert.Equal(
+            [first[0], second[0], first[1], second[1], first[2]],
+            Vivim.Chain.BlockMakers.BlockMaker.InTurns([new Reaped(first), new Reaped([]), new Reaped(second)]));
     }
 }

@@ -20,7 +20,14 @@ internal sealed class PoolModel
     public const int SenderCount = 6;
 
     /// <summary>Small, so that every limit is met.</summary>
-    public static readonly ChainParameters Parameters = new() { MaxNonceAhead = 5, QuotaActions = 6, QuotaWindowHeights = 4, MaxExpiryAhead = 6, MaxRegistrations = 24 };
+    public static readonly ChainParameters Parameters = new()
+    {
+        MaxNonceAhead = 5,
+        QuotaActions = 6,
+        QuotaWindowHeights = 4,
+        MaxExpiryAhead = 6,
+        MaxRegistrations = 24,
+    };
 
     public static readonly PoolLimits Limits = new(16, 16 * 256);
 
@@ -138,9 +145,15 @@ internal sealed class PoolModel
         {
             if (counts[i] == 0) continue;
             var used = accounts[i].QuotaWindow == window ? accounts[i].QuotaUsed : 0;
-            accounts[i] = accounts[i] with { Nonce = accounts[i].Nonce + (ulong)counts[i], QuotaWindow = window, QuotaUsed = used + (uint)counts[i] };
+            accounts[i] = accounts[i] with
+            {
+                Nonce = accounts[i].Nonce + (ulong)counts[i],
+                QuotaWindow = window,
+                QuotaUsed = used + (uint)counts[i],
+            };
             nextNonces[Sender(i)] = accounts[i].Nonce;
-            if (IsKey(i)) registrations = new RegistrationCount(window, (registrations.Window == window ? registrations.Count : 0) + (uint)counts[i]);
+            if (IsKey(i))
+                registrations = new RegistrationCount(window, (registrations.Window == window ? registrations.Count : 0) + (uint)counts[i]);
         }
 
         unheard.Enqueue((Tip(), nextNonces, [.. accounts]));
@@ -159,7 +172,8 @@ internal sealed class PoolModel
     public void Trim()
     {
         var settled = core.SettledUpTo;
-        if (core.DropsUpTo(settled) is { Count: > 0 } again) writes.Enqueue(new Write(++written, [], again) { IsAgain = true, Deletes = settled });
+        if (core.DropsUpTo(settled) is { Count: > 0 } again)
+            writes.Enqueue(new Write(++written, [], again) { IsAgain = true, Deletes = settled });
         else trimmedJournal.RemoveAll(write => write.SequenceNr <= settled);
     }
 
@@ -179,7 +193,11 @@ internal sealed class PoolModel
         drops.Clear();
         unheard.Clear();
         heard = Tip();
-        naive = new NaivePool(heard, journal.SelectMany(w => w.Admitted.Select(t => (w.SequenceNr, (object)t)).Concat(w.Dropped.Select(d => (w.SequenceNr, (object)d)))), AccountOf);
+        naive = new NaivePool(
+            heard,
+            journal.SelectMany(w =>
+                w.Admitted.Select(t => (w.SequenceNr, (object)t)).Concat(w.Dropped.Select(d => (w.SequenceNr, (object)d)))),
+            AccountOf);
         core = new PoolCore(ChainId, Limits, heard);
         foreach (var write in trimmedJournal)
         {
@@ -220,7 +238,9 @@ internal sealed class PoolModel
         var reaped = core.Reap(int.MaxValue, long.MaxValue);
         Assert.Equal(reaped.Count > 0, core.HasWork);
         naive.CheckReaped(reaped);
-        Assert.Equal(naive.Senders().Select(sender => (sender.Sender, sender.Transactions, sender.Parked, sender.Places)), core.Senders(null, SenderCount).Select(sender => (sender.Sender, sender.Transactions, sender.Parked, sender.Places)));
+        Assert.Equal(
+            naive.Senders().Select(sender => (sender.Sender, sender.Transactions, sender.Parked, sender.Places)),
+            core.Senders(null, SenderCount).Select(sender => (sender.Sender, sender.Transactions, sender.Parked, sender.Places)));
     }
 
     /// <summary>All becomes settled.</summary>
@@ -235,7 +255,8 @@ internal sealed class PoolModel
         // As much as ever fits is free again.
         height += Parameters.QuotaWindowHeights;
         core.OnCommitted(Tip(), new Dictionary<Did, ulong>());
-        var largest = TransactionOf(0, accounts[0].Nonce, height + 1, 9, (Limits.Places * (int)Limits.PlaceBytes) - TransactionEnvelope.Overhead);
+        var largest =
+            TransactionOf(0, accounts[0].Nonce, height + 1, 9, (Limits.Places * (int)Limits.PlaceBytes) - TransactionEnvelope.Overhead);
         Assert.True(core.Admit(largest, new SenderState(accounts[0], KeyOf(0), IsAuthority: false)).Admit);
     }
 

@@ -29,9 +29,14 @@ public sealed class SignerTests : IDisposable
             var hash = Gen.Choose(0, 1000).Select(n => Hash256.Of(BitConverter.GetBytes(n)));
             var number = Gen.OneOf(Gen.Choose(0, 5).Select(n => (ulong)n), Gen.Constant(ulong.MaxValue));
             var round = Gen.OneOf(Gen.Choose(0, 5).Select(n => (uint)n), Gen.Constant(uint.MaxValue));
-            var roundValue = Gen.OneOf(Gen.Constant(RoundValue.None), from r in Gen.Choose(0, 5) from v in hash select new RoundValue(r, v));
-            var proposal = from h in number from v in hash from r in Gen.Choose(0, 5) from vr in Gen.Choose(-1, r - 1) select new Proposal(h, (uint)r, vr, v, TestValidator.Key(r), default);
-            var vote = from h in number from v in Gen.OneOf(hash.Select(x => (Hash256?)x), Gen.Constant<Hash256?>(null)) from r in round from t in Gen.Elements(Enum.GetValues<VoteType>()) select new Vote(t, h, r, v, TestValidator.Key(1), default);
+            var roundValue =
+                Gen.OneOf(Gen.Constant(RoundValue.None), from r in Gen.Choose(0, 5) from v in hash select new RoundValue(r, v));
+            var proposal = from h in number from v in hash from r in Gen.Choose(0, 5) from vr in Gen.Choose(-1, r - 1) select new Proposal(
+                h, (uint)r, vr, v, TestValidator.Key(r), default);
+            var vote = from h in number from v in Gen.OneOf(
+                hash.Select(x => (Hash256?)x),
+                Gen.Constant<Hash256?>(null)) from r in round from t in Gen.Elements(Enum.GetValues<VoteType>()) select new Vote(
+                t, h, r, v, TestValidator.Key(1), default);
             return (from version in number
                     from height in number
                     from r in round
@@ -89,7 +94,8 @@ public sealed class SignerTests : IDisposable
             foreach (var after in Places)
             {
                 SignerRow Next() => row.With(after.Height, after.Round, after.Step, Standing.Initial, null, VoteAt(after));
-                if (after.CompareTo(before) > 0) Assert.Equal((2ul, after.Height == before.Height ? 2 : 1), (Next().Version, Next().Votes.Count));
+                if (after.CompareTo(before) > 0)
+                    Assert.Equal((2ul, after.Height == before.Height ? 2 : 1), (Next().Version, Next().Votes.Count));
                 else Assert.Throws<SignerRegressionException>(Next);
             }
         }
@@ -106,12 +112,14 @@ public sealed class SignerTests : IDisposable
         store.Record(key.PublicKey, signer.Row);
         var nil = signer.SignVote(VoteType.Precommit, 7, 0, null, new Standing(new RoundValue(0, A), new RoundValue(0, A), [vote]));
         store.Record(key.PublicKey, signer.Row);
-        Assert.True(proposal.SignatureVerifies(ChainId, Ed25519Scheme.Instance) && vote.SignatureVerifies(ChainId, Ed25519Scheme.Instance) && nil.SignatureVerifies(ChainId, Ed25519Scheme.Instance));
+        Assert.True(proposal.SignatureVerifies(ChainId, Ed25519Scheme.Instance) && vote.SignatureVerifies(ChainId, Ed25519Scheme.Instance)
+            && nil.SignatureVerifies(ChainId, Ed25519Scheme.Instance));
         Assert.False(vote.SignatureVerifies("another chain", Ed25519Scheme.Instance));
 
         using var reopened = new SqliteSignerStore(Path.Combine(folder.FullName, "signer.db"));
         var row = reopened.Require(key.PublicKey);
-        Assert.Equal((3ul, 7ul, 0u, Step.Precommit, new RoundValue(0, A)), (row.Version, row.Height, row.Round, row.Step, row.Standing.Locked));
+        Assert.Equal(
+            (3ul, 7ul, 0u, Step.Precommit, new RoundValue(0, A)), (row.Version, row.Height, row.Round, row.Step, row.Standing.Locked));
         Assert.Equal([proposal], row.Proposals);
         Assert.Equal([vote, nil], row.Votes);
     }
@@ -169,7 +177,8 @@ public sealed class SignerTests : IDisposable
         Assert.True(keeper.HasQuorum(VoteType.Prevote, 0, A));
     }
 
-    private static Vote VoteAt((ulong Height, uint Round, Step Step) place) => TestValidator.VoteOf(0, VoteType.Prevote, place.Round, A) with { Height = place.Height };
+    private static Vote VoteAt((ulong Height, uint Round, Step Step) place) =>
+        TestValidator.VoteOf(0, VoteType.Prevote, place.Round, A) with { Height = place.Height };
 
     private Signer NewSigner(ISignerStore store) => new(ChainId, key, store.Require(key.PublicKey));
 

@@ -57,7 +57,9 @@ public sealed partial class TendermintCoreTests
     {
         Start();
         Assert.Empty(validator.Feed(new ConsensusInput.ProposalReceived(TestValidator.ProposalOf(1, 0, A), IsValid: true)));
-        Assert.Empty(validator.Feed(new ConsensusInput.ProposalReceived(TestValidator.ProposalOf(0, 0, A) with { Height = TestValidator.Height + 1 }, IsValid: true)));
+        Assert.Empty(
+            validator.Feed(new ConsensusInput.ProposalReceived(
+                TestValidator.ProposalOf(0, 0, A) with { Height = TestValidator.Height + 1 }, IsValid: true)));
     }
 
     [Fact]
@@ -67,7 +69,9 @@ public sealed partial class TendermintCoreTests
         Propose(0, A);
         foreach (var from in new[] { 0, 1, 2 })
         {
-            Assert.Empty(validator.Feed(new ConsensusInput.VoteReceived(TestValidator.VoteOf(from, VoteType.Precommit, 0, A) with { Height = TestValidator.Height + 1 })));
+            Assert.Empty(
+                validator.Feed(new ConsensusInput.VoteReceived(
+                    TestValidator.VoteOf(from, VoteType.Precommit, 0, A) with { Height = TestValidator.Height + 1 })));
             Assert.Empty(validator.Feed(new ConsensusInput.VoteReceived(TestValidator.VoteOf(from + 10, VoteType.Precommit, 0, A))));
         }
     }
@@ -107,7 +111,9 @@ public sealed partial class TendermintCoreTests
     public void L22_a_new_value_that_is_not_timely_is_prevoted_nil_but_decided_when_the_others_have()
     {
         Start();
-        AreEqual([Prevote(0, null)], validator.Feed(new ConsensusInput.ProposalReceived(TestValidator.ProposalOf(0, 0, A), IsValid: true, IsTimely: false)));
+        AreEqual(
+            [Prevote(0, null)],
+            validator.Feed(new ConsensusInput.ProposalReceived(TestValidator.ProposalOf(0, 0, A), IsValid: true, IsTimely: false)));
         Assert.IsType<ConsensusOutput.Decided>(Votes(VoteType.Precommit, 0, A, 0, 1, 2)[^1]);
     }
 
@@ -124,7 +130,14 @@ public sealed partial class TendermintCoreTests
     public void A_proposer_that_goes_on_with_a_value_whose_polka_it_no_longer_has_does_not_wait_for_ever()
     {
         LockInRound0(A);
-        var proposed = new SignerRow(9, TestValidator.Height, 3, Step.Propose, new Standing(Core.Locked, Core.Valid, []), [TestValidator.ProposalOf(3, 3, A, 0)], validator.Row.Votes);
+        var proposed = new SignerRow(
+            9,
+            TestValidator.Height,
+            3,
+            Step.Propose,
+            new Standing(Core.Locked, Core.Valid, []),
+            [TestValidator.ProposalOf(3, 3, A, 0)],
+            validator.Row.Votes);
         AreEqual([Timeout(3, Step.Propose)], new TestValidator(4, 3, proposed).Resume());
     }
 

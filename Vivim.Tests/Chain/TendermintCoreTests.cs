@@ -243,7 +243,8 @@ public sealed partial class TendermintCoreTests
     {
         var third = new TestValidator(3, 2);
         third.Feed(new ConsensusInput.Start(), new ConsensusInput.ProposalReceived(TestValidator.ProposalOf(0, 0, A), IsValid: true));
-        third.Feed(Enumerable.Range(0, 2).Select(from => new ConsensusInput.VoteReceived(TestValidator.VoteOf(from, VoteType.Precommit, 0, A))));
+        third.Feed(
+            Enumerable.Range(0, 2).Select(from => new ConsensusInput.VoteReceived(TestValidator.VoteOf(from, VoteType.Precommit, 0, A))));
         Assert.Null(third.Decision);
     }
 
@@ -342,5 +343,6 @@ public sealed partial class TendermintCoreTests
         while (Core.Round < round) Elapse(Core.Round, Step.Precommit);
     }
 
-    private static void AreEqual(IEnumerable<ConsensusOutput> expected, IEnumerable<ConsensusOutput> actual) => Assert.Equal(expected, actual);
+    private static void AreEqual(IEnumerable<ConsensusOutput> expected, IEnumerable<ConsensusOutput> actual) =>
+        Assert.Equal(expected, actual);
 }

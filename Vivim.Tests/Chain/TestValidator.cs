@@ -53,9 +53,11 @@ internal sealed class TestValidator
     /// <summary>The core alone; the proposer of a round is its number modulo the validators'.</summary>
     public static TendermintCore NewCore(int count, int index) => new(Height, SetOf(count), Key(index), round => Key((int)(round % count)));
 
-    public static Vote VoteOf(int validator, VoteType type, uint round, Hash256? value) => new(type, Height, round, value, Key(validator), default);
+    public static Vote VoteOf(int validator, VoteType type, uint round, Hash256? value) =>
+        new(type, Height, round, value, Key(validator), default);
 
-    public static Proposal ProposalOf(int proposer, uint round, Hash256 value, int validRound = -1) => new(Height, round, validRound, value, Key(proposer), default);
+    public static Proposal ProposalOf(int proposer, uint round, Hash256 value, int validRound = -1) =>
+        new(Height, round, validRound, value, Key(proposer), default);
 
     /// <summary>Goes on from the row: the same row in a new process.</summary>
     public IReadOnlyList<ConsensusOutput> Resume() => Feed(Row.Height != Height
@@ -86,7 +88,10 @@ internal sealed class TestValidator
 
     /// <summary>Outputs as text, with the certificate's content.</summary>
     public static string Text(IEnumerable<ConsensusOutput> outputs) =>
-        string.Join('\n', outputs.Select(output => output is ConsensusOutput.Decided decided ? $"decided {Convert.ToHexString(decided.Certificate.ToBytes())}" : output.ToString()));
+        string.Join(
+            '\n', outputs.Select(output => output is ConsensusOutput.Decided decided
+                ? $"decided {Convert.ToHexString(decided.Certificate.ToBytes())}"
+                : output.ToString()));
 
     private void Do(ConsensusOutput output)
     {
@@ -94,11 +99,15 @@ internal sealed class TestValidator
         {
             case ConsensusOutput.SendProposal send:
                 var proposal = ProposalOf(Index, send.Round, send.Value, send.ValidRound);
-                Send(Row.With(Height, send.Round, Step.Propose, Core.Standing, proposal, null), new ConsensusInput.ProposalReceived(proposal, IsValid: true));
+                Send(
+                    Row.With(Height, send.Round, Step.Propose, Core.Standing, proposal, null),
+                    new ConsensusInput.ProposalReceived(proposal, IsValid: true));
                 break;
             case ConsensusOutput.SendVote send:
                 var vote = VoteOf(Index, send.Type, send.Round, send.Value);
-                Send(Row.With(Height, send.Round, send.Type == VoteType.Prevote ? Step.Prevote : Step.Precommit, Core.Standing, null, vote), new ConsensusInput.VoteReceived(vote));
+                Send(
+                    Row.With(Height, send.Round, send.Type == VoteType.Prevote ? Step.Prevote : Step.Precommit, Core.Standing, null, vote),
+                    new ConsensusInput.VoteReceived(vote));
                 break;
             case ConsensusOutput.Decided decided:
                 Decision = decided.Certificate;

@@ -132,9 +132,12 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
         var own = before.GetProperty("validators")[0];
         Assert.Equal((1, true), (before.GetProperty("validators").GetArrayLength(), own.GetProperty("isNextProposer").GetBoolean()));
 
-        Assert.Equal("NOT_AN_AUTHORITY", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 1 --key candidate"));
-        Assert.Equal("CHANGE_IMPOSSIBLE", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 0 --key {authority}"));
-        Assert.Equal("PROPOSAL_UNKNOWN", await fixture.ReasonOfAsync($"validators approve {own.GetProperty("validator").GetString()} {new string('0', 64)} --key {authority}"));
+        Assert.Equal(
+            "NOT_AN_AUTHORITY", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 1 --key candidate"));
+        Assert.Equal(
+            "CHANGE_IMPOSSIBLE", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 0 --key {authority}"));
+        Assert.Equal("PROPOSAL_UNKNOWN", await fixture.ReasonOfAsync(
+            $"validators approve {own.GetProperty("validator").GetString()} {new string('0', 64)} --key {authority}"));
 
         // Alone enough for a quorum, since the candidate does not run.
         await fixture.DoAsync($"validators propose --validator {own.GetProperty("validator").GetString()} --power 20 --key {authority}");
@@ -142,9 +145,11 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
         Assert.Equal(2, (await ValidatorsWithNextPower()).Union([candidate, own.GetProperty("validator").GetString()]).Count());
         await fixture.DoAsync($"validators propose --validator {candidate} --power 0 --key {authority}");
         Assert.Equal(own.GetProperty("validator").GetString(), Assert.Single(await ValidatorsWithNextPower()));
-        Assert.Equal("KEY_NOT_FOUND", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 1 --key {authority}.gone"));
+        Assert.Equal(
+            "KEY_NOT_FOUND", await fixture.ReasonOfAsync($"validators propose --validator {candidate} --power 1 --key {authority}.gone"));
 
-        async Task<string?[]> ValidatorsWithNextPower() => [.. (await fixture.DoAsync("validators list")).GetProperty("validators").EnumerateArray()
+        async Task<string?[]> ValidatorsWithNextPower() => [.. (await fixture.DoAsync("validators list")).GetProperty(
+            "validators").EnumerateArray()
             .Where(v => v.GetProperty("nextPower").GetUInt64() > 0).Select(v => v.GetProperty("validator").GetString())];
     }
 
@@ -179,7 +184,8 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
             var verified = await fixture.DoAsync($"proof verify {path} --genesis {fixture.PathOf("genesis.json")}");
             Assert.Equal(exists, verified.GetProperty("claims")[0].GetProperty("exists").GetBoolean());
             var claim = verified.GetProperty("claims")[0];
-            var key = StateKey.Edge(Did.Parse(claim.GetProperty("follower").GetString()!), Did.Parse(claim.GetProperty("followee").GetString()!));
+            var key =
+                StateKey.Edge(Did.Parse(claim.GetProperty("follower").GetString()!), Did.Parse(claim.GetProperty("followee").GetString()!));
             AssertEveryByteCounts(await File.ReadAllBytesAsync(path), genesis, key);
         }
     }
@@ -236,7 +242,10 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
 
         var (_, after, _) = await fixture.RunAsync("events --from 0");
         Assert.Equal(before, after);
-        var cursors = before.TrimEnd('\n').Split('\n').Select(line => Vivim.Protocol.Transactions.EventCursor.Parse(JsonDocument.Parse(line).RootElement.GetProperty("cursor").GetString()!)).ToList();
+        var cursors = before.TrimEnd('\n').Split('\n')
+            .Select(line =>
+                Vivim.Protocol.Transactions.EventCursor.Parse(JsonDocument.Parse(line).RootElement.GetProperty("cursor").GetString()!))
+            .ToList();
         Assert.Equal(cursors.Distinct().Order(), cursors);
     }
 

@@ -28,7 +28,9 @@ public sealed class FourValidatorsTests : IDisposable
         await using var node = await StartAsync();
 
         var loaded = await DoAsync(node, Load);
-        Assert.Equal([People, Edges, 0, 0], ((string[])["identities", "committed", "rejected", "lost"]).Select(name => loaded.GetProperty(name).GetInt64()));
+        Assert.Equal(
+            [People, Edges, 0, 0],
+            ((string[])["identities", "committed", "rejected", "lost"]).Select(name => loaded.GetProperty(name).GetInt64()));
         Assert.InRange(loaded.GetProperty("submitted").GetInt64(), 1, Edges);
         Assert.True((await DoAsync(node, "chain verify")).GetProperty("matches").GetBoolean());
 
@@ -51,7 +53,11 @@ public sealed class FourValidatorsTests : IDisposable
     public void Dispose() => files.Dispose();
 
     private Task<NodeProcess> StartAsync() =>
-        NodeProcess.StartAsync(new NodeStart(files) { Settings = "genesis { block-interval = 250ms, empty-block-interval = 1s }", Arguments = ["--http-port", "0", "--grpc-port", "0", "--validators", $"{Validators}"] });
+        NodeProcess.StartAsync(new NodeStart(files)
+        {
+            Settings = "genesis { block-interval = 250ms, empty-block-interval = 1s }",
+            Arguments = ["--http-port", "0", "--grpc-port", "0", "--validators", $"{Validators}"],
+        });
 
     /// <summary>Kills the node when it has committed people, but not yet all that they do; gives its height then.</summary>
     private async Task<ulong> InterruptLoadAsync()
@@ -79,7 +85,8 @@ public sealed class FourValidatorsTests : IDisposable
         return JsonDocument.Parse(output).RootElement;
     }
 
-    private async Task<(int ExitCode, string Output, string Error)> RunAsync(NodeProcess node, string command, CancellationToken cancellation)
+    private async Task<(int ExitCode, string Output, string Error)> RunAsync(
+        NodeProcess node, string command, CancellationToken cancellation)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();

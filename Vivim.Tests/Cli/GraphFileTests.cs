@@ -31,13 +31,17 @@ public sealed class GraphFileTests
 
     [Fact]
     public void A_name_longer_than_the_limit_is_refused() =>
-        Assert.StartsWith("line 1: a name has at most 64", Assert.Throws<InvalidDataException>(() => Parse($"{new string('x', 65)} 1\n")).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "line 1: a name has at most 64",
+            Assert.Throws<InvalidDataException>(() => Parse($"{new string('x', 65)} 1\n")).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_text_without_an_end_is_refused_before_it_fills_the_memory()
     {
         using var endless = new Endless('x');
-        Assert.Equal("line 1: a line has at most 1024 characters", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
+        Assert.Equal(
+            "line 1: a line has at most 1024 characters", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
         Assert.InRange(endless.Given, 1, 2_000);
 
         using var empty = new Endless('\n');

@@ -20,8 +20,10 @@ public sealed class HostileFileTests : IDisposable
     /// <summary>Each command that takes a file, with FILE in its place.</summary>
     private static readonly string[] Commands =
     [
-        "proof verify FILE --genesis GENESIS", "proof verify ANY --genesis FILE", "chain verify --genesis FILE", "proof follow WHO WHO --genesis FILE",
-        "backup verify ANY --genesis FILE", "backup restore ANY --to NEW --genesis FILE", "load graph FILE", "cluster show --key FILE", "id register --key FILE",
+        "proof verify FILE --genesis GENESIS", "proof verify ANY --genesis FILE", "chain verify --genesis FILE",
+        "proof follow WHO WHO --genesis FILE",
+        "backup verify ANY --genesis FILE", "backup restore ANY --to NEW --genesis FILE", "load graph FILE", "cluster show --key FILE",
+        "id register --key FILE",
     ];
 
     private readonly TemporaryFolder folder = new();
@@ -39,15 +41,22 @@ public sealed class HostileFileTests : IDisposable
     public async Task What_is_no_regular_file_or_too_large_is_refused_at_once(string command, string kind)
     {
         var file = Make(kind);
-        var line = command.Replace("FILE", file, StringComparison.Ordinal).Replace("GENESIS", folder.PathOf("genesis"), StringComparison.Ordinal)
-            .Replace("ANY", folder.PathOf("absent"), StringComparison.Ordinal).Replace("NEW", folder.PathOf("new"), StringComparison.Ordinal)
+        var line = command.Replace("FILE", file, StringComparison.Ordinal).Replace(
+            "GENESIS", folder.PathOf("genesis"), StringComparison.Ordinal)
+            .Replace("ANY", folder.PathOf("absent"), StringComparison.Ordinal)
+            .Replace("NEW", folder.PathOf("new"), StringComparison.Ordinal)
             .Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
 
         var (exitCode, output, error) = await RunAsync([.. line.Split(' '), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
 
         Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
         Assert.Contains(file, error, StringComparison.Ordinal);
-        Assert.Contains(kind != "large" ? $"is a {kind}, not a regular file" : command.StartsWith("load", StringComparison.Ordinal) ? "line 1: a line has at most" : "has more than ", error, StringComparison.Ordinal);
+        Assert.Contains(
+            kind != "large"
+                ? $"is a {kind}, not a regular file"
+                : command.StartsWith("load", StringComparison.Ordinal) ? "line 1: a line has at most" : "has more than ",
+            error,
+            StringComparison.Ordinal);
     }
 
     [LinuxTheory]
@@ -59,10 +68,14 @@ public sealed class HostileFileTests : IDisposable
         using (var key = SigningKey.Generate()) key.WriteTo(file);
         PrivateFile.SetMode(file, OwnerOnly | UnixFileMode.GroupRead);
 
-        var (exitCode, _, error) = await RunAsync([.. command.Replace("FILE", file, StringComparison.Ordinal).Split(' '), "--node", Nowhere]);
+        var (exitCode, _, error) =
+            await RunAsync([.. command.Replace("FILE", file, StringComparison.Ordinal).Split(' '), "--node", Nowhere]);
 
         Assert.Equal(ExitCodes.Failure, exitCode);
-        Assert.Contains($"{file} has mode 0640, so that others can use it too: make it yours alone with: chmod 600 {file}", error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{file} has mode 0640, so that others can use it too: make it yours alone with: chmod 600 {file}",
+            error,
+            StringComparison.Ordinal);
     }
 
     [LinuxFact]
@@ -85,7 +98,8 @@ public sealed class HostileFileTests : IDisposable
         var before = await File.ReadAllBytesAsync(file);
         await using var node = await HostileNode.StartAsync(Hostility.Plausible);
 
-        var line = command.Replace("FILE", file, StringComparison.Ordinal).Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
+        var line = command.Replace("FILE", file, StringComparison.Ordinal)
+            .Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
         var (exitCode, _, error) = await RunAsync([.. line.Split(' '), "--node", node.Address]);
 
         Assert.Equal(ExitCodes.Failure, exitCode);
@@ -100,7 +114,9 @@ public sealed class HostileFileTests : IDisposable
         var file = folder.PathOf("kept");
         Assert.Equal(ExitCodes.Success, (await RunAsync("genesis", "show", "-o", file, "--node", node.Address)).ExitCode);
         Assert.Equal(await File.ReadAllBytesAsync(folder.PathOf("genesis")), await File.ReadAllBytesAsync(file));
-        Assert.Equal(Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file)), (await RunAsync("genesis", "show", "--node", node.Address)).Output);
+        Assert.Equal(
+            Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file)),
+            (await RunAsync("genesis", "show", "--node", node.Address)).Output);
     }
 
     [Theory]
@@ -128,9 +144,14 @@ public sealed class HostileFileTests : IDisposable
         }.ToJson();
         foreach (var name in (string[])["genesis", "chain.db", "state.db"]) await File.WriteAllTextAsync(Path.Combine(backup, name), "");
         await File.WriteAllBytesAsync(Path.Combine(backup, "manifest.json"), manifest);
-        await File.WriteAllTextAsync(Path.Combine(backup, "manifest.sha256"), $"{Convert.ToHexStringLower(SHA256.HashData(manifest))}  manifest.json\n");
+        await File.WriteAllTextAsync(
+            Path.Combine(backup, "manifest.sha256"), $"{Convert.ToHexStringLower(SHA256.HashData(manifest))}  manifest.json\n");
 
-        foreach (var command in (string[][])[["backup", "list", folder.PathOf("backups")], ["backup", "verify", backup], ["backup", "verify", backup, "--genesis", folder.PathOf("genesis")]])
+        foreach (var command in (string[][])
+        [
+            ["backup", "list", folder.PathOf("backups")], ["backup", "verify", backup],
+            ["backup", "verify", backup, "--genesis", folder.PathOf("genesis")],
+        ])
         {
             var (_, output, error) = await RunAsync([.. command, .. json ? (string[])["--json"] : []]);
             if (command[1] == "list") Assert.Contains(json ? "\\u001B" : "\\u{1B}", output, StringComparison.Ordinal);
@@ -155,7 +176,11 @@ public sealed class HostileFileTests : IDisposable
     [Fact]
     public async Task What_is_copied_into_a_command_line_is_printed_and_not_obeyed()
     {
-        foreach (var line in (string[][])[["status", HostileNode.Text], ["key", "show", HostileNode.Text], ["load", "graph", HostileNode.Text], ["events", "--type", HostileNode.Text], ["status", "--node", HostileNode.Text]])
+        foreach (var line in (string[][])
+        [
+            ["status", HostileNode.Text], ["key", "show", HostileNode.Text], ["load", "graph", HostileNode.Text],
+            ["events", "--type", HostileNode.Text], ["status", "--node", HostileNode.Text],
+        ])
         {
             var (exitCode, output, error) = await RunAsync(line);
             Assert.NotEqual(ExitCodes.Success, exitCode);

@@ -44,16 +44,19 @@ internal sealed class HostileNode : IAsyncDisposable
     /// <summary>Begins a line of its own, where a line break gets through.</summary>
     public const string FeignedLine = "FEIGNED";
 
-    public const string Text = "\e]0;PWNED\a\e[31mred\e[2J\u009b31mC1 \u202egnp.exe\u2066\u200f\u200b\ufeff\u2028[red]markup[/]{0}\U000E0041\r\t\n" + FeignedLine + " line";
+    public const string Text = "\e]0;PWNED\a\e[31mred\e[2J\u009b31mC1 \u202egnp.exe\u2066\u200f\u200b\ufeff\u2028[red]markup[/]{0}\U000E0041\r\t\n"
+        + FeignedLine + " line";
 
     private static readonly FileDescriptor[] Files =
     [
-        ChainReflection.Descriptor, ClusterReflection.Descriptor, GraphReflection.Descriptor, IdentityReflection.Descriptor, LogsReflection.Descriptor, PoolReflection.Descriptor,
+        ChainReflection.Descriptor, ClusterReflection.Descriptor, GraphReflection.Descriptor, IdentityReflection.Descriptor,
+        LogsReflection.Descriptor, PoolReflection.Descriptor,
         SupervisionReflection.Descriptor, WorkersReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =
-        Files.SelectMany(file => file.Services).SelectMany(service => service.Methods).ToDictionary(method => $"/{method.Service.FullName}/{method.Name}");
+        Files.SelectMany(file => file.Services).SelectMany(service => service.Methods)
+            .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}");
 
     private readonly WebApplication application;
     private readonly Hostility hostility;
@@ -70,7 +73,8 @@ internal sealed class HostileNode : IAsyncDisposable
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
         var node = new HostileNode(builder.Build(), hostility);
         node.application.Run(node.AnswerAsync);
         await node.application.StartAsync();
@@ -86,7 +90,12 @@ internal sealed class HostileNode : IAsyncDisposable
         await response.StartAsync();
         if (hostility == Hostility.Refusing)
         {
-            var status = new Google.Rpc.Status { Code = 3, Message = Text, Details = { Any.Pack(new ErrorInfo { Domain = Text, Reason = Text, Metadata = { [Text] = Text } }) } };
+            var status = new Google.Rpc.Status
+            {
+                Code = 3,
+                Message = Text,
+                Details = { Any.Pack(new ErrorInfo { Domain = Text, Reason = Text, Metadata = { [Text] = Text } }) },
+            };
             response.AppendTrailer("grpc-status", "3");
             response.AppendTrailer("grpc-message", Uri.EscapeDataString(Text));
             response.AppendTrailer("grpc-status-details-bin", Convert.ToBase64String(status.ToByteArray()));
@@ -113,7 +122,8 @@ internal sealed class HostileNode : IAsyncDisposable
         using (var output = new CodedOutputStream(bytes, leaveOpen: true))
         {
             // Of a oneof the first, as the last that is sent would count.
-            foreach (var field in type.Fields.InFieldNumberOrder().Where(field => field.RealContainingOneof is not { } oneof || oneof.Fields[0] == field))
+            foreach (var field in type.Fields.InFieldNumberOrder()
+                .Where(field => field.RealContainingOneof is not { } oneof || oneof.Fields[0] == field))
             {
                 for (var times = field.IsRepeated ? 2 : 1; times > 0 && depth < deepest; times--) Encode(field, output, depth);
             }
@@ -133,7 +143,9 @@ internal sealed class HostileNode : IAsyncDisposable
                 break;
             case FieldType.Bytes:
                 output.WriteTag(field.FieldNumber, WireFormat.WireType.LengthDelimited);
-                output.WriteBytes(field.Name == "genesis" && hostility != Hostility.Wild ? ByteString.CopyFrom(TestChain.GenesisWith(TestChain.Parameters).ToJson()) : ByteString.CopyFromUtf8(Text));
+                output.WriteBytes(field.Name == "genesis" && hostility != Hostility.Wild
+                    ? ByteString.CopyFrom(TestChain.GenesisWith(TestChain.Parameters).ToJson())
+                    : ByteString.CopyFromUtf8(Text));
                 break;
             case FieldType.Message:
                 output.WriteTag(field.FieldNumber, WireFormat.WireType.LengthDelimited);

@@ -22,7 +22,11 @@ public sealed class HostileNodeTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     /// <summary>Those that ask no node.</summary>
-    private static readonly string[] Local = ["key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash", "completion zsh"];
+    private static readonly string[] Local =
+    [
+        "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
+        "completion zsh",
+    ];
 
     /// <summary>Every other command, with what it needs.</summary>
     private static readonly Dictionary<string, string[]> Arguments = new()
@@ -72,8 +76,10 @@ public sealed class HostileNodeTests : IDisposable
     /// <summary>What they show of a node's texts as they are, where nothing else about its answer is wrong.</summary>
     private static readonly string[] Showing =
     [
-        "followers", "status", "events", "validators list", "cluster show", "cluster status", "cluster leader", "cluster down", "cluster down-unreachable", "nodes list",
-        "supervision watch", "log tail", "actor hierarchy", "cluster-sharding region-stats", "workers list", "workers show", "workers restart", "workers crash", "workers scale",
+        "followers", "status", "events", "validators list", "cluster show", "cluster status", "cluster leader", "cluster down",
+        "cluster down-unreachable", "nodes list",
+        "supervision watch", "log tail", "actor hierarchy", "cluster-sharding region-stats", "workers list", "workers show",
+        "workers restart", "workers crash", "workers scale",
         "workers tasks", "workers resolve", "id show", "pool senders",
     ];
 
@@ -96,7 +102,10 @@ public sealed class HostileNodeTests : IDisposable
 
         await Task.WhenAll(Commands().Except(Local).Select(async command =>
         {
-            string[] line = [.. command.Split(' '), .. Arguments[command], "--key", "me", "--node", node.Address, .. json ? (string[])["--json"] : []];
+            string[] line =
+            [
+                .. command.Split(' '), .. Arguments[command], "--key", "me", "--node", node.Address, .. json ? (string[])["--json"] : [],
+            ];
             var ends = hostility == Hostility.Refusing || (hostility == Hostility.Plausible && Showing.Contains(command));
             var (exitCode, output, error) = await RunAsync(keys, line, ends ? Patience : Limit);
             AssertHarmless(command, output);
@@ -104,7 +113,8 @@ public sealed class HostileNodeTests : IDisposable
             if (json) Assert.All(output.Split('\n', StringSplitOptions.RemoveEmptyEntries), printed => JsonDocument.Parse(printed));
             if (hostility == Hostility.Refusing)
                 Assert.True(exitCode == ExitCodes.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
-            if (hostility == Hostility.Plausible && Showing.Contains(command)) Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
+            if (hostility == Hostility.Plausible && Showing.Contains(command))
+                Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
         }));
     }
 
@@ -117,7 +127,8 @@ public sealed class HostileNodeTests : IDisposable
         keys.Create("me").Dispose();
         await using var node = await HostileNode.StartAsync(Hostility.Endless);
 
-        var (exitCode, output, error) = await RunAsync(keys, [.. command.Split(' '), "--key", "me", "--node", node.Address, "--json"], Patience);
+        var (exitCode, output, error) =
+            await RunAsync(keys, [.. command.Split(' '), "--key", "me", "--node", node.Address, "--json"], Patience);
 
         Assert.True(exitCode == ExitCodes.Success, error);
         Assert.InRange(JsonDocument.Parse(output).RootElement.GetProperty(list).GetArrayLength(), most, most + 1);
@@ -150,8 +161,11 @@ public sealed class HostileNodeTests : IDisposable
     {
         foreach (var line in printed.Split('\n'))
         {
-            Assert.True(!ForbiddenCharacters.In(line).Any(), $"{command} prints {string.Join(", ", ForbiddenCharacters.In(line))} in: {line}");
-            Assert.False(line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal), $"{command} lets the node begin a line: {printed}");
+            Assert.True(
+                !ForbiddenCharacters.In(line).Any(), $"{command} prints {string.Join(", ", ForbiddenCharacters.In(line))} in: {line}");
+            Assert.False(
+                line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal),
+                $"{command} lets the node begin a line: {printed}");
         }
     }
 

@@ -39,7 +39,8 @@ public sealed class ClusterOperatorTests
 
     private sealed class TestChainStatus : ScriptedChain
     {
-        public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) => Task.FromResult(new GetStatusResponse { ChainId = TestChain.ChainId });
+        public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
+            Task.FromResult(new GetStatusResponse { ChainId = TestChain.ChainId });
     }
 
     private sealed class RecordingCluster : Cluster.ClusterBase

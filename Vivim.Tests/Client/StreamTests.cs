@@ -20,7 +20,8 @@ public sealed class StreamTests
     {
         public List<string> AskedFrom { get; } = [];
 
-        public override async Task SubscribeEvents(V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
+        public override async Task SubscribeEvents(
+            V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
         {
             AskedFrom.Add(request.From);
             var from = EventCursor.Parse(request.From);
@@ -55,7 +56,8 @@ public sealed class StreamTests
     {
         public List<string> AskedFrom { get; } = [];
 
-        public override async Task SubscribeEvents(V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
+        public override async Task SubscribeEvents(
+            V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
         {
             AskedFrom.Add(request.From);
             if (AskedFrom.Count == 1)
@@ -84,7 +86,8 @@ public sealed class StreamTests
     /// <summary>Marks progress for ever, or says nothing at all.</summary>
     private sealed class EndlessChain(VirtualTime time, bool isSilent) : ScriptedChain
     {
-        public override async Task SubscribeEvents(V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
+        public override async Task SubscribeEvents(
+            V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
         {
             for (var height = 1; !context.CancellationToken.IsCancellationRequested; height++)
             {
@@ -105,7 +108,8 @@ public sealed class StreamTests
         time.Advance(DateTimeOffset.UtcNow - time.GetUtcNow());
         await using var node = await FakeNode.StartAsync(new EndlessChain(time, isSilent), new NoCluster(), time);
 
-        var failure = await Assert.ThrowsAsync<VivimException>(() => node.Client.EventsAsync(types: ["FOLLOWED"]).ToListAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        var failure = await Assert.ThrowsAsync<VivimException>(() =>
+            node.Client.EventsAsync(types: ["FOLLOWED"]).ToListAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
 
         Assert.Equal("STREAM_STALLED", failure.Reason);
     }
@@ -119,7 +123,8 @@ public sealed class StreamTests
 
         public List<string> AskedFrom { get; } = [];
 
-        public override async Task SubscribeEvents(V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
+        public override async Task SubscribeEvents(
+            V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
         {
             AskedFrom.Add(request.From);
             if (AskedFrom.Count == 1)
@@ -180,7 +185,8 @@ public sealed class StreamTests
 
     private sealed class RefusingChain : ScriptedChain
     {
-        public override Task SubscribeEvents(V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
+        public override Task SubscribeEvents(
+            V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
         {
             var status = new Google.Rpc.Status
             {
@@ -197,7 +203,8 @@ public sealed class StreamTests
     {
         await using var node = await FakeNode.StartAsync(new RefusingChain());
 
-        var refusal = await Assert.ThrowsAsync<VivimException>(async () => await node.Client.EventsAsync(new EventCursor(9, 0)).GetAsyncEnumerator().MoveNextAsync());
+        var refusal = await Assert.ThrowsAsync<VivimException>(async () =>
+            await node.Client.EventsAsync(new EventCursor(9, 0)).GetAsyncEnumerator().MoveNextAsync());
 
         Assert.Equal(("CURSOR_IN_FUTURE", "the cursor 9:0 is in the future; the chain is at 3"), (refusal.Reason, refusal.Message));
         Assert.False(refusal.OutcomeUnknown);
@@ -208,7 +215,8 @@ public sealed class StreamTests
     {
         using var client = VivimClient.Connect(new Uri("http://127.0.0.1:1"));
 
-        var failure = await Assert.ThrowsAsync<VivimException>(async () => await client.EventsAsync(watch: true).GetAsyncEnumerator().MoveNextAsync());
+        var failure = await Assert.ThrowsAsync<VivimException>(async () =>
+            await client.EventsAsync(watch: true).GetAsyncEnumerator().MoveNextAsync());
 
         Assert.Equal(VivimException.Unreachable, failure.Reason);
     }
@@ -216,10 +224,12 @@ public sealed class StreamTests
     /// <summary>Blocks 1 to 3, the connection breaking after each; with a hole when told so.</summary>
     private sealed class BlockChain(bool withHole) : ScriptedChain
     {
-        public override async Task StreamBlocks(V1.StreamBlocksRequest request, IServerStreamWriter<V1.GetBlockResponse> responseStream, ServerCallContext context)
+        public override async Task StreamBlocks(
+            V1.StreamBlocksRequest request, IServerStreamWriter<V1.GetBlockResponse> responseStream, ServerCallContext context)
         {
             if (request.FromHeight > 3) return;
-            await responseStream.WriteAsync(new V1.GetBlockResponse { Height = withHole && request.FromHeight == 2 ? 3 : request.FromHeight });
+            await responseStream.WriteAsync(
+                new V1.GetBlockResponse { Height = withHole && request.FromHeight == 2 ? 3 : request.FromHeight });
             throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, "stopping"));
         }
     }

@@ -17,7 +17,10 @@ public sealed class SubmitTests
     {
         public List<ByteString> Received { get; } = [];
 
-        public override async Task SubmitMany(IAsyncStreamReader<V1.SubmitRequest> requestStream, IServerStreamWriter<V1.SubmitManyResponse> responseStream, ServerCallContext context)
+        public override async Task SubmitMany(
+            IAsyncStreamReader<V1.SubmitRequest> requestStream,
+            IServerStreamWriter<V1.SubmitManyResponse> responseStream,
+            ServerCallContext context)
         {
             var breaks = Received.Count < 12;
             while (await requestStream.MoveNext(context.CancellationToken))
@@ -29,7 +32,8 @@ public sealed class SubmitTests
                     return;
                 }
 
-                await responseStream.WriteAsync(new V1.SubmitManyResponse { Accepted = new V1.SubmitResponse { State = V1.TransactionState.Pending } });
+                await responseStream.WriteAsync(
+                    new V1.SubmitManyResponse { Accepted = new V1.SubmitResponse { State = V1.TransactionState.Pending } });
             }
         }
     }
@@ -57,7 +61,8 @@ public sealed class SubmitTests
             answered.Add(submission.Transaction);
         }
 
-        Assert.Equal(Enumerable.Range(0, 20).Select(n => (ulong)n), answered.Select(t => V1.TransactionBody.Parser.ParseFrom(t.Body.Span).Nonce));
+        Assert.Equal(
+            Enumerable.Range(0, 20).Select(n => (ulong)n), answered.Select(t => V1.TransactionBody.Parser.ParseFrom(t.Body.Span).Nonce));
         Assert.Equal(20, chain.Received.Distinct().Count());
         Assert.True(chain.Received.Count > 20, "some were to be sent again");
     }

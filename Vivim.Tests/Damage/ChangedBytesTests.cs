@@ -122,16 +122,19 @@ public sealed class ChangedBytesTests(FilledDataFolder folder, ITestOutputHelper
 
         using var http = new HttpClient();
         var metrics = new Uri(node.Http, "metrics");
-        await Eventually.Async(async () => (await http.GetStringAsync(metrics)).Contains("vivim_data_damaged_files{} 1", StringComparison.Ordinal));
+        await Eventually.Async(async () =>
+            (await http.GetStringAsync(metrics)).Contains("vivim_data_damaged_files{} 1", StringComparison.Ordinal));
         Assert.True(await node.IsReadyAsync());
-        await Eventually.Async(() => Task.FromResult(node.Output.Any(line => line.Contains("chain.db is damaged", StringComparison.Ordinal))));
+        await Eventually.Async(() =>
+            Task.FromResult(node.Output.Any(line => line.Contains("chain.db is damaged", StringComparison.Ordinal))));
     }
 
     private static int Setting(string name, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var set) ? set : otherwise;
 
     private static bool Names(string sentence, string file) =>
-        sentence.Contains(file.StartsWith("snapshots", StringComparison.Ordinal) ? "snapshots" : Path.GetFileName(file), StringComparison.Ordinal);
+        sentence.Contains(
+            file.StartsWith("snapshots", StringComparison.Ordinal) ? "snapshots" : Path.GetFileName(file), StringComparison.Ordinal);
 
     private static void Change(string file, long offset, byte change)
     {

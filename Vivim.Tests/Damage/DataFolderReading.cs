@@ -95,7 +95,8 @@ internal sealed class DataFolderReading : IDisposable
         }
 
         // Scans pass over blocks by their summaries.
-        var filters = actors.Take(5).Select(actor => new EventFilter([actor], [])).Append(new EventFilter([], [LedgerEventType.Unfollowed]));
+        var filters = actors.Take(5).Select(actor => new EventFilter([actor], []))
+            .Append(new EventFilter([], [LedgerEventType.Unfollowed]));
         foreach (var filter in filters)
         {
             for (var scan = new EventScan(chain, filter, default); scan.Next.Height <= newest;)

@@ -67,7 +67,8 @@ public sealed class DatabaseDamageTests : IDisposable
     }
 
     [Theory]
-    [InlineData("CREATE TRIGGER evil AFTER INSERT ON t BEGIN DELETE FROM t; END", "it has the trigger evil, which this program has not made")]
+    [InlineData(
+        "CREATE TRIGGER evil AFTER INSERT ON t BEGIN DELETE FROM t; END", "it has the trigger evil, which this program has not made")]
     [InlineData("CREATE VIEW v AS SELECT * FROM t", "it has the view v, which this program has not made")]
     [InlineData("CREATE INDEX i ON t (data)", "it has the index i, which this program has not made")]
     [InlineData("ALTER TABLE t ADD COLUMN more", "its table t is another than this program makes")]
@@ -89,7 +90,10 @@ public sealed class DatabaseDamageTests : IDisposable
             Run(old, Table);
         }
 
-        Assert.Contains("earlier version", Assert.Throws<InvalidDataException>(() => SqliteDatabase.OpenWriter(File, Table)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "earlier version",
+            Assert.Throws<InvalidDataException>(() => SqliteDatabase.OpenWriter(File, Table)).Message,
+            StringComparison.Ordinal);
     }
 
     /// <summary>As a trigger, or another program that keeps the checksums, could write them.</summary>
@@ -103,7 +107,9 @@ public sealed class DatabaseDamageTests : IDisposable
         using (var database = SqliteDatabase.OpenWriter(File))
         {
             // One bit of the last byte of what is there, in the block that has most of it.
-            Run(database, $"CREATE TEMP TABLE changed AS SELECT height, {column} AS old FROM blocks WHERE height < {last} ORDER BY length({column}) DESC LIMIT 1");
+            Run(
+                database,
+                $"CREATE TEMP TABLE changed AS SELECT height, {column} AS old FROM blocks WHERE height < {last} ORDER BY length({column}) DESC LIMIT 1");
             var old = (byte[])Run(database, "SELECT old FROM changed")!;
             old[^3] ^= 1;
             using var update = database.CreateCommand();
@@ -133,7 +139,9 @@ public sealed class DatabaseDamageTests : IDisposable
             for (var height = 1UL; height <= last; height++)
             {
                 var record = reader.Read(height)!;
-                var wrong = part == "events" ? record with { Events = Changed(record.Events) } : record with { Receipts = Changed(record.Receipts) };
+                var wrong = part == "events"
+                    ? record with { Events = Changed(record.Events) }
+                    : record with { Receipts = Changed(record.Receipts) };
                 verifier.Add(record.Receipts.Length > 0 && record.Events.Length > 0 ? wrong : record);
             }
         });

@@ -105,7 +105,11 @@ public sealed class ChainJudgeTests
         var never = Bob.Follow(Alice.Did, 0);
         var id = never.IdOn(TestChain.ChainId);
 
-        var verdict = ChainJudge.Judge(chain.Genesis, [.. all.Append(never).Select(t => t.IdOn(TestChain.ChainId))], new Dictionary<Hash256, string> { [id] = "POOL_FULL" }, [Of("node1")]);
+        var verdict = ChainJudge.Judge(
+            chain.Genesis,
+            [.. all.Append(never).Select(t => t.IdOn(TestChain.ChainId))],
+            new Dictionary<Hash256, string> { [id] = "POOL_FULL" },
+            [Of("node1")]);
 
         Assert.Equal((0, 1), (verdict.Lost, verdict.Dropped));
         Assert.Contains("POOL_FULL", Assert.Single(verdict.Findings), StringComparison.Ordinal);
@@ -141,8 +145,13 @@ public sealed class ChainJudgeTests
 
     private NodeChain With(string node, CertifiedBlock block) => Of(node) with { Blocks = [.. Of(node).Blocks, block] };
 
-    private NodeChain Of(string node, int blocks = int.MaxValue) => Of(node, chain) with { Blocks = [.. Of(node, chain).Blocks.Take(blocks)] };
+    private NodeChain Of(string node, int blocks = int.MaxValue) =>
+        Of(node, chain) with { Blocks = [.. Of(node, chain).Blocks.Take(blocks)] };
 
     private static NodeChain Of(string node, TestChain chain) =>
-        new(node, [.. chain.Stored().Select(s => new CertifiedBlock(s.Block, s.Certificate))], chain.Ledger.Tip.Height, chain.Ledger.Tip.StateRoot.ToString());
+        new(
+            node,
+            [.. chain.Stored().Select(s => new CertifiedBlock(s.Block, s.Certificate))],
+            chain.Ledger.Tip.Height,
+            chain.Ledger.Tip.StateRoot.ToString());
 }

@@ -19,7 +19,8 @@ public sealed class ClusterFaultTests(ITestOutputHelper output)
     {
         using var limit = new CancellationTokenSource(Limit);
 
-        var report = await new FaultRunner(new Load(People: 50, PerSecond: 30), output.WriteLine, keep: null).RunAsync(FaultTable.All.Single(fault => fault.Number == number), limit.Token);
+        var report = await new FaultRunner(new Load(People: 50, PerSecond: 30), output.WriteLine, keep: null).RunAsync(
+            FaultTable.All.Single(fault => fault.Number == number), limit.Token);
 
         Assert.False(report.Failed, $"{report.Name}: {string.Join("; ", report.Notes)}");
         Assert.Equal((0, 0, 0), (report.Lost, report.Duplicated, report.Conflicting));

@@ -42,8 +42,12 @@ public sealed class SmallNodes : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        Fast = await NodeProcess.StartAsync(fastFiles, $"ledger.keep-blocks = 5\n genesis {{ block-interval = 250ms, empty-block-interval = 250ms, quota-actions = {Quota}, max-registrations = {Registrations} }}");
-        Stalled = await NodeProcess.StartAsync(stalledFiles, $"pool.max-transactions = {Places}\n consensus.stall-limit = 3600s\n genesis {{ block-interval = 600s, empty-block-interval = 600s, quota-actions = {Quota} }}");
+        Fast = await NodeProcess.StartAsync(
+            fastFiles,
+            $"ledger.keep-blocks = 5\n genesis {{ block-interval = 250ms, empty-block-interval = 250ms, quota-actions = {Quota}, max-registrations = {Registrations} }}");
+        Stalled = await NodeProcess.StartAsync(
+            stalledFiles,
+            $"pool.max-transactions = {Places}\n consensus.stall-limit = 3600s\n genesis {{ block-interval = 600s, empty-block-interval = 600s, quota-actions = {Quota} }}");
         FastChain = (await Fast.Client.GetStatusAsync()).ChainId;
         StalledChain = (await Stalled.Client.GetStatusAsync()).ChainId;
         Alice = await TestPerson.RegisteredAsync(Fast);
@@ -88,7 +92,12 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
 
     [Fact]
     public Task A_body_above_4096_bytes() =>
-        RefusesAsync(StatusCode.InvalidArgument, "TOO_LARGE", new V1.SignedTransaction { Body = ByteString.CopyFrom(new byte[4_097]), Signer = ByteString.CopyFrom(new byte[32]), Signature = ByteString.CopyFrom(new byte[64]) });
+        RefusesAsync(StatusCode.InvalidArgument, "TOO_LARGE", new V1.SignedTransaction
+        {
+            Body = ByteString.CopyFrom(new byte[4_097]),
+            Signer = ByteString.CopyFrom(new byte[32]),
+            Signature = ByteString.CopyFrom(new byte[64]),
+        });
 
     [Fact]
     public async Task A_transaction_that_is_none()
@@ -97,11 +106,21 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
 
         await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", (V1.SignedTransaction?)null);
         await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction());
-        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Signer = ByteString.CopyFrom(new byte[31]) });
-        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Signature = ByteString.CopyFrom(new byte[65]) });
+        await RefusesAsync(
+            StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Signer = ByteString.CopyFrom(new byte[31]) });
+        await RefusesAsync(
+            StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Signature = ByteString.CopyFrom(new byte[65]) });
         await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Body = ByteString.CopyFrom(0xff) });
-        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.TransactionBody { ChainId = nodes.FastChain, Sender = "did:vivim:bäöü", Follow = new V1.Follow { Followee = "did:key:zäöü" } });
-        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.SignedTransaction(good) { Body = ByteString.CopyFrom([.. good.Body, .. "\x28\0"u8]) });
+        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", new V1.TransactionBody
+        {
+            ChainId = nodes.FastChain,
+            Sender = "did:vivim:bäöü",
+            Follow = new V1.Follow { Followee = "did:key:zäöü" },
+        });
+        await RefusesAsync(
+            StatusCode.InvalidArgument,
+            "MALFORMED",
+            new V1.SignedTransaction(good) { Body = ByteString.CopyFrom([.. good.Body, .. "\x28\0"u8]) });
     }
 
     [Fact]
@@ -109,7 +128,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     {
         var random = new Random(1);
         var good = Alice.Sign(Alice.Following(Alice.Did, Free)).ToMessage();
-        var wrong = Enumerable.Range(0, 300).Select(_ => Noise(random)).Concat(Enumerable.Range(0, 600).Select(_ => Mutation(random, good))).ToList();
+        var wrong = Enumerable.Range(0, 300).Select(_ => Noise(random)).Concat(Enumerable.Range(0, 600).Select(_ => Mutation(random, good)))
+            .ToList();
         using var call = Chain.SubmitMany();
         var sending = Task.Run(async () =>
         {
@@ -151,8 +171,19 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         // The neutral element: R = A = 1 and S = 0 satisfy the equation for any message, where the key is not looked at.
         byte[] neutral = [1, .. new byte[31]];
         var did = Did.OfKey(new PublicKey(neutral)).ToString();
-        var body = new V1.TransactionBody { ChainId = nodes.FastChain, Sender = did, ExpiryHeight = 1_000, RegisterIdentity = new V1.RegisterIdentity { SigningKey = did, RotationKeys = { did } } };
-        return RefusesAsync(StatusCode.InvalidArgument, "BAD_SIGNATURE", new V1.SignedTransaction { Body = body.ToByteString(), Signer = ByteString.CopyFrom(neutral), Signature = ByteString.CopyFrom([.. neutral, .. new byte[32]]) });
+        var body = new V1.TransactionBody
+        {
+            ChainId = nodes.FastChain,
+            Sender = did,
+            ExpiryHeight = 1_000,
+            RegisterIdentity = new V1.RegisterIdentity { SigningKey = did, RotationKeys = { did } },
+        };
+        return RefusesAsync(StatusCode.InvalidArgument, "BAD_SIGNATURE", new V1.SignedTransaction
+        {
+            Body = body.ToByteString(),
+            Signer = ByteString.CopyFrom(neutral),
+            Signature = ByteString.CopyFrom([.. neutral, .. new byte[32]]),
+        });
     }
 
     [Fact]
@@ -192,7 +223,12 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         byte[] unknown = [.. none.ToByteArray(), 0xfa, 0x7f, 0];
 
         await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", none);
-        await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", new V1.SignedTransaction { Body = ByteString.CopyFrom(unknown), Signer = ByteString.CopyFrom(Alice.Key.PublicKey.Bytes), Signature = ByteString.CopyFrom(Alice.Key.Sign(SigningDomain.Transaction.Frame(nodes.FastChain, unknown)).Bytes) });
+        await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", new V1.SignedTransaction
+        {
+            Body = ByteString.CopyFrom(unknown),
+            Signer = ByteString.CopyFrom(Alice.Key.PublicKey.Bytes),
+            Signature = ByteString.CopyFrom(Alice.Key.Sign(SigningDomain.Transaction.Frame(nodes.FastChain, unknown)).Bytes),
+        });
     }
 
     [Fact]
@@ -204,7 +240,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
 
         await RefusesAsync(StatusCode.FailedPrecondition, "SENDER_UNKNOWN", stranger.Sign(stranger.Following(Alice.Did, 0)).ToMessage());
         await RefusesAsync(StatusCode.FailedPrecondition, "SENDER_UNKNOWN", stranger.Sign(asKey).ToMessage());
-        await RefusesAsync(StatusCode.PermissionDenied, "SIGNER_NOT_AUTHORIZED", stranger.Sign(Alice.Following(stranger.Did, Free)).ToMessage());
+        await RefusesAsync(
+            StatusCode.PermissionDenied, "SIGNER_NOT_AUTHORIZED", stranger.Sign(Alice.Following(stranger.Did, Free)).ToMessage());
     }
 
     [Fact]
@@ -213,7 +250,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         var nonce = (await nodes.Fast.Client.GetAccountAsync(Alice.Did)).Nonce;
 
         // A window may end in between, but not twice.
-        var refusal = await FirstRefusalAsync(SmallNodes.Quota * 2, i => Alice.Sign(i % 2 == 0 ? Alice.Following(Alice.Did, nonce + i) : Alice.Unfollowing(Alice.Did, nonce + i)));
+        var refusal = await FirstRefusalAsync(SmallNodes.Quota * 2, i =>
+            Alice.Sign(i % 2 == 0 ? Alice.Following(Alice.Did, nonce + i) : Alice.Unfollowing(Alice.Did, nonce + i)));
 
         Assert.Equal((StatusCode.ResourceExhausted, "QUOTA_EXCEEDED"), (refusal.Code, refusal.Reason));
         Assert.Equal(0U, (await nodes.Fast.Client.GetAccountAsync(Alice.Did)).QuotaLeft);
@@ -250,7 +288,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     {
         var chain = new V1.Chain.ChainClient(nodes.Stalled.Channel);
         using var dora = new TestPerson(nodes.StalledChain);
-        for (var nonce = 0UL; nonce < SmallNodes.Quota; nonce++) Assert.Equal(V1.TransactionState.Pending, (await SubmitAsync(dora.Sign(dora.Registration(nonce)))).State);
+        for (var nonce = 0UL; nonce < SmallNodes.Quota; nonce++)
+            Assert.Equal(V1.TransactionState.Pending, (await SubmitAsync(dora.Sign(dora.Registration(nonce)))).State);
         var conflict = dora.Registration();
         conflict.ExpiryHeight++;
 
@@ -267,7 +306,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         });
         Assert.Equal(V1.TransactionState.Pending, (await SubmitAsync(dora.Sign(dora.Registration()))).State);
 
-        Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope envelope) => chain.SubmitAsync(new V1.SubmitRequest { Transaction = envelope.ToMessage() }).ResponseAsync;
+        Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope envelope) =>
+            chain.SubmitAsync(new V1.SubmitRequest { Transaction = envelope.ToMessage() }).ResponseAsync;
     }
 
     [Fact]
@@ -296,12 +336,14 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     [InlineData(" 1:0")]
     [InlineData("18446744073709551616:0")]
     [InlineData("1:4294967296")]
-    public Task A_cursor_that_is_none(string from) => RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { From = from });
+    public Task A_cursor_that_is_none(string from) =>
+        RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { From = from });
 
     [Theory]
     [InlineData("1000000:0")]
     [InlineData("18446744073709551615:4294967295")]
-    public Task A_cursor_in_the_future(string from) => RefusesAsync(StatusCode.OutOfRange, "CURSOR_IN_FUTURE", new V1.SubscribeEventsRequest { From = from });
+    public Task A_cursor_in_the_future(string from) =>
+        RefusesAsync(StatusCode.OutOfRange, "CURSOR_IN_FUTURE", new V1.SubscribeEventsRequest { From = from });
 
     [Fact]
     public async Task A_cursor_beyond_its_blocks_last_event()
@@ -317,7 +359,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
 
         await RefusesAsync(StatusCode.OutOfRange, "CURSOR_TOO_OLD", new V1.SubscribeEventsRequest { From = "1:0" });
         await RefusesAsync(StatusCode.OutOfRange, "CURSOR_TOO_OLD", new V1.SubscribeEventsRequest());
-        await SeenRefusal.IsAsync(StatusCode.OutOfRange, "BLOCK_PRUNED", async () => await Chain.GetBlockAsync(new V1.GetBlockRequest { Height = 1 }));
+        await SeenRefusal.IsAsync(
+            StatusCode.OutOfRange, "BLOCK_PRUNED", async () => await Chain.GetBlockAsync(new V1.GetBlockRequest { Height = 1 }));
         await SeenRefusal.IsAsync(StatusCode.OutOfRange, "BLOCK_PRUNED", async () =>
         {
             using var call = Chain.StreamBlocks(new V1.StreamBlocksRequest());
@@ -325,7 +368,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         });
 
         using var error = new StringWriter();
-        var exitCode = await new VivimCommand(new KeyStore("no-keys"), TextWriter.Null, error).RunAsync(["chain", "verify", "--json", "--node", nodes.Fast.Grpc.OriginalString]);
+        var exitCode = await new VivimCommand(new KeyStore("no-keys"), TextWriter.Null, error).RunAsync(
+            ["chain", "verify", "--json", "--node", nodes.Fast.Grpc.OriginalString]);
         var told = JsonDocument.Parse(error.ToString()).RootElement.GetProperty("error");
         Assert.Equal((ExitCodes.Failure, "BLOCK_PRUNED"), (exitCode, told.GetProperty("reason").GetString()));
         Assert.Contains("name a node that has them with --node", told.GetProperty("message").GetString(), StringComparison.Ordinal);
@@ -334,7 +378,10 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     [Fact]
     public async Task Heights_that_are_not_there_yet()
     {
-        await SeenRefusal.IsAsync(StatusCode.NotFound, "HEIGHT_IN_FUTURE", async () => await Chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue }));
+        await SeenRefusal.IsAsync(
+            StatusCode.NotFound,
+            "HEIGHT_IN_FUTURE",
+            async () => await Chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue }));
         await SeenRefusal.IsAsync(StatusCode.OutOfRange, "HEIGHT_IN_FUTURE", async () =>
         {
             using var call = Chain.StreamBlocks(new V1.StreamBlocksRequest { FromHeight = ulong.MaxValue });
@@ -348,7 +395,10 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         await RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { Types_ = { "followed" } });
         await RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { Types_ = { "" } });
         await RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { Authors = { "alice" } });
-        await RefusesAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", new V1.SubscribeEventsRequest { Authors = { Enumerable.Repeat(Alice.Did.ToString(), 1_025) } });
+        await RefusesAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            new V1.SubscribeEventsRequest { Authors = { Enumerable.Repeat(Alice.Did.ToString(), 1_025) } });
     }
 
     [Theory]
@@ -362,26 +412,44 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     [InlineData("did:vivim:BAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
     public async Task A_did_that_is_none(string did)
     {
-        await SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Identity.GetIdentityAsync(new V1.GetIdentityRequest { Did = did }));
-        await SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Identity.GetAccountAsync(new V1.GetAccountRequest { Did = did }));
-        await SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = Alice.Did.ToString(), Followee = did }));
-        await SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Graph.ListFollowersAsync(new V1.ListFollowersRequest { Did = did }));
+        await SeenRefusal.IsAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            async () => await Identity.GetIdentityAsync(new V1.GetIdentityRequest { Did = did }));
+        await SeenRefusal.IsAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            async () => await Identity.GetAccountAsync(new V1.GetAccountRequest { Did = did }));
+        await SeenRefusal.IsAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            async () => await Graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = Alice.Did.ToString(), Followee = did }));
+        await SeenRefusal.IsAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            async () => await Graph.ListFollowersAsync(new V1.ListFollowersRequest { Did = did }));
     }
 
     [Fact]
     public Task A_did_key_where_only_the_registered_have_edges() =>
-        SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = Alice.KeyDid.ToString(), Followee = Alice.Did.ToString() }));
+        SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () =>
+            await Graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = Alice.KeyDid.ToString(), Followee = Alice.Did.ToString() }));
 
     [Theory]
     [InlineData("")]
     [InlineData("abc")]
     [InlineData("zzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzz")]
     public Task A_transaction_id_that_is_none(string id) =>
-        SeenRefusal.IsAsync(StatusCode.InvalidArgument, "INVALID_ARGUMENT", async () => await Chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = id }));
+        SeenRefusal.IsAsync(
+            StatusCode.InvalidArgument,
+            "INVALID_ARGUMENT",
+            async () => await Chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = id }));
 
     [Fact]
     public async Task A_transaction_that_nobody_sent_is_unknown() =>
-        Assert.Equal(V1.TransactionState.Unknown, (await Chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = new string('0', 64) })).State);
+        Assert.Equal(
+            V1.TransactionState.Unknown,
+            (await Chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = new string('0', 64) })).State);
 
     [Fact]
     public async Task Pages_that_are_too_large_and_tokens_that_are_none()
@@ -409,7 +477,10 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
 
         using var refused = await http.GetAsync(new Uri("v1/identities/alice", UriKind.Relative));
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
-        Assert.Contains("\"reason\":\"INVALID_ARGUMENT\"", (await refused.Content.ReadAsStringAsync()).Replace(" ", "", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Contains(
+            "\"reason\":\"INVALID_ARGUMENT\"",
+            (await refused.Content.ReadAsStringAsync()).Replace(" ", "", StringComparison.Ordinal),
+            StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync(new Uri("v1/blocks/1000000", UriKind.Relative))).StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync(new Uri("v1/nothing", UriKind.Relative))).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await http.PostAsync(new Uri("v1/transactions", UriKind.Relative), noJson)).StatusCode);
@@ -422,14 +493,20 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         random.NextBytes(body);
         random.NextBytes(signer);
         random.NextBytes(signature);
-        return new V1.SignedTransaction { Body = ByteString.CopyFrom(body), Signer = ByteString.CopyFrom(signer), Signature = ByteString.CopyFrom(signature) };
+        return new V1.SignedTransaction
+        {
+            Body = ByteString.CopyFrom(body),
+            Signer = ByteString.CopyFrom(signer),
+            Signature = ByteString.CopyFrom(signature),
+        };
     }
 
     /// <summary>One bit of a good transaction changed, or its body cut, or doubled.</summary>
     private static V1.SignedTransaction Mutation(Random random, V1.SignedTransaction good)
     {
         var part = random.Next(5);
-        if (part == 3) return new V1.SignedTransaction(good) { Body = ByteString.CopyFrom(good.Body.Span[..random.Next(good.Body.Length)]) };
+        if (part == 3)
+            return new V1.SignedTransaction(good) { Body = ByteString.CopyFrom(good.Body.Span[..random.Next(good.Body.Length)]) };
         if (part == 4) return new V1.SignedTransaction(good) { Body = ByteString.CopyFrom([.. good.Body, .. good.Body]) };
         var bytes = (part == 0 ? good.Signature : part == 1 ? good.Signer : good.Body).ToByteArray();
         bytes[random.Next(bytes.Length)] ^= (byte)(1 << random.Next(8));
@@ -443,7 +520,8 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
     }
 
     /// <summary>Submits, each after the receipt of the one before, until one is refused.</summary>
-    private async Task<SeenRefusal> FirstRefusalAsync(int atMost, Func<ulong, TransactionEnvelope> make) => await SeenRefusal.OfAsync(async () =>
+    private async Task<SeenRefusal> FirstRefusalAsync(
+        int atMost, Func<ulong, TransactionEnvelope> make) => await SeenRefusal.OfAsync(async () =>
     {
         for (var i = 0UL; i <= (ulong)atMost; i++)
         {
@@ -453,12 +531,14 @@ public sealed class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>,
         }
     });
 
-    private Task RefusesAsync(StatusCode code, string reason, V1.TransactionBody byAlice) => RefusesAsync(code, reason, Alice.Sign(byAlice).ToMessage());
+    private Task RefusesAsync(StatusCode code, string reason, V1.TransactionBody byAlice) =>
+        RefusesAsync(code, reason, Alice.Sign(byAlice).ToMessage());
 
     private Task RefusesAsync(StatusCode code, string reason, V1.SignedTransaction? transaction) =>
         SeenRefusal.IsAsync(code, reason, async () => await Chain.SubmitAsync(new V1.SubmitRequest { Transaction = transaction }));
 
-    private Task RefusesAsync(StatusCode code, string reason, V1.SubscribeEventsRequest request) => SeenRefusal.IsAsync(code, reason, async () =>
+    private Task RefusesAsync(
+        StatusCode code, string reason, V1.SubscribeEventsRequest request) => SeenRefusal.IsAsync(code, reason, async () =>
     {
         using var call = Chain.SubscribeEvents(request);
         await call.ResponseStream.MoveNext(CancellationToken.None);

@@ -18,19 +18,33 @@ internal sealed class Browser : IAsyncDisposable
     private Browser(string program)
     {
         // Without its sandbox, as that wants what a container's root has not; it is shown nothing but this project's own page.
-        string[] options = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--remote-debugging-port=0", $"--user-data-dir={profile.FullName}", "about:blank"];
-        process = new Process { StartInfo = new ProcessStartInfo(program, options) { UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true } };
+        string[] options =
+        [
+            "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--remote-debugging-port=0",
+            $"--user-data-dir={profile.FullName}", "about:blank",
+        ];
+        process = new Process
+        {
+            StartInfo = new ProcessStartInfo(program, options)
+            {
+                UseShellExecute = false,
+                RedirectStandardError = true,
+                RedirectStandardOutput = true,
+            },
+        };
         process.OutputDataReceived += static (_, _) => { };
         process.ErrorDataReceived += (_, line) =>
         {
             const string announced = "DevTools listening on ";
-            if (line.Data is { } text && text.StartsWith(announced, StringComparison.Ordinal)) listening.TrySetResult(new Uri(text[announced.Length..]));
+            if (line.Data is { } text && text.StartsWith(announced, StringComparison.Ordinal))
+                listening.TrySetResult(new Uri(text[announced.Length..]));
         };
     }
 
     /// <summary>The program, or null where there is none.</summary>
     public static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-        .SelectMany(folder => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
+        .SelectMany(folder => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(folder, name)))
+        .FirstOrDefault(File.Exists);
 
     public static async Task<Browser> StartAsync()
     {
@@ -53,7 +67,9 @@ internal sealed class Browser : IAsyncDisposable
         await page.CallAsync("Runtime.enable");
         await page.CallAsync("Log.enable");
         await page.CallAsync("Emulation.setDeviceMetricsOverride", new { width, height, deviceScaleFactor = 1, mobile = false });
-        await page.CallAsync("Emulation.setEmulatedMedia", new { features = new[] { new { name = "prefers-color-scheme", value = isDark ? "dark" : "light" } } });
+        await page.CallAsync(
+            "Emulation.setEmulatedMedia",
+            new { features = new[] { new { name = "prefers-color-scheme", value = isDark ? "dark" : "light" } } });
         await page.CallAsync("Page.navigate", new { url = address.AbsoluteUri });
         return page;
     }
@@ -102,7 +118,8 @@ internal sealed class BrowserPage : IAsyncDisposable
         return page;
     }
 
-    public Task<string> TextAsync(string selector) => EvaluateAsync($"document.querySelector({JsonSerializer.Serialize(selector)})?.textContent ?? ''");
+    public Task<string> TextAsync(string selector) =>
+        EvaluateAsync($"document.querySelector({JsonSerializer.Serialize(selector)})?.textContent ?? ''");
 
     /// <summary>The value of an expression, as text.</summary>
     public async Task<string> EvaluateAsync(string expression) =>
@@ -176,5 +193,6 @@ internal sealed class BrowserPage : IAsyncDisposable
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class BrowserFactAttribute : FactAttribute
 {
-    public BrowserFactAttribute() => Skip = Browser.Program is null ? "needs Chromium (apt-get install chromium), to show the status page" : null;
+    public BrowserFactAttribute() =>
+        Skip = Browser.Program is null ? "needs Chromium (apt-get install chromium), to show the status page" : null;
 }

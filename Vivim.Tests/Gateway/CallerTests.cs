@@ -41,7 +41,8 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
     public async Task Every_endpoint_that_is_not_on_the_list_refuses_a_call_without_a_token()
     {
         var (open, shut) = (new SortedSet<string>(), new SortedSet<string>());
-        foreach (var endpoint in gateway.Endpoints.Where(endpoint => endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
+        foreach (var endpoint in gateway.Endpoints.Where(endpoint =>
+            endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
             (await AsksForTokenAsync(endpoint) ? shut : open).Add(PublicMethods.NameOf(endpoint)!);
 
         Assert.Equal(new SortedSet<string>(PublicMethods.All), open);

@@ -62,7 +62,8 @@ public sealed class ChangingOperatorsTests : IAsyncLifetime
 
         var file = await nodes[5].Node.Actor("ledger").Read(ledger => ledger.Prove([StateKey.Account(registered[0].KeyDid)])!);
         Assert.InRange(file.SetChanges.Count, 2, 6);
-        Assert.NotNull(Vivim.Protocol.Proofs.ProofFile.FromBytes(file.ToBytes()).Verify(genesis).ValueOf(StateKey.Account(registered[0].KeyDid)));
+        Assert.NotNull(
+            Vivim.Protocol.Proofs.ProofFile.FromBytes(file.ToBytes()).Verify(genesis).ValueOf(StateKey.Account(registered[0].KeyDid)));
         foreach (var person in registered) await nodes[3].Commits(person.Register(expiry: 1_000));
         Assert.Empty(network.Contradictions());
     }
@@ -86,7 +87,8 @@ public sealed class ChangingOperatorsTests : IAsyncLifetime
     private async Task ReachesSetOf(int count)
     {
         var tip = await nodes[0].Tip();
-        for (var last = tip.Height + 10; tip.Validators.Count != count; tip = await nodes[0].Reaches(tip.Height + 1)) Assert.InRange(tip.Height, 0UL, last);
+        for (var last = tip.Height + 10; tip.Validators.Count != count; tip = await nodes[0].Reaches(tip.Height + 1))
+            Assert.InRange(tip.Height, 0UL, last);
     }
 
     private async Task<List<Person>> Load(CancellationToken stop)

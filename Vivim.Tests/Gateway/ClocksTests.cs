@@ -27,9 +27,12 @@ public sealed class ClocksTests
 
         var status = await right.Client.GetStatusAsync();
         Assert.InRange(status.TimeAheadMs, 3_000_000, 3_600_500);
-        await Eventually.Async(() => Task.FromResult(right.Output.Any(line => line.Contains("s ahead of this node's clock: set the clock if it is wrong", StringComparison.Ordinal))));
+        await Eventually.Async(() =>
+            Task.FromResult(right.Output.Any(line =>
+                line.Contains("s ahead of this node's clock: set the clock if it is wrong", StringComparison.Ordinal))));
         using var http = new HttpClient();
-        var figure = (await http.GetStringAsync(new Uri(right.Http, "metrics"))).Split('\n').Single(line => line.StartsWith("vivim_chain_time_ahead_seconds", StringComparison.Ordinal));
+        var figure = (await http.GetStringAsync(new Uri(right.Http, "metrics"))).Split('\n')
+            .Single(line => line.StartsWith("vivim_chain_time_ahead_seconds", StringComparison.Ordinal));
         Assert.InRange(double.Parse(figure.Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture), 3_000, 3_600.5);
         using var output = new StringWriter();
         Assert.Equal(ExitCodes.Success, await new VivimCommand(new KeyStore("no-keys"), output, TextWriter.Null)

@@ -51,10 +51,15 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
 
     /// <summary>Prepares a network for nodes on 127.0.0.1.</summary>
     internal Task<NodeExit> InitAsync(NodeFiles own, string network, string? database = null, params string[] options) =>
-        NodeProcess.RunAsync(new NodeStart(own) { Settings = $"{database ?? Database()}\ngenesis.validators = 2, cluster.seed-nodes = \"127.0.0.1:1\"", Arguments = ["init", "--network", network, .. options] });
+        NodeProcess.RunAsync(new NodeStart(own)
+        {
+            Settings = $"{database ?? Database()}\ngenesis.validators = 2, cluster.seed-nodes = \"127.0.0.1:1\"",
+            Arguments = ["init", "--network", network, .. options],
+        });
 
     /// <summary>How to start a node of the cluster.</summary>
-    internal NodeStart Node(NodeFiles own, string name, int port, string? database = null, string? network = null, string more = "") => new(own)
+    internal NodeStart Node(
+        NodeFiles own, string name, int port, string? database = null, string? network = null, string more = "") => new(own)
     {
         Settings = $$"""
             network = "{{network ?? Network}}"
@@ -85,7 +90,8 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     public async Task A_database_that_does_not_answer()
     {
         using var files = new NodeFiles();
-        await RefusesAsync(prepared.Node(files, "node9", FreePort(), prepared.Database(port: FreePort())), "vivim.database.host", "vivim.database.port");
+        await RefusesAsync(
+            prepared.Node(files, "node9", FreePort(), prepared.Database(port: FreePort())), "vivim.database.host", "vivim.database.port");
     }
 
     [PostgresFact]
@@ -94,7 +100,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         using var files = new NodeFiles();
         var password = files.PathOf("password");
         PrivateFile.Write(password, "wrong");
-        await RefusesAsync(prepared.Node(files, "node9", FreePort(), prepared.Database(passwordFile: password)), "vivim.database.user", "vivim.database.password-file");
+        await RefusesAsync(
+            prepared.Node(files, "node9", FreePort(), prepared.Database(passwordFile: password)),
+            "vivim.database.user",
+            "vivim.database.password-file");
     }
 
     [PostgresFact]
@@ -104,7 +113,8 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         await RefusesAsync(prepared.Node(files, "node9", FreePort(), network: files.PathOf("nothing")), "nothing/genesis", "`init`");
         await prepared.Server.QueryAsync("CREATE DATABASE empty", CancellationToken.None);
         // The key's row is asked for first: nothing may sign without it.
-        await RefusesAsync(prepared.Node(files, "node9", FreePort(), prepared.Database() + "\ndatabase.name = empty"), "the signer row", "/empty");
+        await RefusesAsync(
+            prepared.Node(files, "node9", FreePort(), prepared.Database() + "\ndatabase.name = empty"), "the signer row", "/empty");
     }
 
     [PostgresFact]
@@ -115,7 +125,8 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         var init = await prepared.InitAsync(files, other);
         Assert.Equal(1, init.Code);
         Assert.Contains("belongs to the chain", init.Error, StringComparison.Ordinal);
-        await RefusesAsync(prepared.Node(files, "node9", FreePort(), network: other), "belongs to the chain", "vivim.network and vivim.database");
+        await RefusesAsync(
+            prepared.Node(files, "node9", FreePort(), network: other), "belongs to the chain", "vivim.network and vivim.database");
     }
 
     [PostgresFact]
@@ -141,10 +152,19 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         var port = FreePort();
         var garbage = files.PathOf("garbage.pem");
         await File.WriteAllTextAsync(garbage, "garbage");
-        await RefusesAsync(prepared.Node(files, "node9", port, more: Pki.Settings(pki.Issue("expired", TimeSpan.FromDays(-1)), pki.Authority)), "has expired at", "vivim.cluster.tls.certificate");
+        await RefusesAsync(
+            prepared.Node(files, "node9", port, more: Pki.Settings(pki.Issue("expired", TimeSpan.FromDays(-1)), pki.Authority)),
+            "has expired at",
+            "vivim.cluster.tls.certificate");
         using var other = new Pki();
-        await RefusesAsync(prepared.Node(files, "node9", port, more: Pki.Settings(other.Issue("other", TimeSpan.FromDays(1)), pki.Authority)), "is not signed by", "vivim.cluster.tls.authority");
-        await RefusesAsync(prepared.Node(files, "node9", port, more: Pki.Settings((garbage, garbage), pki.Authority)), garbage, "vivim.cluster.tls.certificate");
+        await RefusesAsync(
+            prepared.Node(files, "node9", port, more: Pki.Settings(other.Issue("other", TimeSpan.FromDays(1)), pki.Authority)),
+            "is not signed by",
+            "vivim.cluster.tls.authority");
+        await RefusesAsync(
+            prepared.Node(files, "node9", port, more: Pki.Settings((garbage, garbage), pki.Authority)),
+            garbage,
+            "vivim.cluster.tls.certificate");
     }
 
     [PostgresFact]
@@ -153,8 +173,13 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         using var files = new NodeFiles();
         var port = FreePort();
         // `init` was told of 127.0.0.1 only.
-        await RefusesAsync(prepared.Node(files, "node8", port, more: "cluster.host = \"127.0.0.2\""), "127.0.0.2.crt", "`init`", "vivim.cluster.insecure-bind");
-        await using var node = await NodeProcess.StartAsync(prepared.Node(files, "node8", port, more: $"cluster {{ host = \"127.0.0.2\", seed-nodes = \"127.0.0.2:{port}\", insecure-bind = true }}"));
+        await RefusesAsync(
+            prepared.Node(files, "node8", port, more: "cluster.host = \"127.0.0.2\""),
+            "127.0.0.2.crt",
+            "`init`",
+            "vivim.cluster.insecure-bind");
+        await using var node = await NodeProcess.StartAsync(prepared.Node(
+            files, "node8", port, more: $"cluster {{ host = \"127.0.0.2\", seed-nodes = \"127.0.0.2:{port}\", insecure-bind = true }}"));
         await node.StopAsync();
     }
 
@@ -167,13 +192,18 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         using var second = new NodeFiles();
         using var stranger = new NodeFiles();
         var seed = FreePort();
-        await using var one = await NodeProcess.StartAsync(TracesAcrossNodes.Traced(prepared.Node(first, "node1", seed, more: Pki.Settings(pki.Issue("node1", TimeSpan.FromDays(1)), pki.Authority)), receiver));
+        await using var one = await NodeProcess.StartAsync(TracesAcrossNodes.Traced(
+            prepared.Node(first, "node1", seed, more: Pki.Settings(pki.Issue("node1", TimeSpan.FromDays(1)), pki.Authority)), receiver));
         await using var two = await NodeProcess.StartAsync(TracesAcrossNodes.Traced(
-            prepared.Node(second, "node2", FreePort(), more: Pki.Settings(pki.Issue("node2", TimeSpan.FromDays(1)), pki.Authority) + $"\ncluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\""), receiver));
+            prepared.Node(second, "node2", FreePort(), more: Pki.Settings(pki.Issue("node2", TimeSpan.FromDays(1)), pki.Authority)
+                + $"\ncluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\""), receiver));
 
         using var foreign = new Pki();
-        await using var outside = NodeProcess.Launch(prepared.Node(stranger, "node3", FreePort(), more: Pki.Settings(foreign.Issue("node3", TimeSpan.FromDays(1)), foreign.Authority) + $"\ncluster.seed-nodes = \"127.0.0.1:{seed}\""));
-        await Eventually.Async(async () => (await prepared.Server.QueryAsync("SELECT is_up FROM node WHERE name = 'node3'", CancellationToken.None)) is ["f"]);
+        await using var outside = NodeProcess.Launch(
+            prepared.Node(stranger, "node3", FreePort(), more: Pki.Settings(foreign.Issue("node3", TimeSpan.FromDays(1)), foreign.Authority)
+                + $"\ncluster.seed-nodes = \"127.0.0.1:{seed}\""));
+        await Eventually.Async(async () =>
+            (await prepared.Server.QueryAsync("SELECT is_up FROM node WHERE name = 'node3'", CancellationToken.None)) is ["f"]);
         // Long enough for several attempts to join: node2 needed a fraction of it.
         await Task.WhenAll(Task.Delay(TimeSpan.FromSeconds(8)), TracesAcrossNodes.LeadFromTheCallToTheCommitAsync(receiver, two, "node2"));
         Assert.Equal(["f"], await prepared.Server.QueryAsync("SELECT is_up FROM node WHERE name = 'node3'", CancellationToken.None));
@@ -190,27 +220,40 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.True(File.Exists(Path.Combine(prepared.Network, "keys", "validator-3.key")));
         Assert.Equal(before + 1, await CountRows());
 
-        async Task<int> CountRows() => int.Parse(Assert.Single(await prepared.Server.QueryAsync("SELECT count(*) FROM signer", CancellationToken.None)), CultureInfo.InvariantCulture);
+        async Task<int> CountRows() => int.Parse(
+            Assert.Single(await prepared.Server.QueryAsync("SELECT count(*) FROM signer", CancellationToken.None)),
+            CultureInfo.InvariantCulture);
     }
 
     /// <summary>A node that stood still and goes on would else write where its replacement has deleted, and nobody would read it.</summary>
     [PostgresFact]
     public async Task A_journal_takes_no_number_below_its_highest_also_where_that_was_deleted()
     {
-        const string insert = "INSERT INTO pool_journal (created, deleted, persistence_id, sequence_number, message) VALUES (0, false, 'pool-test', {0}, '')";
+        const string insert =
+            "INSERT INTO pool_journal (created, deleted, persistence_id, sequence_number, message) VALUES (0, false, 'pool-test', {0}, '')";
         await Insert(5);
         await Insert(6);
-        await prepared.Server.QueryAsync("DELETE FROM pool_journal WHERE persistence_id = 'pool-test' AND sequence_number = 5", CancellationToken.None);
-        Assert.Contains("another incarnation writes it", (await Assert.ThrowsAsync<FaultsException>(() => Insert(5))).Message, StringComparison.Ordinal);
+        await prepared.Server.QueryAsync(
+            "DELETE FROM pool_journal WHERE persistence_id = 'pool-test' AND sequence_number = 5", CancellationToken.None);
+        Assert.Contains(
+            "another incarnation writes it",
+            (await Assert.ThrowsAsync<FaultsException>(() => Insert(5))).Message,
+            StringComparison.Ordinal);
         await Insert(7);
 
-        Task Insert(int number) => prepared.Server.QueryAsync(string.Format(CultureInfo.InvariantCulture, insert, number), CancellationToken.None);
+        Task Insert(int number) =>
+            prepared.Server.QueryAsync(string.Format(CultureInfo.InvariantCulture, insert, number), CancellationToken.None);
     }
 
     [PostgresFact]
     public async Task The_registry_tells_who_is_up_and_forgets_who_is_gone()
     {
-        var database = new DatabaseSettings.PostgreSql("127.0.0.1", prepared.Server.Port, PostgresServer.Database, PostgresServer.User, await File.ReadAllTextAsync(prepared.Server.PasswordFile));
+        var database = new DatabaseSettings.PostgreSql(
+            "127.0.0.1",
+            prepared.Server.Port,
+            PostgresServer.Database,
+            PostgresServer.User,
+            await File.ReadAllTextAsync(prepared.Server.PasswordFile));
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var lost = new List<string>();
         var first = await NodeRegistry.Register(database, Named("first", 1), genesis, lost.Add, CancellationToken.None);
@@ -218,14 +261,19 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Empty(await second.OthersUp(CancellationToken.None));
         await first.MarkUp(CancellationToken.None);
         Assert.Equal([Named("first", 1).Address], await second.OthersUp(CancellationToken.None));
-        await Assert.ThrowsAsync<StartException>(() => NodeRegistry.Register(database, Named("first", 3), genesis, lost.Add, CancellationToken.None));
+        await Assert.ThrowsAsync<StartException>(() =>
+            NodeRegistry.Register(database, Named("first", 3), genesis, lost.Add, CancellationToken.None));
         await first.DisposeAsync();
         Assert.Empty(await second.OthersUp(CancellationToken.None));
         Assert.Empty(lost);
     }
 
     private static ClusterSettings Named(string name, int port) => TestSettings.Of(
-        ("network", "n"), ("database.provider", "postgresql"), ("cluster.name", name), ("cluster.port", $"{port}"), ("cluster.seed-nodes", "127.0.0.1:1")).Cluster;
+        ("network", "n"),
+        ("database.provider", "postgresql"),
+        ("cluster.name", name),
+        ("cluster.port", $"{port}"),
+        ("cluster.seed-nodes", "127.0.0.1:1")).Cluster;
 
     private static async Task RefusesAsync(NodeStart start, params string[] words)
     {

@@ -44,14 +44,16 @@ public sealed class AdministeredNode : IAsyncLifetime, IDisposable
     }
 
     internal string TokenOf(SigningKey key, TimeSpan age = default, string? chainId = null, string node = "127.0.0.1") =>
-        CallerToken.Sign(chainId ?? ChainId, node, key, (DateTimeOffset.UtcNow - age).ToUnixTimeMilliseconds(), TimeSpan.FromMinutes(1)).ToText();
+        CallerToken.Sign(chainId ?? ChainId, node, key, (DateTimeOffset.UtcNow - age).ToUnixTimeMilliseconds(), TimeSpan.FromMinutes(1))
+            .ToText();
 
     /// <summary>Runs a command line as a shell would.</summary>
     internal async Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] command)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var exitCode = await new VivimCommand(new KeyStore(files.PathOf("keys")), output, error).RunAsync([.. command, "--node", Node.Grpc.OriginalString]);
+        var exitCode = await new VivimCommand(new KeyStore(files.PathOf("keys")), output, error).RunAsync(
+            [.. command, "--node", Node.Grpc.OriginalString]);
         return (exitCode, output.ToString(), error.ToString());
     }
 
@@ -63,7 +65,8 @@ public sealed class AdministeredNode : IAsyncLifetime, IDisposable
         return output;
     }
 
-    internal async Task<JsonElement> DoJsonAsync(params string[] command) => JsonDocument.Parse(await DoAsync([.. command, "--json"])).RootElement;
+    internal async Task<JsonElement> DoJsonAsync(params string[] command) =>
+        JsonDocument.Parse(await DoAsync([.. command, "--json"])).RootElement;
 }
 
 /// <summary>Administration of a real node: by its operators, and by nobody else.</summary>
@@ -79,7 +82,8 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
             (StatusCode.Unauthenticated, "TOKEN_MISSING", null),
             (StatusCode.Unauthenticated, "TOKEN_MALFORMED", "Bearer x"),
             (StatusCode.Unauthenticated, "TOKEN_WRONG_CHAIN", $"Bearer {fixture.TokenOf(fixture.Own, chainId: "another")}"),
-            (StatusCode.Unauthenticated, "TOKEN_BAD_SIGNATURE", $"Bearer {(CallerToken.Parse(fixture.TokenOf(stranger)) with { Caller = Did.OfKey(fixture.Own.PublicKey) }).ToText()}"),
+            (StatusCode.Unauthenticated, "TOKEN_BAD_SIGNATURE",
+                $"Bearer {(CallerToken.Parse(fixture.TokenOf(stranger)) with { Caller = Did.OfKey(fixture.Own.PublicKey) }).ToText()}"),
             (StatusCode.Unauthenticated, "TOKEN_NOT_YET_VALID", $"Bearer {fixture.TokenOf(fixture.Own, TimeSpan.FromHours(-1))}"),
             (StatusCode.Unauthenticated, "TOKEN_EXPIRED", $"Bearer {fixture.TokenOf(fixture.Own, TimeSpan.FromMinutes(2))}"),
             (StatusCode.Unauthenticated, "TOKEN_WRONG_NODE", $"Bearer {fixture.TokenOf(fixture.Own, node: "node.of.another.operator")}"),
@@ -87,7 +91,8 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
         };
         foreach (var method in V1.ClusterReflection.Descriptor.Services.Single().Methods)
         {
-            foreach (var (code, reason, authorization) in refusals) await SeenRefusal.IsAsync(code, reason, () => CallAsync(fixture.Node.Channel, method.Name, authorization));
+            foreach (var (code, reason, authorization) in refusals)
+                await SeenRefusal.IsAsync(code, reason, () => CallAsync(fixture.Node.Channel, method.Name, authorization));
         }
 
         Assert.True(await fixture.Node.IsReadyAsync());
@@ -119,11 +124,17 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
         var address = (await fixture.DoAsync("cluster", "leader")).TrimEnd('\n');
         Assert.Equal("akka.lone://vivim@localhost:0", address);
         var member = (await fixture.DoJsonAsync("cluster", "show")).GetProperty("members")[0];
-        Assert.Equal((address, "up", false, true), (member.GetProperty("address").GetString(), member.GetProperty("status").GetString(), member.GetProperty("unreachable").GetBoolean(), member.GetProperty("isSelf").GetBoolean()));
-        Assert.Equal($"{address} | [host-local,node] | up |  | {member.GetProperty("appVersion").GetString()}\nCount: 1 node\n", await fixture.DoAsync("cluster", "show"));
+        Assert.Equal((address, "up", false, true), (member.GetProperty("address").GetString(), member.GetProperty("status")
+            .GetString(), member.GetProperty("unreachable").GetBoolean(), member.GetProperty("isSelf").GetBoolean()));
+        Assert.Equal(
+            $"{address} | [host-local,node] | up |  | {member.GetProperty("appVersion").GetString()}\nCount: 1 node\n",
+            await fixture.DoAsync("cluster", "show"));
 
         var status = await fixture.DoJsonAsync("cluster", "status");
-        Assert.Equal((address, 1, 0), (status.GetProperty("leader").GetString(), status.GetProperty("members").GetInt32(), status.GetProperty("unreachable").GetArrayLength()));
+        Assert.Equal(
+            (address, 1, 0),
+            (status.GetProperty("leader").GetString(), status.GetProperty("members").GetInt32(),
+                status.GetProperty("unreachable").GetArrayLength()));
         Assert.InRange(status.GetProperty("upTimeSeconds").GetDouble(), 0.1, 1_000);
         Assert.Equal("Count: 0 nodes\n", await fixture.DoAsync("cluster", "down-unreachable"));
     }
@@ -131,8 +142,11 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     [Fact]
     public async Task The_nodes_are_listed_with_the_validators_that_run_there()
     {
-        var validators = (await fixture.Node.Client.ListValidatorsAsync()).Validators.Select(v => v.Validator).Order(StringComparer.Ordinal).ToList();
-        await Eventually.Async(async () => (await fixture.DoJsonAsync("nodes", "list")).GetProperty("nodes")[0].GetProperty("validators").GetArrayLength() == validators.Count);
+        var validators = (await fixture.Node.Client.ListValidatorsAsync()).Validators.Select(v => v.Validator).Order(StringComparer.Ordinal)
+            .ToList();
+        await Eventually.Async(async () =>
+            (await fixture.DoJsonAsync("nodes", "list")).GetProperty("nodes")[0].GetProperty("validators")
+                .GetArrayLength() == validators.Count);
         var node = (await fixture.DoJsonAsync("nodes", "list")).GetProperty("nodes")[0];
         Assert.Equal(validators, node.GetProperty("validators").EnumerateArray().Select(v => v.GetString()!).ToList());
         Assert.InRange(node.GetProperty("height").GetUInt64(), 0UL, (await fixture.Node.Client.GetStatusAsync()).Height);
@@ -158,7 +172,9 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     {
         await fixture.RunAsync("key", "new", "somebody");
         var (exitCode, output, error) = await fixture.RunAsync("cluster", "show", "--key", "somebody", "--json");
-        Assert.Equal((1, "", "NOT_AN_OPERATOR"), (exitCode, output, JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString()));
+        Assert.Equal(
+            (1, "", "NOT_AN_OPERATOR"),
+            (exitCode, output, JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString()));
 
         (exitCode, _, error) = await fixture.RunAsync("nodes", "list");
         Assert.Equal(1, exitCode);
@@ -169,7 +185,8 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     private static async Task CallAsync(GrpcChannel channel, string name, string? authorization)
     {
         var bytes = Marshallers.Create(static (byte[] message) => message, static message => message);
-        var method = new Method<byte[], byte[]>(MethodType.Unary, V1.ClusterReflection.Descriptor.Services.Single().FullName, name, bytes, bytes);
+        var method =
+            new Method<byte[], byte[]>(MethodType.Unary, V1.ClusterReflection.Descriptor.Services.Single().FullName, name, bytes, bytes);
         var headers = new Metadata();
         if (authorization is not null) headers.Add("authorization", authorization);
         using var call = channel.CreateCallInvoker().AsyncUnaryCall(method, null, new CallOptions(headers), []);
@@ -195,7 +212,8 @@ public sealed class DepartureTests
             var address = output.ToString().TrimEnd('\n');
 
             Assert.Equal(0, await vivim.RunAsync(["cluster", "leave", address, .. options]));
-            Assert.StartsWith($"{address} | [host-local,node] | removed |", output.ToString()[(address.Length + 1)..], StringComparison.Ordinal);
+            Assert.StartsWith(
+                $"{address} | [host-local,node] | removed |", output.ToString()[(address.Length + 1)..], StringComparison.Ordinal);
             Assert.StartsWith($"{address} is leaving\n", error.ToString(), StringComparison.Ordinal);
             Assert.Equal(new NodeExit(0, ""), await node.ExitAsync());
         }

@@ -20,7 +20,8 @@ public sealed class DatabasePasswordTests
         var settings = new DatabaseSettings.PostgreSql("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port, "vivim", "vivim", Password);
         var heard = AskForPasswordAsync(listener);
 
-        await using var connection = new NpgsqlConnection(new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Pooling = false }.ConnectionString);
+        await using var connection =
+            new NpgsqlConnection(new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Pooling = false }.ConnectionString);
         await Assert.ThrowsAsync<NpgsqlException>(() => connection.OpenAsync());
         Assert.DoesNotContain(Password, await heard, StringComparison.Ordinal);
     }

@@ -23,13 +23,16 @@ internal sealed class DownloadedChain
         var status = await node.Client.GetStatusAsync();
         while (verifier.Height != status.Height)
         {
-            await foreach (var answer in node.Client.BlocksAsync(verifier.Height + 1)) chain.Add(verifier, Block.FromBytes(answer.Block.Span), CommitCertificate.FromBytes(answer.Certificate.Span));
+            await foreach (var answer in node.Client.BlocksAsync(verifier.Height + 1))
+                chain.Add(verifier, Block.FromBytes(answer.Block.Span), CommitCertificate.FromBytes(answer.Certificate.Span));
             status = await node.Client.GetStatusAsync();
         }
 
         Assert.Equal(status.StateRoot, verifier.StateRoot.ToString());
         Assert.Equal(status.BlockId, verifier.BlockId.ToString());
-        foreach (var (sender, used) in chain.nonces) Assert.True(used.Select((nonce, i) => nonce == (ulong)i).All(inOrder => inOrder), $"{sender} has nonces {string.Join(' ', used)}");
+        foreach (var (sender, used) in chain.nonces)
+            Assert.True(
+                used.Select((nonce, i) => nonce == (ulong)i).All(inOrder => inOrder), $"{sender} has nonces {string.Join(' ', used)}");
         return chain;
     }
 

@@ -90,7 +90,8 @@ internal sealed class FollowLoad : IDisposable
     private static V1.TransactionBody Body(TestPerson person, TestPerson neighbour, int nonce) =>
         nonce % 2 == 0 ? person.Following(neighbour.Did, (ulong)nonce) : person.Unfollowing(neighbour.Did, (ulong)nonce);
 
-    private static async Task SendAllAsync(IClientStreamWriter<V1.SubmitRequest> requests, List<KeyValuePair<Hash256, TransactionEnvelope>> transactions)
+    private static async Task SendAllAsync(
+        IClientStreamWriter<V1.SubmitRequest> requests, List<KeyValuePair<Hash256, TransactionEnvelope>> transactions)
     {
         foreach (var (_, envelope) in transactions) await requests.WriteAsync(new V1.SubmitRequest { Transaction = envelope.ToMessage() });
         await requests.CompleteAsync();

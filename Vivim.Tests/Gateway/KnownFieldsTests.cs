@@ -24,7 +24,8 @@ public sealed class KnownFieldsTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+            kestrel.Listen(System.Net.IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
         builder.Services.AddGrpc();
         builder.Services.KeepKnownFieldsOnly();
         builder.Services.AddSingleton(seen);
@@ -84,14 +85,17 @@ public sealed class KnownFieldsTests : IAsyncLifetime
             return Task.FromResult(new V1.GetBlockResponse());
         }
 
-        public override Task StreamBlocks(V1.StreamBlocksRequest request, IServerStreamWriter<V1.GetBlockResponse> responseStream, ServerCallContext context)
+        public override Task StreamBlocks(
+            V1.StreamBlocksRequest request, IServerStreamWriter<V1.GetBlockResponse> responseStream, ServerCallContext context)
         {
             seen.Enqueue(request);
             return Task.CompletedTask;
         }
 
         public override async Task SubmitMany(
-            IAsyncStreamReader<V1.SubmitRequest> requestStream, IServerStreamWriter<V1.SubmitManyResponse> responseStream, ServerCallContext context)
+            IAsyncStreamReader<V1.SubmitRequest> requestStream,
+            IServerStreamWriter<V1.SubmitManyResponse> responseStream,
+            ServerCallContext context)
         {
             await foreach (var request in requestStream.ReadAllAsync(context.CancellationToken)) seen.Enqueue(request);
         }

@@ -15,11 +15,14 @@ internal sealed record ListeningSocket(string Kind, string Place)
     public static IReadOnlyList<ListeningSocket> Of(int process)
     {
         var inodes = Directory.GetFiles($"/proc/{process}/fd").Select(TargetOf)
-            .Where(name => name.StartsWith("socket:[", StringComparison.Ordinal)).Select(name => name["socket:[".Length..^1]).ToHashSet(StringComparer.Ordinal);
+            .Where(name => name.StartsWith("socket:[", StringComparison.Ordinal)).Select(name => name["socket:[".Length..^1])
+            .ToHashSet(StringComparer.Ordinal);
         return
         [
-            .. Internet(process, "tcp", TcpListen, inodes), .. Internet(process, "tcp6", TcpListen, inodes), .. Internet(process, "udp", UdpBound, inodes), .. Internet(process, "udp6", UdpBound, inodes),
-            .. Rows(process, "unix").Where(row => inodes.Contains(row[6]) && (int.Parse(row[3], NumberStyles.HexNumber) & UnixAccepts) != 0).Select(row => new ListeningSocket("unix", row.Length > 7 ? row[7] : "")),
+            .. Internet(process, "tcp", TcpListen, inodes), .. Internet(process, "tcp6", TcpListen, inodes),
+            .. Internet(process, "udp", UdpBound, inodes), .. Internet(process, "udp6", UdpBound, inodes),
+            .. Rows(process, "unix").Where(row => inodes.Contains(row[6]) && (int.Parse(row[3], NumberStyles.HexNumber) & UnixAccepts) != 0)
+            .Select(row => new ListeningSocket("unix", row.Length > 7 ? row[7] : "")),
         ];
     }
 
@@ -37,7 +40,8 @@ internal sealed record ListeningSocket(string Kind, string Place)
     }
 
     private static IEnumerable<ListeningSocket> Internet(int process, string table, string state, HashSet<string> inodes) =>
-        Rows(process, table).Where(row => row[3] == state && inodes.Contains(row[9])).Select(row => new ListeningSocket(table[..3], Endpoint(row[1]).ToString()));
+        Rows(process, table).Where(row => row[3] == state && inodes.Contains(row[9]))
+            .Select(row => new ListeningSocket(table[..3], Endpoint(row[1]).ToString()));
 
     private static IEnumerable<string[]> Rows(int process, string table) =>
         File.ReadLines($"/proc/{process}/net/{table}").Skip(1).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));

@@ -27,7 +27,9 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         if (!OperatingSystem.IsLinux()) return;
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files);
-        Assert.Equal([("HTTP", $"127.0.0.1:{node.Http.Port}"), ("diagnostics", ""), ("gRPC", $"127.0.0.1:{node.Grpc.Port}")], Listed(node, remoting: null));
+        Assert.Equal(
+            [("HTTP", $"127.0.0.1:{node.Http.Port}"), ("diagnostics", ""), ("gRPC", $"127.0.0.1:{node.Grpc.Port}")],
+            Listed(node, remoting: null));
         using var key = SigningKey.ReadFrom(Path.Combine(files.Data, "keys", "operator.key"));
         Assert.Equal("akka.lone://vivim@localhost:0", (await node.Client.Operate(key).GetLeaderAsync()).Leader);
         await node.StopAsync();
@@ -40,7 +42,11 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         var remoting = PostgresServer.FreePort();
         await using var node = await NodeProcess.StartAsync(new NodeStart(files)
         {
-            Arguments = ["--config", Repository.PathOf("hocon", "cluster.conf"), "--http-port", "0", "--grpc-port", "0", "--network", prepared.Network],
+            Arguments =
+            [
+                "--config", Repository.PathOf("hocon", "cluster.conf"), "--http-port", "0", "--grpc-port", "0", "--network",
+                prepared.Network,
+            ],
             // What the compose file gives a node, and where this test differs from it.
             Environment = new Dictionary<string, string>(StringComparer.Ordinal)
             {
@@ -56,7 +62,10 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
             },
         });
         Assert.Equal(
-            [("HTTP", $"0.0.0.0:{node.Http.Port}"), ("diagnostics", ""), ("gRPC", $"0.0.0.0:{node.Grpc.Port}"), ("remoting", $"0.0.0.0:{remoting}")],
+            [
+                ("HTTP", $"0.0.0.0:{node.Http.Port}"), ("diagnostics", ""), ("gRPC", $"0.0.0.0:{node.Grpc.Port}"),
+                ("remoting", $"0.0.0.0:{remoting}"),
+            ],
             Listed(node, remoting));
         await RefusesPlainTextAsync(remoting);
         await node.StopAsync();
@@ -66,7 +75,8 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
     public void What_listens_is_in_the_manual()
     {
         var manual = File.ReadAllText(Repository.PathOf("docs", "operations.md"));
-        Assert.All(KnownSockets, known => Assert.Contains($"| {known.Purpose} | {known.Authentication} |", manual, StringComparison.Ordinal));
+        Assert.All(KnownSockets, known =>
+            Assert.Contains($"| {known.Purpose} | {known.Authentication} |", manual, StringComparison.Ordinal));
     }
 
     private List<(string Name, string Place)> Listed(NodeProcess node, int? remoting)
@@ -89,11 +99,14 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
     {
         if (socket.Kind == "unix")
         {
-            return Path.GetFileName(socket.Place).StartsWith($"dotnet-diagnostic-{node.Id}-", StringComparison.Ordinal) && IsOwnersOnly(socket.Place) ? "diagnostics" : null;
+            return Path.GetFileName(socket.Place).StartsWith($"dotnet-diagnostic-{node.Id}-", StringComparison.Ordinal)
+                && IsOwnersOnly(socket.Place) ? "diagnostics" : null;
         }
 
         var port = IPEndPoint.Parse(socket.Place).Port;
-        return socket.Kind != "tcp" ? null : port == node.Http.Port ? "HTTP" : port == node.Grpc.Port ? "gRPC" : port == remoting ? "remoting" : null;
+        return socket.Kind != "tcp"
+            ? null
+            : port == node.Http.Port ? "HTTP" : port == node.Grpc.Port ? "gRPC" : port == remoting ? "remoting" : null;
     }
 
     private static bool IsOwnersOnly(string file)
@@ -107,7 +120,8 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, port);
         await client.GetStream().WriteAsync("\u0004\0\0\0plain"u8.ToArray());
-        var end = await Record.ExceptionAsync(async () => Assert.Equal(0, await client.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(TimeSpan.FromSeconds(30))));
+        var end = await Record.ExceptionAsync(async () =>
+            Assert.Equal(0, await client.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(TimeSpan.FromSeconds(30))));
         Assert.True(end is null or IOException, $"{end}");
     }
 

@@ -17,7 +17,10 @@ public sealed class LogFormatTests
     {
         var line = Format(new TextLineFormatter(clock));
         Assert.Matches(@"^\d\d:00:00\.000 warn: A\.Category\[0\] task \\u\{1B\}\]0;PWNED", line);
-        Assert.Contains($"red]markup[/]{{0}}\\u{{E0041}} \\u{{9}} {HostileNode.FeignedLine} line is in doubt System.InvalidOperationException: \\u{{1B}}", line, StringComparison.Ordinal);
+        Assert.Contains(
+            $"red]markup[/]{{0}}\\u{{E0041}} \\u{{9}} {HostileNode.FeignedLine} line is in doubt System.InvalidOperationException: \\u{{1B}}",
+            line,
+            StringComparison.Ordinal);
         AssertOneHarmlessLine(line);
     }
 
@@ -34,7 +37,11 @@ public sealed class LogFormatTests
     {
         using var written = new StringWriter();
         var message = $"task {HostileNode.Text} is in doubt";
-        formatter.Write(new LogEntry<string>(LogLevel.Warning, "A.Category", 0, message, new InvalidOperationException(HostileNode.Text), (state, _) => state), null, written);
+        formatter.Write(
+            new LogEntry<string>(
+                LogLevel.Warning, "A.Category", 0, message, new InvalidOperationException(HostileNode.Text), (state, _) => state),
+            null,
+            written);
         return written.ToString();
     }
 

@@ -19,7 +19,8 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
 
     private string KeyFile => Path.Combine(files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(files, "log-level = DEBUG, logging.format = json, genesis.block-interval = 250ms");
+    public async Task InitializeAsync() =>
+        node = await NodeProcess.StartAsync(files, "log-level = DEBUG, logging.format = json, genesis.block-interval = 250ms");
 
     public async Task DisposeAsync() => await node.DisposeAsync();
 
@@ -35,18 +36,26 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         var correlation = (await call.ResponseHeadersAsync).GetValue("vivim-correlation-id");
         Assert.Matches("^[0-9a-f]{32}$", correlation);
 
-        await Eventually.Async(async () => (await TailAsync("--correlation", correlation!)).Any(record => Text(record, "message").Contains("is committed", StringComparison.Ordinal)), "the commit is in the log");
-        var told = (await TailAsync("--correlation", correlation!, "--source", "/")).Select(record => (Source: Text(record, "source"), Template: Text(record, "template"), record)).ToList();
+        await Eventually.Async(
+            async () => (await TailAsync("--correlation", correlation!)).Any(record =>
+                Text(record, "message").Contains("is committed", StringComparison.Ordinal)),
+            "the commit is in the log");
+        var told = (await TailAsync("--correlation", correlation!, "--source", "/"))
+            .Select(record => (Source: Text(record, "source"), Template: Text(record, "template"), record)).ToList();
         Assert.Equal(3, told.Count);
         Assert.StartsWith("/system/sharding/pool/", told[0].Source, StringComparison.Ordinal);
         Assert.StartsWith("/system/sharding/block-makers/", told[1].Source, StringComparison.Ordinal);
-        Assert.Equal("pool partition {Partition} has admitted {Admitted} of {Submitted} transactions, correlation {CorrelationId}", told[0].Template);
+        Assert.Equal(
+            "pool partition {Partition} has admitted {Admitted} of {Submitted} transactions, correlation {CorrelationId}",
+            told[0].Template);
         Assert.All(told[1..], one => Assert.Equal(id, one.record.GetProperty("properties").GetProperty("TransactionId").GetString()));
 
         // The same, line by line, where a collector of logs reads it.
         var lines = Records().Where(line => line.TryGetProperty("correlationId", out var of) && of.GetString() == correlation).ToList();
-        Assert.Contains(lines, line => Text(line, "source").StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || Text(line, "source").StartsWith("Grpc.", StringComparison.Ordinal));
-        foreach (var (source, template, _) in told) Assert.Contains(lines, line => Text(line, "source") == source && Text(line, "template") == template);
+        Assert.Contains(lines, line => Text(line, "source").StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal)
+            || Text(line, "source").StartsWith("Grpc.", StringComparison.Ordinal));
+        foreach (var (source, template, _) in told)
+            Assert.Contains(lines, line => Text(line, "source") == source && Text(line, "template") == template);
     }
 
     [Fact]
@@ -54,7 +63,9 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
     {
         using var operatorKey = SigningKey.ReadFrom(KeyFile);
         await TailAsync();
-        await Eventually.Async(() => Task.FromResult(Records().Any(line => Text(line, "message").StartsWith("committed height", StringComparison.Ordinal))), "a commit is logged");
+        await Eventually.Async(
+            () => Task.FromResult(Records().Any(line => Text(line, "message").StartsWith("committed height", StringComparison.Ordinal))),
+            "a commit is logged");
         Assert.All(Records(), line =>
         {
             Assert.Matches(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$", Text(line, "time"));
@@ -65,17 +76,21 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         var committed = Records().First(line => Text(line, "message").StartsWith("committed height", StringComparison.Ordinal));
         Assert.Equal("/user/ledger", Text(committed, "source"));
         Assert.Equal("committed height {Height}: {Transactions} transactions, state root {StateRoot}", Text(committed, "template"));
-        Assert.Equal(Text(committed, "message").Split(' ')[2].TrimEnd(':'), committed.GetProperty("properties").GetProperty("Height").GetString());
+        Assert.Equal(
+            Text(committed, "message").Split(' ')[2].TrimEnd(':'), committed.GetProperty("properties").GetProperty("Height").GetString());
         var everything = string.Join('\n', node.Output);
         Assert.DoesNotContain("Bearer", everything, StringComparison.OrdinalIgnoreCase);
-        foreach (var file in Directory.GetFiles(Path.Combine(files.Data, "keys"))) Assert.DoesNotContain(File.ReadAllText(file).Trim(), everything, StringComparison.OrdinalIgnoreCase);
+        foreach (var file in Directory.GetFiles(Path.Combine(files.Data, "keys")))
+            Assert.DoesNotContain(File.ReadAllText(file).Trim(), everything, StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
     public async Task An_operator_reads_by_level_source_time_count_and_node_and_follows_what_comes()
     {
         var all = await TailAsync("-n", "1000");
-        Assert.Equal(all.Select(record => record.GetProperty("sequence").GetUInt64()).Order(), all.Select(record => record.GetProperty("sequence").GetUInt64()));
+        Assert.Equal(
+            all.Select(record => record.GetProperty("sequence").GetUInt64()).Order(),
+            all.Select(record => record.GetProperty("sequence").GetUInt64()));
         Assert.Equal(3, (await TailAsync("-n", "3")).Count);
         Assert.All(await TailAsync("--source", "/user/ledger"), record => Assert.Equal("/user/ledger", Text(record, "source")));
         Assert.All(await TailAsync("--level", "info"), record => Assert.NotEqual("debug", Text(record, "level")));
@@ -86,7 +101,9 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         // What is committed after the stream has begun.
         using var operatorKey = SigningKey.ReadFrom(KeyFile);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var items = node.Client.Operate(operatorKey).TailLogAsync(new V1.TailLogRequest { SourcePrefix = "/user/ledger", Watch = true, Last = 1 }, limit.Token).GetAsyncEnumerator(limit.Token);
+        await using var items = node.Client.Operate(operatorKey)
+            .TailLogAsync(new V1.TailLogRequest { SourcePrefix = "/user/ledger", Watch = true, Last = 1 }, limit.Token)
+            .GetAsyncEnumerator(limit.Token);
         Assert.True(await items.MoveNextAsync());
         var registering = TestPerson.RegisteredAsync(node, 1);
         var last = items.Current.Record.Sequence;
@@ -140,8 +157,12 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var code = await new VivimCommand(new KeyStore(Path.GetTempPath()), output, error).RunAsync(["log", "tail", .. options, "--json", "--key", KeyFile, "--node", node.Grpc.OriginalString]);
+        var code = await new VivimCommand(new KeyStore(Path.GetTempPath()), output, error).RunAsync(
+            ["log", "tail", .. options, "--json", "--key", KeyFile, "--node", node.Grpc.OriginalString]);
         Assert.True(code == ExitCodes.Success, error.ToString());
-        return [.. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        return
+        [
+            .. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement),
+        ];
     }
 }

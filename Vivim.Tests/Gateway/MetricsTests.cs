@@ -18,7 +18,8 @@ public sealed partial class MetricsTests
         var height = (await node.Client.GetStatusAsync()).Height;
         // An interval takes two commits, and the answer to a scrape is kept for a moment.
         var after = before;
-        await Eventually.Async(async () => (after = await ScrapeAsync(node)).ContainsKey("vivim_commit_interval_seconds_count") && after["vivim_committed_height"] >= height);
+        await Eventually.Async(async () => (after = await ScrapeAsync(node)).ContainsKey("vivim_commit_interval_seconds_count")
+            && after["vivim_committed_height"] >= height);
 
         Assert.InRange(after["vivim_committed_height"], height, (await node.Client.GetStatusAsync()).Height);
         Assert.True(after["vivim_committed_height"] > before["vivim_committed_height"]);
@@ -36,11 +37,14 @@ public sealed partial class MetricsTests
             Assert.InRange(after[$"vivim_journal_write_seconds_sum{{journal=\"{journal}\"}}"], 1e-6, 60);
         }
 
-        foreach (var actor in (string[])["ledger", "verifiers", "sync", "pool", "validators", "block-makers", "workers"]) Assert.InRange(after[$"vivim_mailbox_depth_messages{{actor=\"{actor}\"}}"], 0, 1_000);
+        foreach (var actor in (string[])["ledger", "verifiers", "sync", "pool", "validators", "block-makers", "workers"])
+            Assert.InRange(after[$"vivim_mailbox_depth_messages{{actor=\"{actor}\"}}"], 0, 1_000);
         Assert.Equal(1, after["vivim_cluster_members{status=\"up\"}"]);
         Assert.Equal(0, after["vivim_cluster_unreachable_members"]);
         Assert.InRange(after["vivim_supervision_events_total{kind=\"started\"}"], 20, 1_000);
-        Assert.Equal((1, 0), (after["vivim_supervision_events_total{kind=\"member-up\"}"], after["vivim_supervision_events_total{kind=\"restarted\"}"]));
+        Assert.Equal(
+            (1, 0),
+            (after["vivim_supervision_events_total{kind=\"member-up\"}"], after["vivim_supervision_events_total{kind=\"restarted\"}"]));
         Assert.InRange(after["dotnet_process_memory_working_set_bytes"], 20e6, 4e9);
         Assert.Contains("dotnet_gc_collections_total{gc_heap_generation=\"gen0\"}", after.Keys);
     }
@@ -50,7 +54,8 @@ public sealed partial class MetricsTests
     {
         using var files = new NodeFiles();
         // After the first block, which comes at once, there is none for as long as the test runs.
-        await using var node = await NodeProcess.StartAsync(files, "consensus.stall-limit = 3600s\n genesis { block-interval = 600s, empty-block-interval = 600s }");
+        await using var node = await NodeProcess.StartAsync(
+            files, "consensus.stall-limit = 3600s\n genesis { block-interval = 600s, empty-block-interval = 600s }");
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).Height == 1);
         using var alice = new TestPerson((await node.Client.GetStatusAsync()).ChainId);
         await node.Client.SubmitAsync(alice.Sign(alice.Registration()));
@@ -61,10 +66,12 @@ public sealed partial class MetricsTests
     [Fact]
     public async Task Every_figure_that_the_alerts_and_the_dashboard_name_is_told()
     {
-        var texts = new[] { "alerts.yml", "grafana-dashboard.json" }.Select(file => File.ReadAllText(Repository.PathOf("monitoring", file)));
+        var texts = new[] { "alerts.yml", "grafana-dashboard.json" }.Select(file =>
+            File.ReadAllText(Repository.PathOf("monitoring", file)));
         var named = texts.SelectMany(text => Figure().Matches(text)).Select(match => match.Value).ToHashSet();
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"");
+        await using var node = await NodeProcess.StartAsync(
+            files, $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"");
         await TestPerson.RegisteredAsync(node, 3);
 
         // Some are told when there is something to tell: two commits, a worker that has been probed.
@@ -90,7 +97,10 @@ public sealed partial class MetricsTests
             sample => double.Parse(sample.Groups["value"].Value, CultureInfo.InvariantCulture));
     }
 
-    [GeneratedRegex("""^(?<series>[a-z_][a-z0-9_]*)(\{(?<labels>([a-z_]+="[^"]*",?)*)\})? (?<value>[-+0-9.eE]+|\+Inf|NaN)$""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        """^(?<series>[a-z_][a-z0-9_]*)(\{(?<labels>([a-z_]+="[^"]*",?)*)\})? (?<value>[-+0-9.eE]+|\+Inf|NaN)$""",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1_000)]
     private static partial Regex Sample();
 
     [GeneratedRegex("(vivim|dotnet)_[a-z0-9_]+", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]

@@ -63,7 +63,8 @@ public sealed class NodeBackupTests : IDisposable
         await using (var restored = await StartAsync())
         {
             await IsAsBackedUpAsync(restored, made, genesis);
-            foreach (var id in acknowledged) Assert.NotEqual(V1.TransactionState.Unspecified, (await restored.Client.GetTransactionAsync(id)).State);
+            foreach (var id in acknowledged)
+                Assert.NotEqual(V1.TransactionState.Unspecified, (await restored.Client.GetTransactionAsync(id)).State);
             await restored.StopAsync();
         }
 
@@ -94,7 +95,8 @@ public sealed class NodeBackupTests : IDisposable
         await using (var node = await NodeProcess.StartAsync(files, idle))
         {
             using var first = await TestPerson.RegisteredAsync(node);
-            await Eventually.Async(async () => (await node.Client.GetStatusAsync()) is var status && status.CertifiedStateRoot == status.StateRoot);
+            await Eventually.Async(async () =>
+                (await node.Client.GetStatusAsync()) is var status && status.CertifiedStateRoot == status.StateRoot);
             await RunAsync(node, "backup", "create");
             before = await node.Client.GetStatusAsync();
             await node.StopAsync();
@@ -122,17 +124,26 @@ public sealed class NodeBackupTests : IDisposable
         {
             await using var node = await NodeProcess.StartAsync(files, Settings(often));
             using var person = await TestPerson.RegisteredAsync(node);
-            await Eventually.Async(() => Task.FromResult(Directory.Exists(Backups) && Directory.GetDirectories(Backups, "*.partial").Length + Directory.GetDirectories(Backups, ".*.restoring").Length > 0), "a backup is under way");
+            await Eventually.Async(
+                () =>
+                    Task.FromResult(
+                        Directory.Exists(Backups)
+                            && Directory.GetDirectories(Backups, "*.partial").Length
+                                + Directory.GetDirectories(Backups, ".*.restoring").Length > 0),
+                "a backup is under way");
             await node.KillAsync();
             foreach (var folder in BackupFolder.List(Backups)) await RunAsync(null, "backup", "verify", folder.Path);
-            foreach (var folder in Directory.GetDirectories(Backups, "*.partial").Where(p => !File.Exists(Path.Combine(p, BackupFolder.ManifestFile)))) Assert.Contains("BACKUP_INCOMPLETE", await FailAsync("backup", "verify", folder), StringComparison.Ordinal);
+            foreach (var folder in Directory.GetDirectories(Backups, "*.partial")
+                .Where(p => !File.Exists(Path.Combine(p, BackupFolder.ManifestFile))))
+                Assert.Contains("BACKUP_INCOMPLETE", await FailAsync("backup", "verify", folder), StringComparison.Ordinal);
         }
 
         await using var last = await NodeProcess.StartAsync(files, Settings(often));
         await Eventually.Async(async () => await DoneAsync(last) >= 5);
         await Eventually.Async(() => Task.FromResult(BackupFolder.List(Backups).Count == 2));
         using var http = new HttpClient();
-        await Eventually.Async(async () => (await http.GetStringAsync(new Uri(last.Http, "metrics"))).Contains("vivim_backup_age_seconds", StringComparison.Ordinal));
+        await Eventually.Async(async () =>
+            (await http.GetStringAsync(new Uri(last.Http, "metrics"))).Contains("vivim_backup_age_seconds", StringComparison.Ordinal));
         await last.StopAsync();
         Assert.Equal(2, BackupFolder.List(Backups).DistinctBy(folder => folder.Manifest.Key).Count());
     }
@@ -148,7 +159,8 @@ public sealed class NodeBackupTests : IDisposable
 
         await File.WriteAllTextAsync(Backups, "a file");
         await using var node = await StartAsync();
-        await Eventually.Async(async () => (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray().Any(worker => Text(worker, "worker") == "backup-local" && Text(worker, "note").Contains("cannot be used", StringComparison.Ordinal)));
+        await Eventually.Async(async () => (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray().Any(worker =>
+            Text(worker, "worker") == "backup-local" && Text(worker, "note").Contains("cannot be used", StringComparison.Ordinal)));
         Assert.Contains("cannot be used", await FailAsync(node, "backup", "create"), StringComparison.Ordinal);
         Assert.True(await node.IsReadyAsync());
     }
@@ -158,7 +170,9 @@ public sealed class NodeBackupTests : IDisposable
     private static async Task IsAsBackedUpAsync(NodeProcess node, JsonElement made, GenesisFile genesis)
     {
         var status = await node.Client.GetStatusAsync();
-        Assert.Equal((made.GetProperty("height").GetUInt64(), Text(made, "stateRoot"), Text(made, "blockId")), (status.Height, status.StateRoot, status.BlockId));
+        Assert.Equal(
+            (made.GetProperty("height").GetUInt64(), Text(made, "stateRoot"), Text(made, "blockId")),
+            (status.Height, status.StateRoot, status.BlockId));
         await DownloadedChain.VerifyAsync(node, genesis);
     }
 
@@ -189,13 +203,15 @@ public sealed class NodeBackupTests : IDisposable
         foreach (var file in Directory.GetFiles(backup))
         {
             var bytes = File.ReadAllBytes(file);
-            Assert.All(secrets, secret => Assert.True(bytes.AsSpan().IndexOf(secret) < 0, $"{file} holds a secret of {secret.Length} bytes"));
+            Assert.All(secrets, secret =>
+                Assert.True(bytes.AsSpan().IndexOf(secret) < 0, $"{file} holds a secret of {secret.Length} bytes"));
         }
     }
 
     private async Task<long> DoneAsync(NodeProcess node)
     {
-        var worker = (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray().First(w => Text(w, "worker") == "backup-local");
+        var worker = (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray()
+            .First(w => Text(w, "worker") == "backup-local");
         return worker.GetProperty("answered").GetBoolean() ? worker.GetProperty("metrics").GetProperty("done").GetInt64() : 0;
     }
 
@@ -220,7 +236,8 @@ public sealed class NodeBackupTests : IDisposable
         using var output = new StringWriter();
         using var error = new StringWriter();
         string[] to = node is null ? [] : ["--node", node.Grpc.OriginalString, "--key", Path.Combine(files.Data, "keys", "operator.key")];
-        var exitCode = await new VivimCommand(new KeyStore(files.PathOf("cli-keys")), output, error).RunAsync([.. command, .. to, "--json"]);
+        var exitCode =
+            await new VivimCommand(new KeyStore(files.PathOf("cli-keys")), output, error).RunAsync([.. command, .. to, "--json"]);
         return (exitCode, output.ToString(), error.ToString());
     }
 }

@@ -73,7 +73,8 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>The assembly that was built together with the tests.</summary>
-    public static string Assembly { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "Vivim.Gateway", new DirectoryInfo(AppContext.BaseDirectory).Name, "Vivim.Gateway.dll"));
+    public static string Assembly { get; } = Path.GetFullPath(Path.Combine(
+        AppContext.BaseDirectory, "..", "..", "Vivim.Gateway", new DirectoryInfo(AppContext.BaseDirectory).Name, "Vivim.Gateway.dll"));
 
     /// <summary>The node's own, also where it runs under a tool.</summary>
     public int Id => process.Id;
@@ -82,7 +83,8 @@ internal sealed partial class NodeProcess : IAsyncDisposable
 
     public Uri Grpc { get; private set; } = null!;
 
-    public GrpcChannel Channel => channel ??= GrpcChannel.ForAddress(Grpc, new GrpcChannelOptions { MaxSendMessageSize = null, MaxReceiveMessageSize = null });
+    public GrpcChannel Channel =>
+        channel ??= GrpcChannel.ForAddress(Grpc, new GrpcChannelOptions { MaxSendMessageSize = null, MaxReceiveMessageSize = null });
 
     public VivimClient Client => client ??= VivimClient.Connect(Grpc);
 
@@ -102,7 +104,8 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         }
     }
 
-    public static Task<NodeProcess> StartAsync(NodeFiles files, string? settings = null) => StartAsync(new NodeStart(files) { Settings = settings });
+    public static Task<NodeProcess> StartAsync(NodeFiles files, string? settings = null) =>
+        StartAsync(new NodeStart(files) { Settings = settings });
 
     /// <summary>Starts a node and does not wait.</summary>
     public static NodeProcess Launch(NodeStart start)
@@ -125,7 +128,8 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     public async Task ReadyAsync()
     {
         var exit = process.WaitForExitAsync();
-        if (await Task.WhenAny(greeted.Task, exit).WaitAsync(Limit) == exit) throw new InvalidOperationException($"the node ended with {process.ExitCode}: {Text(error)}{Text(output)}");
+        if (await Task.WhenAny(greeted.Task, exit).WaitAsync(Limit) == exit)
+            throw new InvalidOperationException($"the node ended with {process.ExitCode}: {Text(error)}{Text(output)}");
         (Http, Grpc) = await greeted.Task;
         await Eventually.Async(IsReadyAsync);
     }
@@ -204,10 +208,12 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     /// <summary>A node that listens everywhere is reached on loopback.</summary>
     private static Uri Reachable(string address) => new(address.Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal));
 
-    [GeneratedRegex(@"^( +|\{.* )HTTP +(?<address>http://\S+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        @"^( +|\{.* )HTTP +(?<address>http://\S+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
     private static partial Regex HttpLine();
 
-    [GeneratedRegex(@"^( +|\{.*is ready: .* )gRPC +(?<address>http://[^\s""]+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        @"^( +|\{.*is ready: .* )gRPC +(?<address>http://[^\s""]+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
     private static partial Regex GrpcLine();
 }
 
@@ -230,7 +236,12 @@ internal sealed record NodeStart(NodeFiles Files)
     {
         string[] settings = Settings is null ? [] : ["--config", Files.Settings(Settings)];
         string[] command = [.. Under, "dotnet", NodeProcess.Assembly, "--data", Data, .. settings, .. Arguments];
-        var info = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        var info = new ProcessStartInfo(command[0], command[1..])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         foreach (var (name, value) in Environment) info.Environment[name] = value;
         return info;
     }

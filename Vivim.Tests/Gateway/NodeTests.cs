@@ -74,9 +74,12 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         Assert.Equal(world.Alice.Did.ToString(), byKey.Did);
         Assert.Equal(world.Alice.Key.PublicKey, Identified(byDid).SigningKey);
         Assert.Equal(world.Alice.Key.PublicKey, Identified(byKey).SigningKey);
-        Assert.Equal(world.Alice.Did.Identifier, new Hash256(Proven(byKey.Proof, byKey.Height).ValueOf(StateKey.SigningKey(world.Alice.Key.PublicKey))!.Value.Span));
+        Assert.Equal(
+            world.Alice.Did.Identifier,
+            new Hash256(Proven(byKey.Proof, byKey.Height).ValueOf(StateKey.SigningKey(world.Alice.Key.PublicKey))!.Value.Span));
 
-        IdentityRecord Identified(V1.GetIdentityResponse answer) => IdentityRecord.FromBytes(Proven(answer.Proof, answer.Height).ValueOf(StateKey.Identity(world.Alice.Did))!.Value.Span);
+        IdentityRecord Identified(V1.GetIdentityResponse answer) =>
+            IdentityRecord.FromBytes(Proven(answer.Proof, answer.Height).ValueOf(StateKey.Identity(world.Alice.Did))!.Value.Span);
     }
 
     [Fact]
@@ -130,11 +133,15 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         await Task.WhenAll(fans.Select(fan => world.Node.Client.As(fan.Key).FollowAsync(star.Did)));
 
         var pages = new List<V1.ListFollowersResponse>();
-        for (var token = ""; pages.Count == 0 || token.Length > 0; token = pages[^1].NextPageToken) pages.Add(await Graph.ListFollowersAsync(new V1.ListFollowersRequest { Did = star.Did.ToString(), PageSize = 2, PageToken = token }));
+        for (var token = ""; pages.Count == 0 || token.Length > 0; token = pages[^1].NextPageToken)
+            pages.Add(
+                await Graph.ListFollowersAsync(new V1.ListFollowersRequest { Did = star.Did.ToString(), PageSize = 2, PageToken = token }));
 
         Assert.Equal([2, 2, 1], pages.Select(page => page.Followers.Count));
         Assert.All(pages, page => Assert.Equal(5U, page.Total));
-        Assert.Equal(fans.Select(fan => fan.Did).OrderBy(did => did.Identifier), pages.SelectMany(page => page.Followers).Select(follower => Did.Parse(follower.Did)));
+        Assert.Equal(
+            fans.Select(fan => fan.Did).OrderBy(did => did.Identifier),
+            pages.SelectMany(page => page.Followers).Select(follower => Did.Parse(follower.Did)));
     }
 
     [Fact]
@@ -146,7 +153,8 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         file.Verify(world.Genesis);
         var proven = Assert.IsType<ProofEntry.Included>(Assert.Single(file.Entries)).Receipt;
         Assert.Equal((V1.TransactionState.Committed, world.Receipt), (answer.State, answer.Receipt));
-        Assert.Equal((world.Receipt.TransactionId, world.Receipt.Height, "OK"), (proven.TransactionId.ToString(), proven.Height, proven.CodeName));
+        Assert.Equal(
+            (world.Receipt.TransactionId, world.Receipt.Height, "OK"), (proven.TransactionId.ToString(), proven.Height, proven.CodeName));
     }
 
     [Fact]
@@ -182,7 +190,8 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         Assert.Equal("COMMITTED", receipt.GetProperty("state").GetString());
         Assert.Equal("ok", await http.GetStringAsync(new Uri("healthz", UriKind.Relative)));
 
-        async Task<JsonElement> Get(string path) => JsonDocument.Parse(await http.GetStringAsync(new Uri(path, UriKind.Relative))).RootElement;
+        async Task<JsonElement> Get(string path) =>
+            JsonDocument.Parse(await http.GetStringAsync(new Uri(path, UriKind.Relative))).RootElement;
     }
 
     [Fact]
@@ -216,18 +225,23 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
 
     [Fact]
     public async Task The_health_service_says_that_it_serves() =>
-        Assert.Equal(HealthCheckResponse.Types.ServingStatus.Serving, (await new Health.HealthClient(world.Node.Channel).CheckAsync(new HealthCheckRequest())).Status);
+        Assert.Equal(
+            HealthCheckResponse.Types.ServingStatus.Serving,
+            (await new Health.HealthClient(world.Node.Channel).CheckAsync(new HealthCheckRequest())).Status);
 
     [Fact]
     public async Task Events_are_filtered_by_author_and_type_and_resumed_from_any_of_them()
     {
         var all = await EventsAsync(new V1.SubscribeEventsRequest());
         var byAlice = await EventsAsync(new V1.SubscribeEventsRequest { Authors = { world.Alice.Did.ToString() } });
-        var herFollows = await EventsAsync(new V1.SubscribeEventsRequest { Authors = { world.Alice.Did.ToString() }, Types_ = { "FOLLOWED" } });
+        var herFollows =
+            await EventsAsync(new V1.SubscribeEventsRequest { Authors = { world.Alice.Did.ToString() }, Types_ = { "FOLLOWED" } });
 
         Assert.Equal(["IDENTITY_REGISTERED", "FOLLOWED"], byAlice.Select(e => e.Type));
         var follow = Assert.Single(herFollows);
-        Assert.Equal((world.Alice.Did.ToString(), world.Bob.Did.ToString(), world.Receipt.TransactionId), (follow.Actor, follow.Subject, follow.TransactionId));
+        Assert.Equal(
+            (world.Alice.Did.ToString(), world.Bob.Did.ToString(), world.Receipt.TransactionId),
+            (follow.Actor, follow.Subject, follow.TransactionId));
         for (var i = 0; i < all.Count; i++)
         {
             var rest = await EventsAsync(new V1.SubscribeEventsRequest { From = all[i].Cursor });
@@ -239,7 +253,8 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
     public async Task A_filter_without_a_match_still_shows_how_far_it_has_looked()
     {
         var status = await world.Node.Client.GetStatusAsync();
-        using var call = Chain.SubscribeEvents(new V1.SubscribeEventsRequest { Authors = { world.Carol.Did.ToString() }, Types_ = { "UNFOLLOWED" } });
+        using var call =
+            Chain.SubscribeEvents(new V1.SubscribeEventsRequest { Authors = { world.Carol.Did.ToString() }, Types_ = { "UNFOLLOWED" } });
         var items = await call.ResponseStream.ReadAllAsync().ToListAsync();
 
         var mark = EventCursor.Parse(items[^1].Progress);
@@ -255,7 +270,8 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         // Somebody of her own: what other tests prove of the people they share must not depend on which test runs first.
         var emil = await TestPerson.RegisteredAsync(world.Node);
         var next = (await world.Node.Client.GetStatusAsync()).Height + 1;
-        using var call = Chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = $"{next}:0", Authors = { dora.Did.ToString() }, Watch = true });
+        using var call =
+            Chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = $"{next}:0", Authors = { dora.Did.ToString() }, Watch = true });
 
         var receipt = await world.Node.Client.As(dora.Key).FollowAsync(emil.Did);
 

@@ -33,11 +33,13 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     public IChainReader Chain => chain ??= new SqliteChainReader(Path.Combine(folder.FullName, "chain.db"));
 
     /// <summary>Writes what a node's folder holds before its first start: the genesis, its keys, its signer rows.</summary>
-    public static OperatorNode Prepare(int number, DirectoryInfo parent, PeerNetwork network, GenesisFile genesis, params IReadOnlyList<SigningKey> validators)
+    public static OperatorNode Prepare(
+        int number, DirectoryInfo parent, PeerNetwork network, GenesisFile genesis, params IReadOnlyList<SigningKey> validators)
     {
         var folder = parent.CreateSubdirectory($"node-{number}");
         var keys = folder.CreateSubdirectory("keys").FullName;
-        for (var i = 0; i < validators.Count; i++) validators[i].WriteTo(Path.Combine(keys, i == 0 ? "validator.key" : $"validator-{i + 1}.key"));
+        for (var i = 0; i < validators.Count; i++)
+            validators[i].WriteTo(Path.Combine(keys, i == 0 ? "validator.key" : $"validator-{i + 1}.key"));
         using var operatorKey = SigningKey.Generate();
         operatorKey.WriteTo(Path.Combine(keys, "operator.key"));
         using var signers = new SqliteSignerStore(Path.Combine(folder.FullName, "signer.db"));
@@ -65,7 +67,9 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     /// <summary>Loses the chain and the state; what has been signed stays.</summary>
     public void ForgetChain()
     {
-        foreach (var file in folder.GetFiles("*.db*").Where(file => file.Name.StartsWith("chain.db", StringComparison.Ordinal) || file.Name.StartsWith("state.db", StringComparison.Ordinal))) file.Delete();
+        foreach (var file in folder.GetFiles("*.db*").Where(file =>
+            file.Name.StartsWith("chain.db", StringComparison.Ordinal) || file.Name.StartsWith("state.db", StringComparison.Ordinal)))
+            file.Delete();
     }
 
     public Task<ChainTip> Tip() => Node.Actor("ledger").Read(ledger => ledger.Tip);
@@ -78,7 +82,9 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
         {
             var tip = await Tip();
             if (tip.Height >= height) return tip;
-            if (limit.IsCancellationRequested) throw new TimeoutException($"node {number} is at height {tip.Height}, not at {height}{(Fault is null ? "" : $": {Fault}")}");
+            if (limit.IsCancellationRequested)
+                throw new TimeoutException(
+                    $"node {number} is at height {tip.Height}, not at {height}{(Fault is null ? "" : $": {Fault}")}");
             await Task.Delay(50, CancellationToken.None);
         }
     }

@@ -27,10 +27,14 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
         using (var other = await JoinAsync(self))
         {
             var address = Akka.Cluster.Cluster.Get(other).SelfAddress.ToString();
-            Assert.Equal([self, address], (await operation.ShowAsync()).Members.OrderByDescending(member => member.IsSelf).Select(member => member.Address));
-            Assert.Equal([("node1", true), (address, false)], (await operation.ListNodesAsync()).Nodes.OrderByDescending(listed => listed.Member.IsSelf).Select(listed => (listed.Name, listed.Answered)));
+            Assert.Equal(
+                [self, address],
+                (await operation.ShowAsync()).Members.OrderByDescending(member => member.IsSelf).Select(member => member.Address));
+            Assert.Equal([("node1", true), (address, false)], (await operation.ListNodesAsync()).Nodes
+                .OrderByDescending(listed => listed.Member.IsSelf).Select(listed => (listed.Name, listed.Answered)));
             using var output = new StringWriter();
-            Assert.Equal(0, await Vivim(output).RunAsync(["cluster", "leave", address, "--key", KeyFile, "--node", node.Grpc.OriginalString]));
+            Assert.Equal(
+                0, await Vivim(output).RunAsync(["cluster", "leave", address, "--key", KeyFile, "--node", node.Grpc.OriginalString]));
             Assert.Equal($"{address} | [other] | removed |  | 7.8.9\n", output.ToString());
             await other.WhenTerminated.WaitAsync(Patience);
         }
@@ -57,7 +61,9 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
 
         using var stop = new CancellationTokenSource(Patience);
         using var output = new SharedText();
-        var watching = Vivim(output).RunAsync(["supervision", "watch", "--kind", "member-up", "--kind", "down", "--kind", "member-removed", "--last", "0", .. options], stop.Token);
+        var watching = Vivim(output).RunAsync(
+            ["supervision", "watch", "--kind", "member-up", "--kind", "down", "--kind", "member-removed", "--last", "0", .. options],
+            stop.Token);
         // Until the watch has begun nothing can be told to it.
         await Task.Delay(3_000);
         string address;

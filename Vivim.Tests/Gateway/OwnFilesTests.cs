@@ -28,5 +28,6 @@ public sealed class OwnFilesTests
     /// <summary>Files and folders that others than their owner have access to.</summary>
     [SupportedOSPlatform("linux")]
     private static List<string> Open(string folder) =>
-        [.. Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Where(path => (File.GetUnixFileMode(path) & Others) != UnixFileMode.None)];
+        [.. Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories)
+            .Where(path => (File.GetUnixFileMode(path) & Others) != UnixFileMode.None)];
 }

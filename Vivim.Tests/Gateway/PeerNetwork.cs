@@ -42,7 +42,8 @@ internal sealed class PeerNetwork(int seed)
     /// <summary>The steps for which a validator has sent two different votes.</summary>
     public IReadOnlyList<string> Contradictions()
     {
-        lock (gate) return [.. votes.GroupBy(vote => (vote.Validator, vote.Height, vote.Round, vote.Type)).Where(said => said.Count() > 1).Select(said => $"{said.Key}")];
+        lock (gate) return [.. votes.GroupBy(vote => (vote.Validator, vote.Height, vote.Round, vote.Type)).Where(said => said.Count() > 1)
+            .Select(said => $"{said.Key}")];
     }
 
     /// <summary>The last height in which a validator has voted.</summary>

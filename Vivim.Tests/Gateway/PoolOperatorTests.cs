@@ -23,12 +23,17 @@ public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<
             foreach (var (code, reason, headers) in new[]
             {
                 (StatusCode.Unauthenticated, "TOKEN_MISSING", new Metadata()),
-                (StatusCode.PermissionDenied, "NOT_AN_OPERATOR", new Metadata { { "authorization", $"Bearer {fixture.TokenOf(stranger)}" } }),
+                (StatusCode.PermissionDenied, "NOT_AN_OPERATOR",
+                    new Metadata { { "authorization", $"Bearer {fixture.TokenOf(stranger)}" } }),
             })
             {
                 await SeenRefusal.IsAsync(code, reason, async () =>
                 {
-                    using var call = channel.CreateCallInvoker().AsyncUnaryCall(new Method<byte[], byte[]>(MethodType.Unary, method.Service.FullName, method.Name, bytes, bytes), null, new CallOptions(headers), []);
+                    using var call = channel.CreateCallInvoker().AsyncUnaryCall(
+                        new Method<byte[], byte[]>(MethodType.Unary, method.Service.FullName, method.Name, bytes, bytes),
+                        null,
+                        new CallOptions(headers),
+                        []);
                     await call;
                 });
             }
@@ -52,8 +57,12 @@ public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<
         }
 
         var senders = (await fixture.DoJsonAsync("pool", "senders")).GetProperty("senders").EnumerateArray().ToList();
-        Assert.Equal([flooder.KeyDid.ToString(), other.KeyDid.ToString()], senders.Select(sender => sender.GetProperty("did").GetString()!));
-        Assert.Equal((5, 5, "NONCE_GAP"), (senders[0].GetProperty("transactions").GetInt32(), senders[0].GetProperty("parked").GetInt32(), senders[0].GetProperty("parkedReason").GetString()));
+        Assert.Equal(
+            [flooder.KeyDid.ToString(), other.KeyDid.ToString()], senders.Select(sender => sender.GetProperty("did").GetString()!));
+        Assert.Equal(
+            (5, 5, "NONCE_GAP"),
+            (senders[0].GetProperty("transactions").GetInt32(), senders[0].GetProperty("parked").GetInt32(),
+                senders[0].GetProperty("parkedReason").GetString()));
         Assert.Contains(flooder.KeyDid.ToString(), await fixture.DoAsync("pool", "senders", "--limit", "1"), StringComparison.Ordinal);
         await EveryPageOnce(senders.ConvertAll(sender => sender.GetProperty("did").GetString()!));
 
@@ -62,7 +71,10 @@ public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<
         {
             var told = await Assert.ThrowsAsync<VivimException>(() => fixture.Node.Client.AwaitReceiptAsync(id));
             Assert.Equal("DROPPED_BY_OPERATOR", told.Reason);
-            Assert.Contains("\"dropped\":{\"reason\":\"DROPPED_BY_OPERATOR\"", (await fixture.RunAsync("tx", "show", id.ToString(), "--json")).Output, StringComparison.Ordinal);
+            Assert.Contains(
+                "\"dropped\":{\"reason\":\"DROPPED_BY_OPERATOR\"",
+                (await fixture.RunAsync("tx", "show", id.ToString(), "--json")).Output,
+                StringComparison.Ordinal);
         }
 
         Assert.Equal(0, (await fixture.DoJsonAsync("pool", "drop", flooder.KeyDid.ToString())).GetProperty("dropped").GetInt32());
@@ -79,7 +91,8 @@ public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<
     [InlineData("2001:db8:0:1:ffff::1", "2001:db8:0:1::/64")]
     [InlineData("127.0.0.1", "127.0.0.1")]
     [InlineData("::1", "127.0.0.1")]
-    public void An_address_is_one_caller_and_so_is_an_IPv6_network(string address, string caller) => Assert.Equal(caller, CallerAddress.Of(IPAddress.Parse(address)).ToString());
+    public void An_address_is_one_caller_and_so_is_an_IPv6_network(string address, string caller) =>
+        Assert.Equal(caller, CallerAddress.Of(IPAddress.Parse(address)).ToString());
 
     private async Task EveryPageOnce(IReadOnlyList<string> expected)
     {

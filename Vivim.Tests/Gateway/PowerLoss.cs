@@ -10,12 +10,19 @@ internal static class TestTools
 
     /// <summary>Whether a program is in the PATH.</summary>
     public static bool Has(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program)));
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+            .Any(folder => File.Exists(Path.Combine(folder, program)));
 
     /// <summary>Runs a program that must succeed.</summary>
     public static async Task<string> RunAsync(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using var process =
+            Process.Start(new ProcessStartInfo(program, arguments)
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
         var error = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
@@ -49,7 +56,9 @@ internal sealed class PowerLoss
     }
 
     /// <summary>Why a test with it cannot run here; null when it can.</summary>
-    public static string? Missing { get; } = OperatingSystem.IsLinux() && TestTools.Has("gcc") ? null : "needs Linux and gcc, to build tests/tools/unsynced.c";
+    public static string? Missing { get; } = OperatingSystem.IsLinux() && TestTools.Has("gcc")
+        ? null
+        : "needs Linux and gcc, to build tests/tools/unsynced.c";
 
     public static async Task<PowerLoss> PrepareAsync(NodeFiles files)
     {
@@ -62,11 +71,17 @@ internal sealed class PowerLoss
     public NodeStart Start(string settings) => new(files)
     {
         Settings = settings,
-        Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["UNSYNCED_DIR"] = files.Data, ["UNSYNCED_SHADOW"] = shadow, ["LD_PRELOAD"] = library },
+        Environment = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["UNSYNCED_DIR"] = files.Data,
+            ["UNSYNCED_SHADOW"] = shadow,
+            ["LD_PRELOAD"] = library,
+        },
     };
 
     /// <summary>Kills the node and puts into its data folder what the disk would hold.</summary>
-    public Task CutAsync(NodeProcess node) => TestTools.RunAsync("bash", TestTools.PathOf("power-loss.sh"), "crash", $"{node.Id}", files.Data, shadow);
+    public Task CutAsync(NodeProcess node) =>
+        TestTools.RunAsync("bash", TestTools.PathOf("power-loss.sh"), "crash", $"{node.Id}", files.Data, shadow);
 
 }
 

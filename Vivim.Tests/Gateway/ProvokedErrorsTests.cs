@@ -56,7 +56,10 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     /// <summary>
     /// Reasons of moments that no test can bring about on a whole node. <see cref="Faults"/> has those of the node's own faults.
     /// </summary>
-    private static readonly HashSet<string> OfAMoment = ["OUTCOME_UNKNOWN", "POOL_SILENT", "NOT_YET_CERTIFIED", "WORKER_AWAY", "WORKER_BUSY", "CALL_CANCELLED", "DEADLINE_EXCEEDED"];
+    private static readonly HashSet<string> OfAMoment =
+    [
+        "OUTCOME_UNKNOWN", "POOL_SILENT", "NOT_YET_CERTIFIED", "WORKER_AWAY", "WORKER_BUSY", "CALL_CANCELLED", "DEADLINE_EXCEEDED",
+    ];
 
     private static readonly Dictionary<string, Exception> Faults = new()
     {
@@ -97,7 +100,8 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     [InlineData("POST", "v1/transactions", "{", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("POST", "v1/transactions", "{\"body\":7}", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/many", "", 400, "REQUEST_MALFORMED", 3)]
-    public async Task An_error_that_is_made_before_any_service_has_a_reason_in_JSON(string method, string path, string body, int status, string reason, int code)
+    public async Task An_error_that_is_made_before_any_service_has_a_reason_in_JSON(
+        string method, string path, string body, int status, string reason, int code)
     {
         var (answered, error) = await AskAsync(method, path, body);
 
@@ -148,27 +152,43 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
             ["METHOD_UNKNOWN"] = () => SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/Nothing", [])),
             ["MESSAGE_TOO_LARGE"] = () => SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", new byte[200_000])),
             ["ROUTE_UNKNOWN"] = async () => Seen(await AskAsync("GET", "v1/nothing", "")),
-            ["INVALID_ARGUMENT"] = () => SeenRefusal.OfAsync(async () => await chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = "x" })),
-            ["HEIGHT_IN_FUTURE"] = () => SeenRefusal.OfAsync(async () => await chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue })),
-            ["CURSOR_IN_FUTURE"] = () => SeenRefusal.OfAsync(() => chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = "1000000:0" }).ResponseStream.MoveNext(CancellationToken.None)),
+            ["INVALID_ARGUMENT"] = () =>
+                SeenRefusal.OfAsync(async () => await chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = "x" })),
+            ["HEIGHT_IN_FUTURE"] = () =>
+                SeenRefusal.OfAsync(async () => await chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue })),
+            ["CURSOR_IN_FUTURE"] = () =>
+                SeenRefusal.OfAsync(() =>
+                    chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = "1000000:0" }).ResponseStream.MoveNext(
+                        CancellationToken.None)),
             ["TOKEN_MISSING"] = () => SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest())),
             ["TOKEN_MALFORMED"] = () => SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest(), Headers("x"))),
-            ["TOKEN_EXPIRED"] = () => SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(fixture.Own, TimeSpan.FromHours(1))))),
+            ["TOKEN_EXPIRED"] = () => SeenRefusal.OfAsync(async () =>
+                await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(fixture.Own, TimeSpan.FromHours(1))))),
             ["NOT_AN_OPERATOR"] = async () =>
             {
                 using var stranger = Vivim.Protocol.Keys.SigningKey.Generate();
-                return await SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(stranger))));
+                return await SeenRefusal.OfAsync(async () =>
+                    await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(stranger))));
             },
-            ["MEMBER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await cluster.DownAsync(new V1.ClusterDownRequest { Address = "akka.tcp://vivim@nowhere:1" }, own)),
-            ["ACTOR_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Start = "/user/nobody" }, own)),
-            ["REGION_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await supervision.RegionStatsAsync(new V1.RegionStatsRequest { Type = "nothing" }, own)),
-            ["WORKER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ShowAsync(new V1.ShowWorkerRequest { WorkerId = "nobody-1" }, own)),
-            ["WORKERS_NOT_SCALABLE"] = () => SeenRefusal.OfAsync(async () => await workers.ScaleAsync(new V1.ScaleWorkersRequest { Type = "gc", Count = 2 }, own)),
-            ["TASK_UNKNOWN"] = () => SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(new V1.ResolveTaskRequest { WorkerId = "gc-local", TaskId = "none", Decision = V1.TaskDecision.Done }, own)),
+            ["MEMBER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
+                await cluster.DownAsync(new V1.ClusterDownRequest { Address = "akka.tcp://vivim@nowhere:1" }, own)),
+            ["ACTOR_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
+                await supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Start = "/user/nobody" }, own)),
+            ["REGION_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await supervision.RegionStatsAsync(new V1.RegionStatsRequest { Type = "nothing" }, own)),
+            ["WORKER_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ShowAsync(new V1.ShowWorkerRequest { WorkerId = "nobody-1" }, own)),
+            ["WORKERS_NOT_SCALABLE"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ScaleAsync(new V1.ScaleWorkersRequest { Type = "gc", Count = 2 }, own)),
+            ["TASK_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(
+                    new V1.ResolveTaskRequest { WorkerId = "gc-local", TaskId = "none", Decision = V1.TaskDecision.Done }, own)),
             ["TASK_ID_TAKEN"] = () => SeenRefusal.OfAsync(async () =>
             {
-                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space" }, own);
-                await workers.SubmitTaskAsync(new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space", Argument = "x" }, own);
+                await workers.SubmitTaskAsync(
+                    new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space" }, own);
+                await workers.SubmitTaskAsync(
+                    new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space", Argument = "x" }, own);
             }),
         };
     }
@@ -179,7 +199,8 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     {
         var bytes = Marshallers.Create(static (byte[] sent) => sent, static received => received);
         var names = path.Trim('/').Split('/');
-        using var call = fixture.Node.Channel.CreateCallInvoker().AsyncUnaryCall(new Method<byte[], byte[]>(MethodType.Unary, names[0], names[1], bytes, bytes), null, default, message);
+        using var call = fixture.Node.Channel.CreateCallInvoker()
+            .AsyncUnaryCall(new Method<byte[], byte[]>(MethodType.Unary, names[0], names[1], bytes, bytes), null, default, message);
         await call;
     }
 
@@ -193,8 +214,12 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     }
 
     private static SeenRefusal Seen((int Status, JsonElement Error) answer) =>
-        new((StatusCode)answer.Error.GetProperty("code").GetInt32(), answer.Error.GetProperty("details")[0].GetProperty("reason").GetString()!, answer.Error.GetProperty("message").GetString()!);
+        new(
+            (StatusCode)answer.Error.GetProperty("code").GetInt32(),
+            answer.Error.GetProperty("details")[0].GetProperty("reason").GetString()!,
+            answer.Error.GetProperty("message").GetString()!);
 
     private static bool IsTest(string name) => typeof(ProvokedErrorsTests).Assembly.GetTypes()
-        .Any(type => type.Name == name || type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Any(method => method.Name == name));
+        .Any(type => type.Name == name
+            || type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Any(method => method.Name == name));
 }

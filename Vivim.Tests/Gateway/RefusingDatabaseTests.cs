@@ -12,13 +12,17 @@ public sealed class RefusingDatabaseTests
     public async Task A_database_that_refuses_writes_fills_no_log_and_the_node_goes_on_when_it_takes_them_again()
     {
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, "genesis { validators = 4, block-interval = 250ms, empty-block-interval = 250ms }");
+        await using var node =
+            await NodeProcess.StartAsync(files, "genesis { validators = 4, block-interval = 250ms, empty-block-interval = 250ms }");
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).Height >= 3);
         string[] databases = [.. Directory.GetFiles(files.Data, "journal-*.db"), Path.Combine(files.Data, "signer.db")];
         var before = Size(node);
 
-        foreach (var database in databases) Change(database, table => $"CREATE TRIGGER refuse_{table} BEFORE INSERT ON {table} BEGIN SELECT RAISE(ABORT, 'refused'); END");
-        foreach (var database in databases) Change(database, table => $"CREATE TRIGGER refuse_change_{table} BEFORE UPDATE ON {table} BEGIN SELECT RAISE(ABORT, 'refused'); END");
+        foreach (var database in databases)
+            Change(database, table => $"CREATE TRIGGER refuse_{table} BEFORE INSERT ON {table} BEGIN SELECT RAISE(ABORT, 'refused'); END");
+        foreach (var database in databases)
+            Change(database, table =>
+                $"CREATE TRIGGER refuse_change_{table} BEFORE UPDATE ON {table} BEGIN SELECT RAISE(ABORT, 'refused'); END");
         await Task.Delay(While);
 
         // Before: several hundred stack traces.

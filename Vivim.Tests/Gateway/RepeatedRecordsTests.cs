@@ -19,7 +19,8 @@ public sealed class RepeatedRecordsTests
         Assert.True(repeated.Admit(Refused with { Category = "Pool" }, "", At(1)));
 
         Assert.Empty(repeated.TakeDue(At(59)));
-        Assert.Equal(new RepeatedRecord(Refused, 1_204, "event 1204 is refused", TimeSpan.FromSeconds(60)), Assert.Single(repeated.TakeDue(At(60))));
+        Assert.Equal(
+            new RepeatedRecord(Refused, 1_204, "event 1204 is refused", TimeSpan.FromSeconds(60)), Assert.Single(repeated.TakeDue(At(60))));
         Assert.False(repeated.Admit(Refused, "again", At(61)));
         Assert.Equal(1, Assert.Single(repeated.TakeDue(At(120))).Count);
     }
@@ -56,7 +57,8 @@ public sealed class RepeatedRecordsTests
         using var book = new Lines();
         using (var factory = new SparingLoggerFactory(LoggerFactory.Create(logging => logging.AddProvider(book)), time))
         {
-            foreach (var i in Enumerable.Range(0, 51)) factory.CreateLogger("Pool").LogError(new InvalidOperationException(), "event {Number} is refused", i);
+            foreach (var i in Enumerable.Range(0, 51))
+                factory.CreateLogger("Pool").LogError(new InvalidOperationException(), "event {Number} is refused", i);
             foreach (var i in Enumerable.Range(0, 51)) factory.CreateLogger("Pool").LogInformation("event {Number} is taken", i);
         }
 
@@ -78,7 +80,9 @@ public sealed class RepeatedRecordsTests
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Written.Add(formatter(state, exception));
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Written.Add(formatter(state, exception));
 
         public void Dispose()
         {

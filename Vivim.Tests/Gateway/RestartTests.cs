@@ -98,7 +98,8 @@ public sealed class RestartTests
         node.Terminate();
 
         await SeenRefusal.IsAsync(StatusCode.Unavailable, "NOT_READY", () => events.ResponseStream.MoveNext(CancellationToken.None));
-        await SeenRefusal.IsAsync(StatusCode.Unavailable, "NOT_READY", async () => _ = await blocks.ResponseStream.ReadAllAsync().ToListAsync());
+        await SeenRefusal.IsAsync(
+            StatusCode.Unavailable, "NOT_READY", async () => _ = await blocks.ResponseStream.ReadAllAsync().ToListAsync());
         await SeenRefusal.IsAsync(StatusCode.Unavailable, "NOT_READY", async () => await waiting);
         Assert.Equal(new NodeExit(0, ""), await node.ExitAsync());
     }

@@ -11,7 +11,8 @@ public sealed class SettingsRulesTests
 {
     private static readonly (string, string)[] Cluster =
     [
-        ("cluster.name", "node1"), ("cluster.port", "4053"), ("cluster.seed-nodes", "node1:4053"), ("network", "n"), ("database.provider", "postgresql"),
+        ("cluster.name", "node1"), ("cluster.port", "4053"), ("cluster.seed-nodes", "node1:4053"), ("network", "n"),
+        ("database.provider", "postgresql"),
     ];
 
     /// <summary>For each rule the values of its two settings that break it, and what else they need.</summary>
@@ -26,14 +27,16 @@ public sealed class SettingsRulesTests
         [("ledger.keep-blocks", "state-sync.every-heights")] = ("999", "500", Cluster),
         [("ledger.keep-blocks", "state-sync.least-ahead-heights")] = ("1000", "501", Cluster),
         [("ledger.keep-blocks", "workers.backup.verify")] = ("5000", "chain", [("workers.backup.directory", "backups")]),
-        [("workers.backup.schedule", "workers.backup.old-after")] = ("cron 0 4 * * 1", "172800s", [("workers.backup.directory", "backups")]),
+        [("workers.backup.schedule", "workers.backup.old-after")] =
+            ("cron 0 4 * * 1", "172800s", [("workers.backup.directory", "backups")]),
         [("genesis.block-interval", "genesis.empty-block-interval")] = ("2s", "1s", []),
         [("workers.gc.retry.first-pause", "workers.gc.retry.longest-pause")] = ("2s", "1s", []),
         [("workers.state-sync.retry.first-pause", "workers.state-sync.retry.longest-pause")] = ("2s", "1s", []),
         [("workers.pool.retry.first-pause", "workers.pool.retry.longest-pause")] = ("2s", "1s", []),
         [("workers.block-maker.retry.first-pause", "workers.block-maker.retry.longest-pause")] = ("2s", "1s", []),
         [("workers.validator.retry.first-pause", "workers.validator.retry.longest-pause")] = ("2s", "1s", []),
-        [("workers.backup.retry.first-pause", "workers.backup.retry.longest-pause")] = ("2s", "1s", [("workers.backup.directory", "backups")]),
+        [("workers.backup.retry.first-pause", "workers.backup.retry.longest-pause")] =
+            ("2s", "1s", [("workers.backup.directory", "backups")]),
     };
 
     public static TheoryData<string> Rules => [.. Broken.Keys.Select(rule => $"{rule.First} {rule.Second}")];
@@ -47,7 +50,10 @@ public sealed class SettingsRulesTests
 
         var message = Assert.Throws<SettingsException>(() => Read(broken.Beside, (first, broken.First), (second, broken.Second))).Message;
 
-        Assert.StartsWith($"vivim.{first} = \"{broken.First}\" (the command line) and vivim.{second} = \"{broken.Second}\" (the command line) do not go together: ", message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"vivim.{first} = \"{broken.First}\" (the command line) and vivim.{second} = \"{broken.Second}\" (the command line) do not go together: ",
+            message,
+            StringComparison.Ordinal);
         Assert.Matches("together: .*(make|change|keep) ", message);
     }
 
@@ -66,9 +72,13 @@ public sealed class SettingsRulesTests
     {
         var settings = ChainSettings.From(Read([], ("consensus.stall-limit", limit)).Reader);
 
-        var message = Assert.Throws<StartException>(() => SettingsRules.Check(settings, new ChainParameters { EmptyBlockIntervalMs = interval }, "the genesis's interval")).Message;
+        var message = Assert.Throws<StartException>(() =>
+            SettingsRules.Check(settings, new ChainParameters { EmptyBlockIntervalMs = interval }, "the genesis's interval")).Message;
 
-        Assert.StartsWith($"vivim.consensus.stall-limit = {limit} and the genesis's interval = {interval / 1_000}s do not go together", message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"vivim.consensus.stall-limit = {limit} and the genesis's interval = {interval / 1_000}s do not go together",
+            message,
+            StringComparison.Ordinal);
         Assert.EndsWith(allowed, message, StringComparison.Ordinal);
         SettingsRules.Check(settings, new ChainParameters { EmptyBlockIntervalMs = 20_000 }, "the genesis");
     }

@@ -16,7 +16,8 @@ public sealed class SettingsTests : IDisposable
     private static readonly string Reference = TestSettings.ReferenceFile;
     private static readonly string Assembly = typeof(SettingsTests).Assembly.Location;
 
-    private static readonly string Secret = PrivateFile.Write(Path.Combine(Directory.CreateTempSubdirectory("vivim-settings-").FullName, "secret"), "hidden");
+    private static readonly string Secret =
+        PrivateFile.Write(Path.Combine(Directory.CreateTempSubdirectory("vivim-settings-").FullName, "secret"), "hidden");
 
     /// <summary>Every setting there is, with a value that is not the default.</summary>
     private static readonly Dictionary<string, string> Others = new()
@@ -120,11 +121,13 @@ public sealed class SettingsTests : IDisposable
     {
         "cluster.name" => "network = n\n cluster { port = 1, seed-nodes = \"a:1\" }\n database.provider = postgresql\n ",
         "cluster.insecure-bind" => Beside("cluster.name") + "cluster.name = node1\n ",
-        _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) => $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
+        _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) =>
+            $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
         "workers.backup.old-after" => "workers.backup { directory = backups, schedule = \"every 30s\" }\n ",
         "block-maker.reap-deadline" => "consensus.timeout-propose = 4s\n ",
-        _ when key.StartsWith("workers.backup.", StringComparison.Ordinal) && key != "workers.backup.directory" => "workers.backup.directory = backups\n ",
+        _ when key.StartsWith("workers.backup.", StringComparison.Ordinal) && key != "workers.backup.directory" =>
+            "workers.backup.directory = backups\n ",
         _ => "",
     };
 
@@ -142,7 +145,8 @@ public sealed class SettingsTests : IDisposable
         Assert.Equal(Others.Keys.Order(), Keys("", config.GetConfig("vivim").Root.GetObject()).Order());
 
         static IEnumerable<string> Keys(string prefix, HoconObject node) =>
-            node.Items.SelectMany(item => item.Value.IsObject() ? Keys($"{prefix}{item.Key}.", item.Value.GetObject()) : [prefix + item.Key]);
+            node.Items.SelectMany(item =>
+                item.Value.IsObject() ? Keys($"{prefix}{item.Key}.", item.Value.GetObject()) : [prefix + item.Key]);
     }
 
     [Fact]
@@ -237,8 +241,12 @@ public sealed class SettingsTests : IDisposable
     [InlineData("cluster.tls.key", "nowhere.pem", "a PEM file that can be read")]
     [InlineData("database.provider", "mysql", "sqlite, postgresql")]
     [InlineData("operators", "alice", "did:keys (Ed25519), separated by commas, or nothing")]
-    [InlineData("operators", "did:key:z6MkeXATEjyXENzBXBxgC5EHk2JE5aqd7qMGGtDpLUH1e2Sj,", "did:keys (Ed25519), separated by commas, or nothing")]
-    [InlineData("operators", "did:vivim:bpp6suznxqtjh3t5evbiqh7viox333sltwgdkx4gpcjx2xh3kk3nxa", "did:keys (Ed25519), separated by commas, or nothing")]
+    [InlineData(
+        "operators", "did:key:z6MkeXATEjyXENzBXBxgC5EHk2JE5aqd7qMGGtDpLUH1e2Sj,", "did:keys (Ed25519), separated by commas, or nothing")]
+    [InlineData(
+        "operators",
+        "did:vivim:bpp6suznxqtjh3t5evbiqh7viox333sltwgdkx4gpcjx2xh3kk3nxa",
+        "did:keys (Ed25519), separated by commas, or nothing")]
     [InlineData("http.host", "0.0.0.0", "a loopback address; set vivim.insecure-bind = true")]
     public void A_value_that_is_not_possible_is_refused_with_its_place_and_what_is_allowed(string key, string value, string allowed)
     {
@@ -297,7 +305,10 @@ public sealed class SettingsTests : IDisposable
         Assert.Equal("hidden", fromFile.Password);
         Assert.Equal("other", ((DatabaseSettings.PostgreSql)Read("database.provider = postgresql").Database).Password);
         Assert.DoesNotContain("hidden", fromFile.ToString(), StringComparison.Ordinal);
-        Assert.Contains("vivim.database.password-file", Assert.Throws<SettingsException>(() => Read("database { provider = postgresql, password-file = nowhere }")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "vivim.database.password-file",
+            Assert.Throws<SettingsException>(() => Read("database { provider = postgresql, password-file = nowhere }")).Message,
+            StringComparison.Ordinal);
     }
 
     [LinuxFact]
@@ -305,7 +316,8 @@ public sealed class SettingsTests : IDisposable
     {
         var file = PrivateFile.Write(Path.Combine(folder.FullName, "exposed"), "hidden");
         PrivateFile.SetMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
-        var problem = Assert.Throws<SettingsException>(() => Read($"database {{ provider = postgresql, password-file = \"{file}\" }}")).Message;
+        var problem =
+            Assert.Throws<SettingsException>(() => Read($"database {{ provider = postgresql, password-file = \"{file}\" }}")).Message;
         Assert.Contains($"chmod 600 {file}", problem, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", problem, StringComparison.Ordinal);
     }
@@ -315,13 +327,21 @@ public sealed class SettingsTests : IDisposable
     {
         var pipe = RegularFileTests.Pipe(Path.Combine(folder.FullName, "pipe"));
         using (var large = new FileStream(Path.Combine(folder.FullName, "large"), FileMode.CreateNew)) large.SetLength(2 << 20);
-        foreach (var (file, why) in (IEnumerable<(string, string)>)[("/dev/zero", "a device"), (pipe, "a pipe"), (folder.FullName, "a folder"), (Path.Combine(folder.FullName, "large"), "more than 1048576 bytes")])
+        foreach (var (file, why) in (IEnumerable<(string, string)>)
+        [
+            ("/dev/zero", "a device"), (pipe, "a pipe"), (folder.FullName, "a folder"),
+            (Path.Combine(folder.FullName, "large"), "more than 1048576 bytes"),
+        ])
         {
-            var refused = await Task.Run(() => Assert.Throws<SettingsException>(() => new SettingsReader(Reference, file, _ => null, commandLine))).WaitAsync(TimeSpan.FromSeconds(60));
+            var refused = await Task
+                .Run(() => Assert.Throws<SettingsException>(() => new SettingsReader(Reference, file, _ => null, commandLine)))
+                .WaitAsync(TimeSpan.FromSeconds(60));
             Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         }
 
-        var secret = await Task.Run(() => Assert.Throws<SettingsException>(() => Read($"database {{ provider = postgresql, password-file = \"{pipe}\" }}"))).WaitAsync(TimeSpan.FromSeconds(60));
+        var secret = await Task
+            .Run(() => Assert.Throws<SettingsException>(() => Read($"database {{ provider = postgresql, password-file = \"{pipe}\" }}")))
+            .WaitAsync(TimeSpan.FromSeconds(60));
         Assert.Contains("a pipe", secret.Message, StringComparison.Ordinal);
     }
 
@@ -332,8 +352,12 @@ public sealed class SettingsTests : IDisposable
     public void A_file_that_is_no_settings_file_is_refused_by_name(string content)
     {
         File.WriteAllText(OperatorFile, content);
-        Assert.StartsWith(OperatorFile, Assert.Throws<SettingsException>(() => new SettingsReader(Reference, OperatorFile, _ => null, commandLine)).Message);
-        Assert.StartsWith("nowhere.conf", Assert.Throws<SettingsException>(() => new SettingsReader(Reference, "nowhere.conf", _ => null, commandLine)).Message);
+        Assert.StartsWith(
+            OperatorFile,
+            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, OperatorFile, _ => null, commandLine)).Message);
+        Assert.StartsWith(
+            "nowhere.conf",
+            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, "nowhere.conf", _ => null, commandLine)).Message);
     }
 
     /// <summary>A value with all its parts, as text: equality of records would take lists for equal only where they are the same.</summary>
@@ -343,7 +367,8 @@ public sealed class SettingsTests : IDisposable
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
-        _ when value.GetType().GetMethod("<Clone>$") is not null => $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
+        _ when value.GetType().GetMethod("<Clone>$") is not null =>
+            $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 

@@ -13,10 +13,15 @@ public sealed class StallTests
     {
         using var files = new NodeFiles();
         SigningKey[] keys = [.. Enumerable.Range(0, 4).Select(i => Person.KeyOf($"operator {i}"))];
-        var genesis = TestChain.GenesisWith(new ChainParameters { EmptyBlockIntervalMs = 1_000 }) with { Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))] };
-        await using var prepared = OperatorNode.Prepare(0, new DirectoryInfo(files.PathOf("operators")), new PeerNetwork(seed: 0), genesis, keys[0]);
+        var genesis = TestChain.GenesisWith(new ChainParameters { EmptyBlockIntervalMs = 1_000 }) with
+        {
+            Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
+        };
+        await using var prepared =
+            OperatorNode.Prepare(0, new DirectoryInfo(files.PathOf("operators")), new PeerNetwork(seed: 0), genesis, keys[0]);
 
-        var exit = await NodeProcess.RunAsync(new NodeStart(files) { Settings = "consensus.stall-limit = 10s", Data = files.PathOf("operators/node-0") });
+        var exit = await NodeProcess.RunAsync(
+            new NodeStart(files) { Settings = "consensus.stall-limit = 10s", Data = files.PathOf("operators/node-0") });
 
         Assert.StartsWith("vivim: nothing was committed for 10 s", exit.Error, StringComparison.Ordinal);
         Assert.Contains($"{keys[0].PublicKey.ToString()[..8]}: height 1, round", exit.Error, StringComparison.Ordinal);

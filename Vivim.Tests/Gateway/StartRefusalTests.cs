@@ -68,7 +68,11 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     public async Task Another_number_of_validators_than_the_chain_began_with()
     {
         using var files = used.Copy();
-        await RefusesAsync(CannotRun, new NodeStart(files) { Arguments = ["--http-port", "0", "--grpc-port", "0", "--validators", "4"] }, files.Genesis, "names 1 validators, not 4");
+        await RefusesAsync(
+            CannotRun,
+            new NodeStart(files) { Arguments = ["--http-port", "0", "--grpc-port", "0", "--validators", "4"] },
+            files.Genesis,
+            "names 1 validators, not 4");
     }
 
     [Fact]
@@ -85,7 +89,8 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     public async Task A_state_ahead_of_its_chain()
     {
         using var files = used.Copy();
-        using (var state = new SqliteStateStore(Path.Combine(files.Data, "state.db"))) state.Write(1_000, new Dictionary<byte[], byte[]?>());
+        using (var state =
+            new SqliteStateStore(Path.Combine(files.Data, "state.db"))) state.Write(1_000, new Dictionary<byte[], byte[]?>());
 
         await RefusesAsync(CannotRun, new NodeStart(files), "state database is at height 1000");
     }
@@ -181,7 +186,9 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        string[] arguments = option == "--http-port" ? ["--http-port", $"{port}", "--grpc-port", "0"] : ["--http-port", "0", "--grpc-port", $"{port}"];
+        string[] arguments = option == "--http-port"
+            ? ["--http-port", $"{port}", "--grpc-port", "0"]
+            : ["--http-port", "0", "--grpc-port", $"{port}"];
 
         await RefusesAsync(CannotRun, new NodeStart(files) { Arguments = arguments }, $"127.0.0.1:{port}", option);
 
@@ -193,7 +200,8 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     {
         using var files = new NodeFiles();
 
-        await RefusesAsync(CannotRun, new NodeStart(files) { Settings = "insecure-bind = true\n http.host = 203.0.113.7" }, "cannot be bound");
+        await RefusesAsync(
+            CannotRun, new NodeStart(files) { Settings = "insecure-bind = true\n http.host = 203.0.113.7" }, "cannot be bound");
     }
 
     [Fact]
@@ -297,7 +305,11 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
         bytes[bytes.Length / 2] ^= 1;
         await File.WriteAllBytesAsync(path, bytes);
 
-        await RefusesAsync(CannotRun, new NodeStart(files), $"{path} is damaged: its page ", name == "signer.db" ? "replace the validator's key" : "put an empty file in its place");
+        await RefusesAsync(
+            CannotRun,
+            new NodeStart(files),
+            $"{path} is damaged: its page ",
+            name == "signer.db" ? "replace the validator's key" : "put an empty file in its place");
     }
 
     [Theory]
@@ -308,7 +320,11 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
         using var files = used.Copy();
         Delete(files, name);
 
-        await RefusesAsync(CannotRun, new NodeStart(files), $"{Path.Combine(files.Data, name)} is missing, although the node has made blocks", "put an empty file in its place");
+        await RefusesAsync(
+            CannotRun,
+            new NodeStart(files),
+            $"{Path.Combine(files.Data, name)} is missing, although the node has made blocks",
+            "put an empty file in its place");
 
         // As it says.
         await File.WriteAllBytesAsync(Path.Combine(files.Data, name), []);
@@ -321,7 +337,8 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     {
         using var files = new NodeFiles();
 
-        await RefusesAsync(WrongSettings, new NodeStart(files) { Arguments = ["--config", files.PathOf("absent.conf")] }, files.PathOf("absent.conf"));
+        await RefusesAsync(
+            WrongSettings, new NodeStart(files) { Arguments = ["--config", files.PathOf("absent.conf")] }, files.PathOf("absent.conf"));
     }
 
     [Fact]
@@ -330,7 +347,12 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
         using var files = new NodeFiles();
         var environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["VIVIM_GRPC_PORT"] = "many" };
 
-        await RefusesAsync(WrongSettings, new NodeStart(files) { Arguments = [], Environment = environment }, "VIVIM_GRPC_PORT", "vivim.grpc.port", "0 to 65535");
+        await RefusesAsync(
+            WrongSettings,
+            new NodeStart(files) { Arguments = [], Environment = environment },
+            "VIVIM_GRPC_PORT",
+            "vivim.grpc.port",
+            "0 to 65535");
     }
 
     [Fact]
@@ -338,7 +360,12 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     {
         using var files = new NodeFiles();
 
-        await RefusesAsync(WrongSettings, new NodeStart(files) { Arguments = ["--grpc-port", "many"] }, "the command line", "vivim.grpc.port", "0 to 65535");
+        await RefusesAsync(
+            WrongSettings,
+            new NodeStart(files) { Arguments = ["--grpc-port", "many"] },
+            "the command line",
+            "vivim.grpc.port",
+            "0 to 65535");
     }
 
     private static GenesisFile Read(NodeFiles files) => GenesisFile.FromJson(File.ReadAllBytes(files.Genesis));

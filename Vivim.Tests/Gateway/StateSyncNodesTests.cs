@@ -51,12 +51,15 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Stop();
         var before = (await nodes[0].Tip()).Height + 1;
         nodes[3].ForgetChain();
-        await Eventually.Async(async () => (await StatusOf(nodes[0])).Newest?.Height > before && (await StatusOf(nodes[1])).Newest?.Height > before && (await StatusOf(nodes[2])).Newest?.Height > before);
+        await Eventually.Async(async () => (await StatusOf(nodes[0])).Newest?.Height > before
+            && (await StatusOf(nodes[1])).Newest?.Height > before && (await StatusOf(nodes[2])).Newest?.Height > before);
 
         var poisoner = -1;
         network.Tamper = (from, message) =>
         {
-            if (message is not SyncMessage.Chunk chunk || Interlocked.CompareExchange(ref poisoner, from, -1) is not -1 and var other && other != from) return message;
+            if (message is not SyncMessage.Chunk chunk
+                || Interlocked.CompareExchange(ref poisoner, from, -1) is not -1 and var other && other != from)
+                return message;
             var body = chunk.Body.ToArray();
             body[body.Length / 2] ^= 1;
             return chunk with { Body = body };

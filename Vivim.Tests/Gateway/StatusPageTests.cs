@@ -24,7 +24,8 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
         Assert.DoesNotContain("unsafe", policy, StringComparison.Ordinal);
         var page = await answer.Content.ReadAsStringAsync();
         Assert.DoesNotMatch(@"<style|<script>| style=| on\w+=|//", page);
-        var parts = Reference().Matches(page).Select(match => match.Groups["path"].Value).Where(path => path.StartsWith('/') && !path.StartsWith("/v1", StringComparison.Ordinal)).ToList();
+        var parts = Reference().Matches(page).Select(match => match.Groups["path"].Value)
+            .Where(path => path.StartsWith('/') && !path.StartsWith("/v1", StringComparison.Ordinal)).ToList();
         Assert.Equal(["/status.css", "/status.js"], parts);
         foreach (var part in parts)
         {
@@ -50,7 +51,8 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
             {
                 Assert.Equal(["chainId", "height", "nodes", "validators", "version"], Names(value));
                 Assert.Equal(["isSelf", "name", "status", "unreachable"], Names(value.GetProperty("nodes")[0]));
-                Assert.All(value.GetProperty("validators").EnumerateArray(), validator => Assert.Equal(["did", "isJailed", "isNextProposer", "power"], Names(validator)));
+                Assert.All(value.GetProperty("validators").EnumerateArray(), validator =>
+                    Assert.Equal(["did", "isJailed", "isNextProposer", "power"], Names(validator)));
                 status.Add(value);
             }
             else
@@ -64,8 +66,15 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
 
         Assert.Superset(new HashSet<string?>(["member-up", "worker-changed"]), kinds);
         Assert.DoesNotContain("started", kinds);
-        Assert.Equal((fixture.ChainId, 1, 2), (status[0].GetProperty("chainId").GetString(), status[0].GetProperty("nodes").GetArrayLength(), status[0].GetProperty("validators").GetArrayLength()));
-        Assert.Equal(("this node", "up", false), (status[0].GetProperty("nodes")[0].GetProperty("name").GetString(), status[0].GetProperty("nodes")[0].GetProperty("status").GetString(), status[0].GetProperty("nodes")[0].GetProperty("unreachable").GetBoolean()));
+        Assert.Equal(
+            (fixture.ChainId, 1, 2),
+            (status[0].GetProperty("chainId").GetString(), status[0].GetProperty("nodes").GetArrayLength(),
+                status[0].GetProperty("validators").GetArrayLength()));
+        Assert.Equal(
+            ("this node", "up", false),
+            (status[0].GetProperty("nodes")[0].GetProperty("name").GetString(),
+                status[0].GetProperty("nodes")[0].GetProperty("status").GetString(),
+                status[0].GetProperty("nodes")[0].GetProperty("unreachable").GetBoolean()));
         Assert.DoesNotMatch(@"akka|127\.0\.0\.1|/user|/system|Exception", text);
     }
 
@@ -98,7 +107,8 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
             foreach (var answer in open) answer.Dispose();
         }
 
-        Task<HttpResponseMessage> Open() => http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
+        Task<HttpResponseMessage> Open() =>
+            http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
     }
 
     [Fact]
@@ -121,7 +131,8 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
     public async Task A_browser_shows_the_height_advancing()
     {
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, "genesis { block-interval = 500ms, empty-block-interval = 500ms, validators = 4 }");
+        await using var node =
+            await NodeProcess.StartAsync(files, "genesis { block-interval = 500ms, empty-block-interval = 500ms, validators = 4 }");
         await using var browser = await Browser.StartAsync();
         await using var page = await browser.OpenAsync(node.Http, width: 420, height: 900, isDark: false);
 
@@ -140,30 +151,38 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
 
         await using var dark = await browser.OpenAsync(node.Http, width: 1_000, height: 760, isDark: true);
         await Eventually.Async(async () => await dark.TextAsync("#connection") == "live" && (await dark.TextAsync("#events")).Length > 0);
-        Assert.NotEqual(await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor"), await dark.EvaluateAsync("getComputedStyle(document.body).backgroundColor"));
+        Assert.NotEqual(
+            await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor"),
+            await dark.EvaluateAsync("getComputedStyle(document.body).backgroundColor"));
         await dark.ScreenshotAsync("status");
 
         // A node that goes away is told, and one that comes back is found.
         await node.StopAsync();
         await Eventually.Async(async () => (await page.TextAsync("#connection")).StartsWith("no connection", StringComparison.Ordinal));
-        await using var again = await NodeProcess.StartAsync(new NodeStart(files) { Arguments = ["--http-port", $"{node.Http.Port}", "--grpc-port", "0"] });
+        await using var again =
+            await NodeProcess.StartAsync(new NodeStart(files) { Arguments = ["--http-port", $"{node.Http.Port}", "--grpc-port", "0"] });
         await Eventually.Async(async () => await page.TextAsync("#connection") == "live");
 
-        async Task<ulong> HeightAsync() => ulong.TryParse((await page.TextAsync("#height")).Replace(",", "", StringComparison.Ordinal), out var height) ? height : 0;
+        async Task<ulong> HeightAsync() =>
+            ulong.TryParse((await page.TextAsync("#height")).Replace(",", "", StringComparison.Ordinal), out var height) ? height : 0;
     }
 
-    private static string[] Names(JsonElement value) => [.. value.EnumerateObject().Select(property => property.Name).Order(StringComparer.Ordinal)];
+    private static string[] Names(JsonElement value) =>
+        [.. value.EnumerateObject().Select(property => property.Name).Order(StringComparer.Ordinal)];
 
-    private async IAsyncEnumerable<SseItem<string>> Read([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<SseItem<string>> Read(
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
     {
         using var http = new HttpClient { BaseAddress = fixture.Node.Http };
-        var answer = await http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, cancellation);
+        var answer =
+            await http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, cancellation);
         // The viewers of another test may not have gone quite yet.
         while (answer.StatusCode == HttpStatusCode.ServiceUnavailable)
         {
             answer.Dispose();
             await Task.Delay(100, cancellation);
-            answer = await http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, cancellation);
+            answer =
+                await http.GetAsync(new Uri("/events/status", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, cancellation);
         }
 
         using var open = answer;

@@ -22,7 +22,8 @@ public sealed class SyncTraceTests
         using var files = new NodeFiles();
         var log = files.PathOf("strace.log");
         string[] tracer = ["strace", "-D", "-f", "-ttt", "-yy", "-xx", "-s", "65536", "--seccomp-bpf", "-o", log, "-e", $"trace={Calls}"];
-        await using var node = await NodeProcess.StartAsync(new NodeStart(files) { Settings = "genesis.block-interval = 250ms", Under = tracer });
+        await using var node =
+            await NodeProcess.StartAsync(new NodeStart(files) { Settings = "genesis.block-interval = 250ms", Under = tracer });
         using var load = await FollowLoad.PrepareAsync(node, People, Each);
 
         // One after the other: each has a journal write and a sync of its own to show.
@@ -30,9 +31,22 @@ public sealed class SyncTraceTests
         await node.StopAsync();
         var chainId = GenesisFile.FromJson(await File.ReadAllBytesAsync(files.Genesis)).ChainId;
         var all = load.Registrations.Concat(load.Transactions.Select(t => t.Value)).ToList();
-        await File.WriteAllLinesAsync(files.PathOf("names"), all.Select(envelope => $"{Convert.ToHexStringLower(Encoding.ASCII.GetBytes(envelope.IdOn(chainId).ToString()))} {envelope.Signature}"));
+        await File.WriteAllLinesAsync(files.PathOf("names"), all.Select(envelope =>
+            $"{Convert.ToHexStringLower(Encoding.ASCII.GetBytes(envelope.IdOn(chainId).ToString()))} {envelope.Signature}"));
         var summary = await TestTools.RunAsync(
-            "python3", TestTools.PathOf("sync-before-ack.py"), log, "--data", files.Data, "--file", "journal-pool.db-wal", "--marker", Acknowledgement, "--names", files.PathOf("names"), "--expect", $"{all.Count}");
+            "python3",
+            TestTools.PathOf("sync-before-ack.py"),
+            log,
+            "--data",
+            files.Data,
+            "--file",
+            "journal-pool.db-wal",
+            "--marker",
+            Acknowledgement,
+            "--names",
+            files.PathOf("names"),
+            "--expect",
+            $"{all.Count}");
 
         Assert.Equal(all.Count, JsonDocument.Parse(summary).RootElement.GetProperty("keys").GetInt32());
     }
@@ -41,6 +55,8 @@ public sealed class SyncTraceTests
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class TracedFactAttribute : FactAttribute
     {
-        public TracedFactAttribute() => Skip = OperatingSystem.IsLinux() && TestTools.Has("strace") && TestTools.Has("python3") ? null : "needs Linux, strace and python3, to trace a node's system calls";
+        public TracedFactAttribute() => Skip = OperatingSystem.IsLinux() && TestTools.Has("strace") && TestTools.Has("python3")
+            ? null
+            : "needs Linux, strace and python3, to trace a node's system calls";
     }
 }

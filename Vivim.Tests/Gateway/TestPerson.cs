@@ -17,13 +17,34 @@ internal sealed class TestPerson(string chainId) : IDisposable
     public Did Did => Person.DidOf(Key.PublicKey);
 
     public V1.TransactionBody Registration(ulong nonce = 0) =>
-        new() { ChainId = chainId, Sender = KeyDid.ToString(), Nonce = nonce, ExpiryHeight = FarAway, RegisterIdentity = Person.Registration(Key.PublicKey) };
+        new()
+        {
+            ChainId = chainId,
+            Sender = KeyDid.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = FarAway,
+            RegisterIdentity = Person.Registration(Key.PublicKey),
+        };
 
     public V1.TransactionBody Following(Did followee, ulong nonce) =>
-        new() { ChainId = chainId, Sender = Did.ToString(), Nonce = nonce, ExpiryHeight = FarAway, Follow = new V1.Follow { Followee = followee.ToString() } };
+        new()
+        {
+            ChainId = chainId,
+            Sender = Did.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = FarAway,
+            Follow = new V1.Follow { Followee = followee.ToString() },
+        };
 
     public V1.TransactionBody Unfollowing(Did followee, ulong nonce) =>
-        new() { ChainId = chainId, Sender = Did.ToString(), Nonce = nonce, ExpiryHeight = FarAway, Unfollow = new V1.Unfollow { Followee = followee.ToString() } };
+        new()
+        {
+            ChainId = chainId,
+            Sender = Did.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = FarAway,
+            Unfollow = new V1.Unfollow { Followee = followee.ToString() },
+        };
 
     public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, Key);
 
@@ -42,7 +63,8 @@ internal sealed class TestPerson(string chainId) : IDisposable
         var chainId = (await node.Client.GetStatusAsync()).ChainId;
         var people = Enumerable.Range(0, count).Select(_ => new TestPerson(chainId)).ToList();
         await Task.WhenAll(people.Select(person => node.Client.SubmitAsync(person.Sign(person.Registration()))));
-        foreach (var person in people) Assert.Equal(Person.Succeeded, (await node.Client.AwaitReceiptAsync(person.Sign(person.Registration()).IdOn(chainId))).Code);
+        foreach (var person in people)
+            Assert.Equal(Person.Succeeded, (await node.Client.AwaitReceiptAsync(person.Sign(person.Registration()).IdOn(chainId))).Code);
         return people;
     }
 }

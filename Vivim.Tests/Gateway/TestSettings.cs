@@ -27,7 +27,8 @@ internal static class TestSettings
     public static Config Akka(DirectoryInfo folder, string logLevel) => Akka(folder, logLevel, static cluster => cluster);
 
     /// <summary>That of a node of a cluster, which listens on a free loopback port.</summary>
-    public static Config AkkaOfMember(DirectoryInfo folder, string logLevel) => Akka(folder, logLevel, static cluster => cluster with { Name = "member" });
+    public static Config AkkaOfMember(DirectoryInfo folder, string logLevel) =>
+        Akka(folder, logLevel, static cluster => cluster with { Name = "member" });
 
     private static Config Akka(DirectoryInfo folder, string logLevel, Func<ClusterSettings, ClusterSettings> place)
     {

@@ -28,7 +28,11 @@ public sealed class TokenGateTests
     public TokenGateTests()
     {
         var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
-        var named = new Dictionary<string, string> { ["operators"] = Examples.Alice.KeyDid.ToString(), ["names"] = "node.example, 192.0.2.80" };
+        var named = new Dictionary<string, string>
+        {
+            ["operators"] = Examples.Alice.KeyDid.ToString(),
+            ["names"] = "node.example, 192.0.2.80",
+        };
         gate = new TokenGate(NodeSettings.From(new SettingsReader(reference, null, static _ => null, named), []), clock, log);
     }
 
@@ -70,7 +74,8 @@ public sealed class TokenGateTests
     {
         var (alice, bob) = (TokenOf(Examples.Alice), TokenOf(Examples.Bob));
         var stolen = CallerToken.Parse(bob) with { Caller = Examples.Alice.KeyDid };
-        var foreign = CallerToken.Sign("another", "127.0.0.1", Examples.Alice.Key, clock.Now.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime);
+        var foreign =
+            CallerToken.Sign("another", "127.0.0.1", Examples.Alice.Key, clock.Now.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime);
 
         Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", null);
         Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", alice);
@@ -84,7 +89,8 @@ public sealed class TokenGateTests
         Assert.All(log.Lines, line => Assert.Equal(LogLevel.Warning, line.Level));
         Assert.All(log.Lines, line => Assert.Contains($"at {Remote} may not call {Method}: ", line.Text, StringComparison.Ordinal));
         Assert.StartsWith($"{Examples.Bob.KeyDid} at ", log.Lines[^1].Text, StringComparison.Ordinal);
-        Assert.All([alice, bob, stolen.ToText(), foreign.ToText()], secret => Assert.DoesNotContain(log.Lines, line => line.Text.Contains(secret, StringComparison.Ordinal)));
+        Assert.All([alice, bob, stolen.ToText(), foreign.ToText()], secret =>
+            Assert.DoesNotContain(log.Lines, line => line.Text.Contains(secret, StringComparison.Ordinal)));
     }
 
     /// <summary>Guesses, from an operator's address, of tokens that are malformed, missing, or name the operator with another signature.</summary>
@@ -160,6 +166,8 @@ public sealed class TokenGateTests
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Lines.Add((logLevel, formatter(state, exception)));
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Lines.Add((logLevel, formatter(state, exception)));
     }
 }

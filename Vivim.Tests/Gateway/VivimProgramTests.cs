@@ -32,7 +32,10 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
 
     [LinuxTheory]
     [InlineData("status > /dev/full", ExitCodes.Failure, "The output cannot be written: No space left on device.\n")]
-    [InlineData("status --json > /dev/full", ExitCodes.Failure, "{\"error\":{\"reason\":\"IO_ERROR\",\"message\":\"the output cannot be written: No space left on device\"}}\n")]
+    [InlineData(
+        "status --json > /dev/full",
+        ExitCodes.Failure,
+        "{\"error\":{\"reason\":\"IO_ERROR\",\"message\":\"the output cannot be written: No space left on device\"}}\n")]
     [InlineData("--help > /dev/full", ExitCodes.Failure, "The output cannot be written: No space left on device.\n")]
     [InlineData("status >&-", ExitCodes.Failure, "The output cannot be written: Bad file descriptor.\n")]
     [InlineData("bogus 2>&-", ExitCodes.Usage, "")]
@@ -47,7 +50,10 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
         Assert.EndsWith("Count: 1 node\n", members, StringComparison.Ordinal);
 
         var (_, elsewhere) = await ShellAsync("cd / && vivim cluster show");
-        Assert.Contains("repeat the command in the folder in which you started the node, or add --key FOLDER/data/keys/operator.key", elsewhere, StringComparison.Ordinal);
+        Assert.Contains(
+            "repeat the command in the folder in which you started the node, or add --key FOLDER/data/keys/operator.key",
+            elsewhere,
+            StringComparison.Ordinal);
         var (_, away) = await ShellAsync("vivim cluster show --node http://vivim.invalid:8081");
         Assert.Contains($"call this folder's node at {fixture.Node.Grpc.OriginalString}, or add --key", away, StringComparison.Ordinal);
         var (_, neighbour) = await ShellAsync("vivim cluster show --node http://127.0.0.1:9");
@@ -65,7 +71,8 @@ public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<
     /// <summary>Runs a script in which <c>vivim</c> is the program that was built with the tests, in the node's folder, with keys of its own.</summary>
     private async Task<(string Output, string Error)> ShellAsync(string script)
     {
-        var program = NodeProcess.Assembly.Replace("Vivim.Gateway.dll", "vivim.dll", StringComparison.Ordinal).Replace("Vivim.Gateway", "Vivim.Cli", StringComparison.Ordinal);
+        var program = NodeProcess.Assembly.Replace("Vivim.Gateway.dll", "vivim.dll", StringComparison.Ordinal)
+            .Replace("Vivim.Gateway", "Vivim.Cli", StringComparison.Ordinal);
         var start = new ProcessStartInfo("bash", ["-c", $"vivim() {{ dotnet '{program}' \"$@\"; }}\n{script}"])
         {
             WorkingDirectory = Folder,

@@ -25,17 +25,24 @@ public sealed class WorkersTests : IDisposable
         await using var node = await StartAsync();
         await Eventually.Async(async () => await DoneAsync(node) >= 2);
         var worker = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().Single(w => Text(w, "workerId") == Gc);
-        Assert.Equal((Gc, "local", "running", "healthy"), (Text(worker, "workerId"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
+        Assert.Equal(
+            (Gc, "local", "running", "healthy"),
+            (Text(worker, "workerId"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
 
         // The chain's own actors are workers too, which say what they are at.
-        string[] all = ["block-maker-1", Gc, .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"), "state-sync-local", "validator-1"];
+        string[] all =
+        [
+            "block-maker-1", Gc, .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"), "state-sync-local", "validator-1",
+        ];
         await Eventually.Async(async () =>
         {
             var workers = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().ToList();
             Assert.Equal(all, workers.Select(w => Text(w, "workerId")).Order(StringComparer.Ordinal));
             return workers.All(w => Text(w, "state") == "running" && Text(w, "health") == "healthy");
         });
-        Assert.Matches("^did:key:z6Mk[^:]+: height [0-9]+, round 0, ", Text((await JsonAsync(node, "show", "validator-1")).GetProperty("worker"), "healthMessage"));
+        Assert.Matches(
+            "^did:key:z6Mk[^:]+: height [0-9]+, round 0, ",
+            Text((await JsonAsync(node, "show", "validator-1")).GetProperty("worker"), "healthMessage"));
 
         // Its inbox is known to the cluster's mediator in a moment.
         await Eventually.Async(async () => (await JsonAsync(node, "ping", Gc)).GetProperty("tookUs").GetInt64() is > 0 and < 10_000_000);
@@ -52,7 +59,9 @@ public sealed class WorkersTests : IDisposable
 
         using var http = new HttpClient();
         var metrics = await http.GetStringAsync(new Uri(node.Http, "metrics"));
-        Assert.Matches("vivim_worker_tasks_total\\{outcome=\"done\",worker=\"gc-local\"\\} [1-9]|vivim_worker_tasks_total\\{worker=\"gc-local\",outcome=\"done\"\\} [1-9]", metrics);
+        Assert.Matches(
+            "vivim_worker_tasks_total\\{outcome=\"done\",worker=\"gc-local\"\\} [1-9]|vivim_worker_tasks_total\\{worker=\"gc-local\",outcome=\"done\"\\} [1-9]",
+            metrics);
         Assert.Contains("vivim_worker_health{", metrics, StringComparison.Ordinal);
     }
 
@@ -64,7 +73,12 @@ public sealed class WorkersTests : IDisposable
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         using var seen = new SharedText();
         var watching = new VivimCommand(new KeyStore(files.PathOf("keys")), seen, TextWriter.Null)
-            .RunAsync(["supervision", "watch", "--kind", "restarted", "--kind", "worker-changed", "--path", $"/system/sharding/workers/{Gc}", "--last", "0", .. At(node)], stop.Token);
+            .RunAsync(
+                [
+                    "supervision", "watch", "--kind", "restarted", "--kind", "worker-changed", "--path", $"/system/sharding/workers/{Gc}",
+                    "--last", "0", .. At(node),
+                ],
+                stop.Token);
         // Until the watch has begun nothing can be told to it: a crash more than one does no harm.
         await Eventually.Async(async () =>
         {
@@ -85,7 +99,8 @@ public sealed class WorkersTests : IDisposable
         await Eventually.Async(async () => await DoneAsync(node) > done);
 
         // The first crash that was told from its beginning on, and what became of it.
-        string[] Crash() => [.. seen.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).SkipWhile(line => !line.Contains(" restarted ", StringComparison.Ordinal)).Take(4)];
+        string[] Crash() => [.. seen.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .SkipWhile(line => !line.Contains(" restarted ", StringComparison.Ordinal)).Take(4)];
     }
 
     [Fact]
@@ -103,13 +118,15 @@ public sealed class WorkersTests : IDisposable
         await Eventually.Async(async () => await DoneAsync(again) > done);
         Assert.Equal(["failed", "restarting", "running"], await ChangesAsync(again));
         var worker = (await JsonAsync(again, "show", Gc)).GetProperty("worker");
-        Assert.Equal((2, 1), (worker.GetProperty("incarnation").GetInt32(), worker.GetProperty("metrics").GetProperty("crashes").GetInt32()));
+        Assert.Equal(
+            (2, 1), (worker.GetProperty("incarnation").GetInt32(), worker.GetProperty("metrics").GetProperty("crashes").GetInt32()));
         await again.StopAsync();
 
         // A stop that was asked for is no failure.
         await using var third = await StartAsync();
         await Eventually.Async(async () => await ChangesAsync(third) is ["starting", "running"]);
-        Assert.Equal(1, (await JsonAsync(third, "show", Gc)).GetProperty("worker").GetProperty("metrics").GetProperty("crashes").GetInt32());
+        Assert.Equal(
+            1, (await JsonAsync(third, "show", Gc)).GetProperty("worker").GetProperty("metrics").GetProperty("crashes").GetInt32());
     }
 
     [Fact]
@@ -173,8 +190,11 @@ public sealed class WorkersTests : IDisposable
         var (workers, cluster) = (node.Client.OperateWorkers(key), node.Client.Operate(key));
         await Eventually.Async(async () => await DoneAsync(node) >= 1);
         foreach (var id in (string[])["\e[2J", "free-space@1", "a b", "tâche", "", new string('x', 129)])
-            Assert.Equal("INVALID_ARGUMENT", (await Assert.ThrowsAsync<VivimException>(() => workers.SubmitTaskAsync(Gc, id, "free-space"))).Reason);
-        Assert.Equal("INVALID_ARGUMENT", (await Assert.ThrowsAsync<VivimException>(() => ReadAsync(cluster.TailLogAsync(new() { CorrelationId = "any" })))).Reason);
+            Assert.Equal(
+                "INVALID_ARGUMENT", (await Assert.ThrowsAsync<VivimException>(() => workers.SubmitTaskAsync(Gc, id, "free-space"))).Reason);
+        Assert.Equal(
+            "INVALID_ARGUMENT",
+            (await Assert.ThrowsAsync<VivimException>(() => ReadAsync(cluster.TailLogAsync(new() { CorrelationId = "any" })))).Reason);
 
         var unknown = (await Assert.ThrowsAsync<VivimException>(() => workers.ShowAsync("\e[2J\u202e" + new string('x', 100_000)))).Message;
         Assert.Contains("there is no worker \\u{1B}[2J\\u{202E}xxx", unknown, StringComparison.Ordinal);
@@ -187,11 +207,13 @@ public sealed class WorkersTests : IDisposable
     }
 
     /// <summary>What commands need to reach the node as its operator.</summary>
-    private string[] At(NodeProcess node) => ["--node", node.Grpc.OriginalString, "--key", Path.Combine(files.Data, "keys", "operator.key")];
+    private string[] At(NodeProcess node) =>
+        ["--node", node.Grpc.OriginalString, "--key", Path.Combine(files.Data, "keys", "operator.key")];
 
     private static string Text(JsonElement element, string property) => element.GetProperty(property).GetString()!;
 
-    private Task<NodeProcess> StartAsync() => NodeProcess.StartAsync(files, "workers.gc { schedule = \"every 500ms\", retry.first-pause = 50ms }");
+    private Task<NodeProcess> StartAsync() =>
+        NodeProcess.StartAsync(files, "workers.gc { schedule = \"every 500ms\", retry.first-pause = 50ms }");
 
     private async Task<long> DoneAsync(NodeProcess node)
     {
@@ -208,7 +230,8 @@ public sealed class WorkersTests : IDisposable
         return [.. JsonDocument.Parse(output).RootElement.GetProperty("changes").EnumerateArray().Select(change => Text(change, "to"))];
     }
 
-    private async Task<JsonElement> JsonAsync(NodeProcess node, params string[] command) => JsonDocument.Parse(await RunAsync(node, [.. command, "--json"])).RootElement;
+    private async Task<JsonElement> JsonAsync(NodeProcess node, params string[] command) =>
+        JsonDocument.Parse(await RunAsync(node, [.. command, "--json"])).RootElement;
 
     private async Task<string> RunAsync(NodeProcess node, params string[] command)
     {

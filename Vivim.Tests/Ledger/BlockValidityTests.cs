@@ -46,7 +46,8 @@ public sealed class BlockValidityTests
         var changed = block with { Header = change(block.Header) };
         Assert.Contains(sentence, chain.Ledger.Judge(changed, static _ => false) ?? $"{field} is not looked at", StringComparison.Ordinal);
 
-        var refused = Assert.Throws<InvalidBlockException>(() => chain.Ledger.Commit(changed, TestChain.Certify(changed), static _ => false));
+        var refused = Assert.Throws<InvalidBlockException>(() =>
+            chain.Ledger.Commit(changed, TestChain.Certify(changed), static _ => false));
         Assert.Contains(sentence, refused.Message, StringComparison.Ordinal);
         Assert.Equal(2UL, chain.Ledger.Tip.Height);
         chain.Commit(block);
@@ -98,13 +99,22 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make();
-        Assert.Contains("parent certificate hash", chain.Ledger.Judge(block with { ParentCertificate = null }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("parent certificate hash", chain.Ledger.Judge(block with { ParentCertificate = block.ParentCertificate! with { Round = 1 } }, static _ => false), StringComparison.Ordinal);
+        Assert.Contains(
+            "parent certificate hash",
+            chain.Ledger.Judge(block with { ParentCertificate = null }, static _ => false),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "parent certificate hash",
+            chain.Ledger.Judge(block with { ParentCertificate = block.ParentCertificate! with { Round = 1 } }, static _ => false),
+            StringComparison.Ordinal);
 
         Assert.Equal("it lacks its parent's certificate", chain.Ledger.Judge(With(chain, null), static _ => false));
-        Assert.Equal("its parent's certificate is for another block", chain.Ledger.Judge(With(chain, chain.Stored().First().Certificate), static _ => false));
+        Assert.Equal(
+            "its parent's certificate is for another block",
+            chain.Ledger.Judge(With(chain, chain.Stored().First().Certificate), static _ => false));
         var first = new TestChain();
-        Assert.Equal("the first block has no parent to certify", first.Ledger.Judge(With(first, block.ParentCertificate), static _ => false));
+        Assert.Equal(
+            "the first block has no parent to certify", first.Ledger.Judge(With(first, block.ParentCertificate), static _ => false));
     }
 
     [Fact]
@@ -113,10 +123,17 @@ public sealed class BlockValidityTests
         var chain = new TestChain(validators: TestChain.Validators(4));
         var parent = chain.Make();
         chain.Ledger.Commit(parent, chain.CertificateOf(parent, 0), static _ => false);
-        foreach (var missing in new[] { 1, 2, 3 }) Assert.Null(chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, missing)), static _ => false));
+        foreach (var missing in new[] { 1, 2, 3 })
+            Assert.Null(chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, missing)), static _ => false));
         Assert.Null(chain.Ledger.Judge(With(chain, chain.CertificateOf(parent)), static _ => false));
-        Assert.Contains("has power 2 of 4, not more than two thirds", chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, 0, 1)), static _ => false), StringComparison.Ordinal);
-        Assert.Contains("a wrong signature by validator 0", chain.Ledger.Judge(With(chain, chain.CertificateOf(parent) with { Round = 1 }), static _ => false), StringComparison.Ordinal);
+        Assert.Contains(
+            "has power 2 of 4, not more than two thirds",
+            chain.Ledger.Judge(With(chain, chain.CertificateOf(parent, 0, 1)), static _ => false),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "a wrong signature by validator 0",
+            chain.Ledger.Judge(With(chain, chain.CertificateOf(parent) with { Round = 1 }), static _ => false),
+            StringComparison.Ordinal);
 
         var other = With(chain, chain.CertificateOf(parent, 2));
         chain.Commit(other);
@@ -150,7 +167,8 @@ public sealed class BlockValidityTests
 
         TransactionEnvelope[] forged = [block.Transactions[0], block.Transactions[1] with { Signature = block.Transactions[0].Signature }];
         Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = forged }, Count), StringComparison.Ordinal);
-        Assert.Contains("evidence root", chain.Ledger.Judge(block with { Evidence = [Examples.Evidence] }, Count), StringComparison.Ordinal);
+        Assert.Contains(
+            "evidence root", chain.Ledger.Judge(block with { Evidence = [Examples.Evidence] }, Count), StringComparison.Ordinal);
         Assert.NotNull(chain.Ledger.Judge(block with { ParentCertificate = null }, Count));
         chain.Ledger.Commit(block, TestChain.Certify(block), Count);
         Assert.Equal(2, verified);
@@ -187,9 +205,18 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make(Alice.Follow(Bob.Did, 0), Alice.Follow(Bob.Did, 1));
-        Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = [block.Transactions[1], block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("transaction root", chain.Ledger.Judge(block with { Transactions = [block.Transactions[0]] }, static _ => false), StringComparison.Ordinal);
-        Assert.Contains("NONCE_GAP", chain.Ledger.Judge(chain.Make(block.Transactions[1], block.Transactions[0]), static _ => false), StringComparison.Ordinal);
+        Assert.Contains(
+            "transaction root",
+            chain.Ledger.Judge(block with { Transactions = [block.Transactions[1], block.Transactions[0]] }, static _ => false),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "transaction root",
+            chain.Ledger.Judge(block with { Transactions = [block.Transactions[0]] }, static _ => false),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "NONCE_GAP",
+            chain.Ledger.Judge(chain.Make(block.Transactions[1], block.Transactions[0]), static _ => false),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -222,7 +249,10 @@ public sealed class BlockValidityTests
         { "round", c => c with { Round = 1 }, "a wrong signature by validator 0" },
         { "height", c => c with { Height = 4 }, "for another block" },
         { "block", c => c with { BlockId = Hash256.Zero }, "for another block" },
-        { "signature", c => c with { Signatures = [new CommitSignature(0, Examples.Precommit.Signature)] }, "a wrong signature by validator 0" },
+        {
+            "signature", c => c with { Signatures = [new CommitSignature(0, Examples.Precommit.Signature)] },
+            "a wrong signature by validator 0"
+        },
     };
 
     [Theory]
@@ -231,7 +261,8 @@ public sealed class BlockValidityTests
     {
         var chain = ChainOfTwo();
         var block = chain.Make();
-        var refused = Assert.Throws<InvalidBlockException>(() => chain.Ledger.Commit(block, change(TestChain.Certify(block)), static _ => false));
+        var refused = Assert.Throws<InvalidBlockException>(() =>
+            chain.Ledger.Commit(block, change(TestChain.Certify(block)), static _ => false));
         Assert.Contains(sentence, refused.Message, StringComparison.Ordinal);
         Assert.Equal((what, 2UL), (what, chain.Ledger.Tip.Height));
         chain.Ledger.Commit(block, TestChain.Certify(block), static _ => false);
@@ -254,7 +285,11 @@ public sealed class BlockValidityTests
     private static Block With(TestChain chain, CommitCertificate? certificate)
     {
         var block = chain.Make();
-        return block with { Header = block.Header with { ParentCertificateHash = Block.HashOf(certificate) }, ParentCertificate = certificate };
+        return block with
+        {
+            Header = block.Header with { ParentCertificateHash = Block.HashOf(certificate) },
+            ParentCertificate = certificate,
+        };
     }
 
     private static TestChain ChainOfTwo()

@@ -33,7 +33,8 @@ public sealed class EventScanTests : IDisposable
         // Anywhere around the borders of two sections; chains that begin later come from a snapshot, or have dropped blocks.
         var first = random.Next(2) == 0 ? 1UL : (ulong)random.Next(1, 300);
         var last = first + (ulong)random.Next(1, 560);
-        var events = Enumerable.Range((int)first, (int)(last - first + 1)).ToDictionary(height => (ulong)height, height => Events(random, (ulong)height, people: 12));
+        var events = Enumerable.Range((int)first, (int)(last - first + 1))
+            .ToDictionary(height => (ulong)height, height => Events(random, (ulong)height, people: 12));
         using (var store = new SqliteChainStore(file))
         {
             foreach (var (height, of) in events) Append(store, height, of);
@@ -47,7 +48,8 @@ public sealed class EventScanTests : IDisposable
         {
             var filter = RandomFilter(random, people: 15, out var wanted);
             var from = new EventCursor(first + (ulong)random.Next((int)(last - first + 1)), (uint)random.Next(3));
-            var naive = events.Where(block => block.Key >= from.Height).SelectMany(block => block.Value).Where(e => e.Cursor >= from && wanted(e));
+            var naive = events.Where(block => block.Key >= from.Height).SelectMany(block => block.Value)
+                .Where(e => e.Cursor >= from && wanted(e));
             Assert.Equal(naive, Scan(again, filter, from, last));
         }
     }
@@ -56,7 +58,8 @@ public sealed class EventScanTests : IDisposable
     public void A_filter_that_never_matches_reads_the_events_of_no_block()
     {
         using var store = ChainOf(600);
-        var strangers = Enumerable.Range(0, EventFilter.MaxAuthors).Select(i => new Did(DidMethod.Vivim, Hash256.Of([1, (byte)i, (byte)(i >> 8)])));
+        var strangers = Enumerable.Range(0, EventFilter.MaxAuthors)
+            .Select(i => new Did(DidMethod.Vivim, Hash256.Of([1, (byte)i, (byte)(i >> 8)])));
         EventFilter[] filters =
         [
             new([PersonOf(1_000)], []),
@@ -79,7 +82,8 @@ public sealed class EventScanTests : IDisposable
     public void A_filter_that_matches_one_block_reads_that_one()
     {
         using var store = new SqliteChainStore(ChainFile);
-        for (var height = 1UL; height <= 300; height++) Append(store, height, [EventOf(height, 0, LedgerEventType.Followed, height == 123 ? 7 : 1)]);
+        for (var height = 1UL; height <= 300; height++)
+            Append(store, height, [EventOf(height, 0, LedgerEventType.Followed, height == 123 ? 7 : 1)]);
         var chain = new CountingReader(store);
         var found = Assert.Single(Scan(chain, new EventFilter([PersonOf(7)], []), default, 300));
         Assert.Equal((123UL, 1), (found.Height, chain.EventReads));
@@ -116,10 +120,12 @@ public sealed class EventScanTests : IDisposable
         store.BeginReplacing();
         store.Replace(Record(400, events), [], []);
         Assert.Equal(events, Scan(store, new EventFilter([PersonOf(7)], []), new EventCursor(400, 0), 400));
-        Assert.Throws<EventsPrunedException>(() => new EventScan(store, new EventFilter([PersonOf(9)], []), new EventCursor(10, 0)).Step(400));
+        Assert.Throws<EventsPrunedException>(() =>
+            new EventScan(store, new EventFilter([PersonOf(9)], []), new EventCursor(10, 0)).Step(400));
         for (var height = 401UL; height <= 600; height++) Append(store, height, [EventOf(height, 0, LedgerEventType.Followed, 1)]);
         // The section of 256 to 511 lacks blocks, so that it must not vouch for them.
-        Assert.Throws<EventsPrunedException>(() => new EventScan(store, new EventFilter([PersonOf(9)], []), new EventCursor(256, 0)).Step(600));
+        Assert.Throws<EventsPrunedException>(() =>
+            new EventScan(store, new EventFilter([PersonOf(9)], []), new EventCursor(256, 0)).Step(600));
     }
 
     [Fact]
@@ -140,7 +146,11 @@ public sealed class EventScanTests : IDisposable
     {
         var store = new SqliteChainStore(ChainFile);
         for (var height = 1UL; height <= blocks; height++)
-            Append(store, height, [EventOf(height, 0, LedgerEventType.Followed, 1), EventOf(height, 1, LedgerEventType.Followed, 2), EventOf(height, 2, LedgerEventType.Unfollowed, 3)]);
+            Append(store, height,
+            [
+                EventOf(height, 0, LedgerEventType.Followed, 1), EventOf(height, 1, LedgerEventType.Followed, 2),
+                EventOf(height, 2, LedgerEventType.Unfollowed, 3),
+            ]);
         return store;
     }
 
@@ -151,7 +161,8 @@ public sealed class EventScanTests : IDisposable
         return found;
     }
 
-    private void Append(SqliteChainStore store, ulong height, IReadOnlyList<LedgerEvent> events) => store.Append(Record(height, events), [], [], null);
+    private void Append(SqliteChainStore store, ulong height, IReadOnlyList<LedgerEvent> events) =>
+        store.Append(Record(height, events), [], [], null);
 
     private BlockRecord Record(ulong height, IReadOnlyList<LedgerEvent> events)
     {
@@ -180,13 +191,17 @@ public sealed class EventScanTests : IDisposable
     }
 
     private static List<LedgerEvent> Events(Random random, ulong height, int people) =>
-        random.Next(3) == 0 ? [] : [.. Enumerable.Range(0, random.Next(4)).Select(i => EventOf(height, (uint)i, RandomType(random), random.Next(people)))];
+        random.Next(3) == 0
+            ? []
+            : [.. Enumerable.Range(0, random.Next(4)).Select(i => EventOf(height, (uint)i, RandomType(random), random.Next(people)))];
 
     private static LedgerEventType RandomType(Random random) => (LedgerEventType)random.Next(1, 9);
 
-    private static LedgerEvent EventOf(ulong height, uint index, LedgerEventType type, int person) => new(height, index, type, PersonOf(person), PersonOf(0), Hash256.Zero);
+    private static LedgerEvent EventOf(ulong height, uint index, LedgerEventType type, int person) =>
+        new(height, index, type, PersonOf(person), PersonOf(0), Hash256.Zero);
 
-    private static Did PersonOf(int number) => new(number % 2 == 0 ? DidMethod.Vivim : DidMethod.Key, Hash256.Of([(byte)number, (byte)(number >> 8)]));
+    private static Did PersonOf(int number) =>
+        new(number % 2 == 0 ? DidMethod.Vivim : DidMethod.Key, Hash256.Of([(byte)number, (byte)(number >> 8)]));
 
     private static EventFilter RandomFilter(Random random, int people, out Func<LedgerEvent, bool> wanted)
     {

@@ -19,10 +19,15 @@ public sealed class EvidenceTests
         var chain = Chain(5);
         var evidence = V[1].Equivocate(2);
         var result = chain.Commit(chain.Assemble([], evidence));
-        Assert.Equal([LedgerEventType.EquivocationProven, LedgerEventType.ValidatorJailed, LedgerEventType.ValidatorSetChanged], result.Events.Select(e => e.Type));
+        Assert.Equal(
+            [LedgerEventType.EquivocationProven, LedgerEventType.ValidatorJailed, LedgerEventType.ValidatorSetChanged],
+            result.Events.Select(e => e.Type));
         Assert.All(result.Events, e => Assert.Equal((V[1].KeyDid, V[1].KeyDid, evidence.Id), (e.Actor, e.Subject, e.TransactionId)));
         Assert.NotNull(chain.Ledger.State.Get(StateKey.Jail(V[1].Key.PublicKey)));
-        Assert.Equal((5, 4, -1), (chain.Ledger.Tip.Validators.Count, chain.Ledger.Tip.NextValidators.Count, chain.Ledger.Tip.NextValidators.IndexOf(V[1].Key.PublicKey)));
+        Assert.Equal(
+            (5, 4, -1),
+            (chain.Ledger.Tip.Validators.Count, chain.Ledger.Tip.NextValidators.Count,
+                chain.Ledger.Tip.NextValidators.IndexOf(V[1].Key.PublicKey)));
     }
 
     [Fact]
@@ -34,7 +39,9 @@ public sealed class EvidenceTests
         Assert.Single(result.Events, e => e.Type == LedgerEventType.ValidatorJailed);
         chain.Commit();
         Assert.Equal(4, chain.Ledger.Tip.Validators.Count);
-        Assert.Equal([LedgerEventType.EquivocationProven], chain.Commit(chain.Assemble([], V[3].Equivocate(1), V[3].Equivocate(0))).Events.Select(e => e.Type));
+        Assert.Equal(
+            [LedgerEventType.EquivocationProven],
+            chain.Commit(chain.Assemble([], V[3].Equivocate(1), V[3].Equivocate(0))).Events.Select(e => e.Type));
         chain.Commit();
         Assert.Equal(4, chain.Ledger.Tip.Validators.Count);
         Assert.Equal(1, Enumerable.Range(0, 5).Count(i => chain.Ledger.State.Get(StateKey.Jail(V[i].Key.PublicKey)) is not null));
@@ -155,5 +162,6 @@ public sealed class EvidenceTests
         return chain;
     }
 
-    private static string Problem(TestChain chain, params Evidence[] evidence) => chain.Ledger.Judge(chain.Make(evidence), static _ => false)!;
+    private static string Problem(TestChain chain, params Evidence[] evidence) =>
+        chain.Ledger.Judge(chain.Make(evidence), static _ => false)!;
 }

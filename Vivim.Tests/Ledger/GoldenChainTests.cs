@@ -18,7 +18,12 @@ public sealed class GoldenChainTests
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
     private static readonly string Folder = Repository.PathOf("tests", "golden-chain");
 
-    private static readonly ChainParameters Parameters = TestChain.Parameters with { QuotaWindowHeights = 5, QuotaActions = 20, MaxRegistrations = 12 };
+    private static readonly ChainParameters Parameters = TestChain.Parameters with
+    {
+        QuotaWindowHeights = 5,
+        QuotaActions = 20,
+        MaxRegistrations = 12,
+    };
 
     private static readonly Lazy<IReadOnlyList<(Block Block, CommitCertificate Certificate)>> Generated = new(() =>
     {
@@ -28,7 +33,8 @@ public sealed class GoldenChainTests
     });
 
     /// <summary>What executing a block made.</summary>
-    private sealed record Roots(ulong Height, string BlockId, string StateRoot, string ReceiptRoot, string EventRoot, IReadOnlyList<string> Receipts);
+    private sealed record Roots(
+        ulong Height, string BlockId, string StateRoot, string ReceiptRoot, string EventRoot, IReadOnlyList<string> Receipts);
 
     [Fact]
     public void The_golden_chain_is_executed_to_the_same_roots()
@@ -76,7 +82,14 @@ public sealed class GoldenChainTests
         var nonces = new ulong[people.Length];
 
         chain.Commit([.. people.Take(8).Select(p => p.Register())]);
-        chain.Commit(people[0].Register(nonce: 1), people[1].Register(nonce: 1, variant: 1), Follow(0, 1), Follow(0, 1), Follow(0, 0), Follow(1, 11), Unfollow(2, 3));
+        chain.Commit(
+            people[0].Register(nonce: 1),
+            people[1].Register(nonce: 1, variant: 1),
+            Follow(0, 1),
+            Follow(0, 1),
+            Follow(0, 0),
+            Follow(1, 11),
+            Unfollow(2, 3));
         chain.Commit();
         chain.Commit([.. Enumerable.Range(1, 7).Select(i => Follow(i, 0)), .. Enumerable.Range(2, 6).Select(i => Follow(1, i))]);
         chain.Commit([.. people.Skip(8).Select(p => p.Register())]);
@@ -100,7 +113,8 @@ public sealed class GoldenChainTests
     {
         Person[] validators = [.. Enumerable.Range(0, 6).Select(TestChain.ValidatorOf)];
         var proposal = validators[0].Propose(validators[5], 2, 0);
-        chain.Commit(proposal, validators[1].Approve(validators[0], proposal, 0), validators[2].Approve(validators[0], proposal, 0), validators[1].Approve(validators[0], proposal, 1),
+        chain.Commit(proposal, validators[1].Approve(validators[0], proposal, 0), validators[2].Approve(
+            validators[0], proposal, 0), validators[1].Approve(validators[0], proposal, 1),
             validators[3].Approve(validators[2], proposal, 0), validators[4].Propose(validators[4], 1, 0));
         chain.Commit(validators[3].Approve(validators[0], proposal, 1), validators[2].Propose(validators[0], 0, 1));
         chain.Commit();
@@ -117,17 +131,25 @@ public sealed class GoldenChainTests
         foreach (var (block, certificate) in blocks)
         {
             roots.Add(RootsOf(block, verifier.Add(block, certificate), verifier));
-            File.WriteAllText(PathOf(block.Header.Height), $"{Convert.ToHexStringLower(block.ToBytes())}\n{Convert.ToHexStringLower(certificate.ToBytes())}\n");
+            File.WriteAllText(
+                PathOf(block.Header.Height),
+                $"{Convert.ToHexStringLower(block.ToBytes())}\n{Convert.ToHexStringLower(certificate.ToBytes())}\n");
         }
 
         File.WriteAllText(Path.Combine(Folder, "roots.json"), JsonSerializer.Serialize(roots, Json) + "\n");
     }
 
     private static Roots RootsOf(Block block, ExecutionResult result, ChainVerifier verifier) => new(
-        block.Header.Height, block.Id.ToString(), verifier.StateRoot.ToString(), result.ReceiptRoot.ToString(), result.EventRoot.ToString(), [.. result.Receipts.Select(r => r.CodeName)]);
+        block.Header.Height,
+        block.Id.ToString(),
+        verifier.StateRoot.ToString(),
+        result.ReceiptRoot.ToString(),
+        result.EventRoot.ToString(),
+        [.. result.Receipts.Select(r => r.CodeName)]);
 
     /// <summary>Read after the chain has been made, in case that writes it.</summary>
-    private static Roots[] ReadRoots() => Generated.Value.Count == 0 ? [] : JsonSerializer.Deserialize<Roots[]>(File.ReadAllText(Path.Combine(Folder, "roots.json")), Json)!;
+    private static Roots[] ReadRoots() =>
+        Generated.Value.Count == 0 ? [] : JsonSerializer.Deserialize<Roots[]>(File.ReadAllText(Path.Combine(Folder, "roots.json")), Json)!;
 
     private static GenesisFile ReadGenesis() => GenesisFile.FromJson(File.ReadAllBytes(Path.Combine(Folder, "genesis.json")));
 

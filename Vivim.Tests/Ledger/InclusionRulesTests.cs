@@ -17,7 +17,10 @@ public sealed class InclusionRulesTests
     public static TheoryData<string, TransactionEnvelope, RefusalReason?, string> Cases => new()
     {
         { "as it should be", Alice.Follow(Bob.Did, 1), null, "" },
-        { "another chain", Alice.Follow(Bob.Did, 1, chainId: "another"), RefusalReason.WrongChain, "for 'another', this chain is 'vivim-test'" },
+        {
+            "another chain", Alice.Follow(Bob.Did, 1, chainId: "another"), RefusalReason.WrongChain,
+            "for 'another', this chain is 'vivim-test'"
+        },
         { "a used nonce", Alice.Follow(Bob.Did, 0), RefusalReason.NonceStale, "nonce 0 is used, the next is 1" },
         { "a nonce left out", Alice.Follow(Bob.Did, 2), RefusalReason.NonceGap, "the next is 1" },
         { "the largest nonce", Alice.Follow(Bob.Did, ulong.MaxValue), RefusalReason.NonceGap, "the next is 1" },
@@ -27,16 +30,41 @@ public sealed class InclusionRulesTests
         { "expiry too far", Alice.Follow(Bob.Did, 1, expiry: 10_004), RefusalReason.ExpiryTooFar, "at most 10003" },
         { "no expiry", Alice.Follow(Bob.Did, 1, expiry: 0), RefusalReason.Expired, "expired at height 0" },
         { "endless", Alice.Follow(Bob.Did, 1, expiry: ulong.MaxValue), RefusalReason.ExpiryTooFar, "at most 10003" },
-        { "a fee", Alice.Sign(new TransactionBody { Fee = 1, Follow = new() { Followee = Bob.Did.ToString() } }, Alice.Did, 1), RefusalReason.FeeNotZero, "set it to 0" },
+        {
+            "a fee", Alice.Sign(new TransactionBody { Fee = 1, Follow = new() { Followee = Bob.Did.ToString() } }, Alice.Did, 1),
+            RefusalReason.FeeNotZero, "set it to 0"
+        },
         { "an unknown sender", Carol.Follow(Bob.Did, 0), RefusalReason.SenderUnknown, "is not registered" },
-        { "a follow by did:key", Alice.Sign(new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, Alice.KeyDid, 1), RefusalReason.SenderUnknown, "a did:key may only register" },
-        { "another's signature", Bob.Sign(new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, Alice.Did, 1), RefusalReason.SignerNotAuthorized, "not the signing key of" },
-        { "a registration signed by another", Bob.Sign(new TransactionBody { RegisterIdentity = Carol.RegistrationWith(Person.RotationKeyOf(0)) }, Carol.KeyDid, 0), RefusalReason.SignerNotAuthorized, "not the signing key of" },
+        {
+            "a follow by did:key", Alice.Sign(new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, Alice.KeyDid, 1),
+            RefusalReason.SenderUnknown, "a did:key may only register"
+        },
+        {
+            "another's signature", Bob.Sign(new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, Alice.Did, 1),
+            RefusalReason.SignerNotAuthorized, "not the signing key of"
+        },
+        {
+            "a registration signed by another",
+            Bob.Sign(new TransactionBody { RegisterIdentity = Carol.RegistrationWith(Person.RotationKeyOf(0)) }, Carol.KeyDid, 0),
+            RefusalReason.SignerNotAuthorized, "not the signing key of"
+        },
         { "a proposal by anybody", Alice.Propose(Bob, 1, 1), RefusalReason.NotAnAuthority, "is not the did:key of a current validator" },
-        { "a proposal by a did:vivim", Alice.Sign(new TransactionBody { ProposeValidatorChange = new() { Validator = Bob.KeyDid.ToString() } }, Alice.Did, 1), RefusalReason.NotAnAuthority, "is not the did:key of a current validator" },
-        { "an approval by anybody", Alice.Approve(Bob, Bob.Register(), 1), RefusalReason.NotAnAuthority, "only those change the validators" },
+        {
+            "a proposal by a did:vivim",
+            Alice.Sign(new TransactionBody { ProposeValidatorChange = new() { Validator = Bob.KeyDid.ToString() } }, Alice.Did, 1),
+            RefusalReason.NotAnAuthority, "is not the did:key of a current validator"
+        },
+        {
+            "an approval by anybody", Alice.Approve(Bob, Bob.Register(), 1), RefusalReason.NotAnAuthority,
+            "only those change the validators"
+        },
         { "a proposal by an authority", new Person("validator").Propose(Bob, 1, 0), null, "" },
-        { "a follow by an authority", new Person("validator").Sign(new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, new Person("validator").KeyDid, 0), RefusalReason.SenderUnknown, "a did:key may only register" },
+        {
+            "a follow by an authority",
+            new Person("validator").Sign(
+                new TransactionBody { Follow = new() { Followee = Bob.Did.ToString() } }, new Person("validator").KeyDid, 0),
+            RefusalReason.SenderUnknown, "a did:key may only register"
+        },
         { "a second registration", Alice.Register(nonce: 1), null, "" },
         { "a new person", Carol.Register(), null, "" },
     };
@@ -77,7 +105,11 @@ public sealed class InclusionRulesTests
         Assert.InRange(envelope.Body.Length, 400, 512);
         Assert.Null(Rules(chain).TryInclude(TestChain.Decode(envelope)));
         var tight = new ChainParameters { MaxTransactionBytes = (uint)envelope.Body.Length - 1 };
-        Assert.Equal(RefusalReason.TooLarge, InclusionRules.CheckAlone(TestChain.Decode(envelope), new SenderState(AccountRecord.Empty, Alice.Key.PublicKey, IsAuthority: false), TestChain.ChainId, TestChain.TermsAt(1, tight))?.Reason);
+        Assert.Equal(RefusalReason.TooLarge, InclusionRules.CheckAlone(
+            TestChain.Decode(envelope),
+            new SenderState(AccountRecord.Empty, Alice.Key.PublicKey, IsAuthority: false),
+            TestChain.ChainId,
+            TestChain.TermsAt(1, tight))?.Reason);
     }
 
     [Fact]
@@ -92,7 +124,9 @@ public sealed class InclusionRulesTests
         while (chain.NextHeight < 100)
         {
             var refusal = Rules(chain).TryInclude(TestChain.Decode(Alice.Follow(Alice.Did, 2_000)));
-            Assert.Equal((RefusalReason.QuotaExceeded, "2000 actions per 100 heights are used up: send again from height 100"), (refusal!.Reason, refusal.Message));
+            Assert.Equal(
+                (RefusalReason.QuotaExceeded, "2000 actions per 100 heights are used up: send again from height 100"),
+                (refusal!.Reason, refusal.Message));
             chain.Commit();
         }
 
@@ -103,11 +137,15 @@ public sealed class InclusionRulesTests
     public void Registrations_are_capped_for_the_whole_chain_failed_ones_too()
     {
         var chain = new TestChain(new ChainParameters { MaxRegistrations = 3, QuotaWindowHeights = 4 });
-        Assert.Equal([ReceiptCode.Ok, ReceiptCode.IdentityExists], chain.Commit(Alice.Register(), Alice.Register(nonce: 1)).Receipts.Select(r => r.Code));
+        Assert.Equal(
+            [ReceiptCode.Ok, ReceiptCode.IdentityExists],
+            chain.Commit(Alice.Register(), Alice.Register(nonce: 1)).Receipts.Select(r => r.Code));
         Assert.Equal([Bob.Register()], chain.Assemble([Bob.Register(), Carol.Register()]).Transactions);
         chain.Commit(Bob.Register());
         var refusal = Rules(chain).TryInclude(TestChain.Decode(Carol.Register()));
-        Assert.Equal((RefusalReason.RegistrationsExceeded, "the chain takes 3 registrations per 4 heights: send again from height 4"), (refusal!.Reason, refusal.Message));
+        Assert.Equal(
+            (RefusalReason.RegistrationsExceeded, "the chain takes 3 registrations per 4 heights: send again from height 4"),
+            (refusal!.Reason, refusal.Message));
         chain.Commit();
         Assert.Equal([Carol.Register()], chain.Assemble([Carol.Register()]).Transactions);
     }
@@ -116,11 +154,17 @@ public sealed class InclusionRulesTests
     public void No_block_that_is_made_is_refused(int seed, int time, byte limit)
     {
         var traffic = new RandomTraffic(seed);
-        var chain = new TestChain(RandomTraffic.TightParameters with { MaxBlockTransactions = 1 + (uint)limit % 8 }, validators: TestChain.Validators(5));
+        var chain = new TestChain(
+            RandomTraffic.TightParameters with { MaxBlockTransactions = 1 + (uint)limit % 8 }, validators: TestChain.Validators(5));
         for (var i = 0; i < 10; i++)
         {
             var candidates = traffic.Next(chain.NextHeight, most: 30);
-            var block = chain.Ledger.Assemble(candidates.Select(TestChain.Decode), traffic.NextEvidence(chain.NextHeight), round: (uint)i, time: time * 1_000_000L, chain.Ledger.Tip.Proposers.Proposer((uint)i));
+            var block = chain.Ledger.Assemble(
+                candidates.Select(TestChain.Decode),
+                traffic.NextEvidence(chain.NextHeight),
+                round: (uint)i,
+                time: time * 1_000_000L,
+                chain.Ledger.Tip.Proposers.Proposer((uint)i));
             traffic.Included(block.Transactions.Select(TestChain.Decode));
             Assert.Null(chain.Ledger.Judge(block, static _ => false));
             Assert.InRange(block.Transactions.Count, 0, (int)chain.Genesis.Parameters.MaxBlockTransactions);
@@ -144,7 +188,8 @@ public sealed class InclusionRulesTests
     private static List<TransactionEnvelope> Failures(TestChain chain, int from, int wanted)
     {
         var rules = Rules(chain);
-        return [.. Enumerable.Range(from, wanted).Select(nonce => Alice.Follow(Alice.Did, (ulong)nonce, expiry: 150)).TakeWhile(envelope => rules.TryInclude(TestChain.Decode(envelope)) is null)];
+        return [.. Enumerable.Range(from, wanted).Select(nonce => Alice.Follow(Alice.Did, (ulong)nonce, expiry: 150))
+            .TakeWhile(envelope => rules.TryInclude(TestChain.Decode(envelope)) is null)];
     }
 
     private static InclusionRules Rules(TestChain chain) => new(chain.Ledger.State, chain.Ledger.Tip);

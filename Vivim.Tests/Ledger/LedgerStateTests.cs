@@ -110,12 +110,15 @@ public sealed class LedgerStateTests
                     (store as IDisposable)?.Dispose();
                     store = open()!;
                     state = new LedgerState(store);
-                    foreach (var (past, height) in model.Select((past, height) => (past, (ulong)height)).Where(row => store.Height is not { } stored || row.Item2 > stored)) Assert.Equal(past.Root, state.Apply(height, past.Changes));
+                    foreach (var (past, height) in model.Select((past, height) => (past, (ulong)height))
+                        .Where(row => store.Height is not { } stored || row.Item2 > stored))
+                        Assert.Equal(past.Root, state.Apply(height, past.Changes));
                     flush = null;
                     break;
                 default:
                     var changes = RandomChanges(random);
-                    var values = new SortedDictionary<byte[], byte[]>(model.Count == 0 ? [] : model[^1].Values.ToDictionary(KeyComparer.Instance), KeyComparer.Instance);
+                    var values = new SortedDictionary<byte[], byte[]>(
+                        model.Count == 0 ? [] : model[^1].Values.ToDictionary(KeyComparer.Instance), KeyComparer.Instance);
                     foreach (var (key, value) in changes)
                     {
                         if (value is null) values.Remove(key);
@@ -132,7 +135,8 @@ public sealed class LedgerStateTests
         (store as IDisposable)?.Dispose();
     }
 
-    private static void AssertAll(LedgerState state, List<(SortedDictionary<byte[], byte[]> Values, Hash256 Root)> model, System.Random random)
+    private static void AssertAll(
+        LedgerState state, List<(SortedDictionary<byte[], byte[]> Values, Hash256 Root)> model, System.Random random)
     {
         Assert.Equal(((ulong)model.Count - 1, model[^1].Root, model[^1].Values.Count), (state.Height, state.Root, state.KeyCount));
         for (var height = state.OldestHeight; height <= state.Height; height++)
@@ -153,7 +157,8 @@ public sealed class LedgerStateTests
             byte[] prefix = random.Next(3) == 0 ? [] : [(byte)random.Next(4)];
             byte[] after = random.Next(3) == 0 ? [] : RandomKey(random);
             var limit = random.Next(8);
-            var expected = values.Where(row => row.Key.AsSpan().StartsWith(prefix) && KeyComparer.Instance.Compare(row.Key, after) > 0).Take(limit);
+            var expected = values.Where(row => row.Key.AsSpan().StartsWith(prefix) && KeyComparer.Instance.Compare(row.Key, after) > 0)
+                .Take(limit);
             Assert.Equal(expected.Select(Text), state.RangeAt(height, prefix, after, limit).Select(Text));
         }
 
@@ -167,7 +172,8 @@ public sealed class LedgerStateTests
         return changes;
     }
 
-    private static byte[] RandomKey(System.Random random) => random.Next(3) == 0 ? [(byte)random.Next(4)] : [(byte)random.Next(4), (byte)random.Next(5)];
+    private static byte[] RandomKey(System.Random random) =>
+        random.Next(3) == 0 ? [(byte)random.Next(4)] : [(byte)random.Next(4), (byte)random.Next(5)];
 
     private static Dictionary<byte[], byte[]?> Change(byte key, byte value) => new(KeyComparer.Instance) { [[key]] = [value] };
 

@@ -31,7 +31,8 @@ internal sealed class MemoryChainStore : IChainStore
 
     public TransactionPosition? Find(Hash256 transactionId) => positions.TryGetValue(transactionId, out var position) ? position : null;
 
-    public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) => [.. setChanges.Where(change => change.Header.Height < height)];
+    public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) =>
+        [.. setChanges.Where(change => change.Header.Height < height)];
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)
     {

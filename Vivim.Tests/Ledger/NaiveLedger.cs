@@ -64,7 +64,9 @@ internal sealed class NaiveLedger(ChainParameters parameters)
             && t.Fee == 0
             && t.ExpiryHeight >= height && t.ExpiryHeight <= height + parameters.MaxExpiryAhead
             && (t.Action is RegisterIdentity ? t.Sender.ToString() == signer
-                : t.Action is AuthorityAction ? t.Sender.ToString() == signer && validators.Sets[height].ContainsKey(t.Sender) : known.Contains(t.Sender) && identities[t.Sender] == signer)
+                : t.Action is AuthorityAction
+                    ? t.Sender.ToString() == signer && validators.Sets[height].ContainsKey(t.Sender)
+                    : known.Contains(t.Sender) && identities[t.Sender] == signer)
             && t.Nonce == nonces.GetValueOrDefault(t.Sender)
             && used.GetValueOrDefault((t.Sender, window)) < parameters.QuotaActions
             && (t.Action is not RegisterIdentity || registrations.GetValueOrDefault(window) < parameters.MaxRegistrations);

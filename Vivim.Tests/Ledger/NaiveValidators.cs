@@ -28,7 +28,9 @@ internal sealed class NaiveValidators(ChainParameters parameters)
         foreach (var one in evidence.OrderBy(e => StateKey.Evidence(e.First), KeyComparer.Instance))
         {
             var (vote, offender) = (one.First, Did.OfKey(one.First.Validator));
-            if (vote.Height == 0 || vote.Height > height || height - vote.Height > parameters.MaxEvidenceAge || !sets[vote.Height].ContainsKey(offender)) continue;
+            if (vote.Height == 0 || vote.Height > height || height - vote.Height > parameters.MaxEvidenceAge
+                || !sets[vote.Height].ContainsKey(offender))
+                continue;
             if (!punished.Add((offender, vote.Height, vote.Round, vote.Type))) continue;
             proven.Add(one);
             events.Add((LedgerEventType.EquivocationProven, offender, offender));
@@ -77,7 +79,8 @@ internal sealed class NaiveValidators(ChainParameters parameters)
     {
         var (_, validator, power, approvals) = proposals[proposer];
         var authorities = sets[now];
-        if (authorities.Where(a => approvals.Contains(a.Key)).Sum(a => (long)a.Value) * 3 <= authorities.Values.Sum(p => (long)p) * 2) return;
+        if (authorities.Where(a => approvals.Contains(a.Key)).Sum(a => (long)a.Value) * 3 <= authorities.Values.Sum(p => (long)p) * 2)
+            return;
         proposals.Remove(proposer);
         if (power == 0) sets[now + 2].Remove(validator);
         else sets[now + 2][validator] = power;

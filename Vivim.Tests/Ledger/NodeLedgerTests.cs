@@ -57,7 +57,8 @@ public sealed class NodeLedgerTests
 
             AssertSame(never.Ledger, chain.Ledger);
             AssertSameRecord(never.Chain.Read(never.Ledger.Tip.Height)!, chain.Chain.Read(chain.Ledger.Tip.Height)!);
-            Assert.All(block.Transactions.Select((envelope, index) => (Id: envelope.IdOn(TestChain.ChainId), Index: (uint)index)), t => Assert.Equal(new TransactionPosition(block.Header.Height, t.Index), chain.Chain.Find(t.Id)));
+            Assert.All(block.Transactions.Select((envelope, index) => (Id: envelope.IdOn(TestChain.ChainId), Index: (uint)index)), t =>
+                Assert.Equal(new TransactionPosition(block.Header.Height, t.Index), chain.Chain.Find(t.Id)));
         }
 
         stores.Dispose();
@@ -77,7 +78,9 @@ public sealed class NodeLedgerTests
             Assert.Equal(StoredEvents.Decode(record.Events), result.Events);
         }
 
-        Assert.Equal((chain.Ledger.Tip.Height, chain.Ledger.Tip.BlockId, chain.Ledger.Tip.StateRoot, chain.Ledger.KeyCount), (verifier.Height, verifier.BlockId, verifier.StateRoot, verifier.KeyCount));
+        Assert.Equal(
+            (chain.Ledger.Tip.Height, chain.Ledger.Tip.BlockId, chain.Ledger.Tip.StateRoot, chain.Ledger.KeyCount),
+            (verifier.Height, verifier.BlockId, verifier.StateRoot, verifier.KeyCount));
     }
 
     [Property(MaxTest = 15)]
@@ -122,14 +125,16 @@ public sealed class NodeLedgerTests
         var chain = RandomChain(1);
         var (block, certificate) = chain.Stored().First();
         var other = new ChainVerifier(chain.Genesis with { Time = chain.Genesis.Time - 1 });
-        Assert.Contains("parent", Assert.Throws<InvalidBlockException>(() => other.Add(block, certificate)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "parent", Assert.Throws<InvalidBlockException>(() => other.Add(block, certificate)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Data_of_another_genesis_are_refused_with_what_to_do()
     {
         var chain = RandomChain(1);
-        var refused = Assert.Throws<LedgerMismatchException>(() => new NodeLedger(chain.Genesis with { ChainId = "another" }, chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance));
+        var refused = Assert.Throws<LedgerMismatchException>(() =>
+            new NodeLedger(chain.Genesis with { ChainId = "another" }, chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance));
         Assert.Contains("put back the file it was made with, or start in an empty data folder", refused.Message, StringComparison.Ordinal);
     }
 
@@ -140,7 +145,8 @@ public sealed class NodeLedgerTests
         var chain = new TestChain(values: values);
         chain.Commit(Alice.Register());
         Flush(chain.Ledger);
-        var refused = Assert.Throws<LedgerMismatchException>(() => new NodeLedger(chain.Genesis, new MemoryChainStore(), values, Ed25519Scheme.Instance));
+        var refused = Assert.Throws<LedgerMismatchException>(() =>
+            new NodeLedger(chain.Genesis, new MemoryChainStore(), values, Ed25519Scheme.Instance));
         Assert.Contains("the state database is at height 1, the chain database ends at 0", refused.Message, StringComparison.Ordinal);
     }
 
@@ -151,7 +157,8 @@ public sealed class NodeLedgerTests
         chain.Commit(Alice.Register());
         chain.Commit();
         chain.Chain.DropChangesUpTo(1);
-        var refused = Assert.Throws<LedgerMismatchException>(() => new NodeLedger(chain.Genesis, chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance));
+        var refused = Assert.Throws<LedgerMismatchException>(() =>
+            new NodeLedger(chain.Genesis, chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance));
         Assert.Contains("the state can be rebuilt up to height 0, the chain database ends at 2", refused.Message, StringComparison.Ordinal);
     }
 
@@ -165,7 +172,8 @@ public sealed class NodeLedgerTests
         var chain = new TestChain();
         chain.Commit(Bob.Register());
         chain.Commit();
-        var refused = Assert.Throws<LedgerMismatchException>(() => new NodeLedger(chain.Genesis, chain.Chain, values, Ed25519Scheme.Instance));
+        var refused = Assert.Throws<LedgerMismatchException>(() =>
+            new NodeLedger(chain.Genesis, chain.Chain, values, Ed25519Scheme.Instance));
         Assert.Contains("the state database does not belong to the chain database", refused.Message, StringComparison.Ordinal);
     }
 
@@ -229,7 +237,10 @@ public sealed class NodeLedgerTests
     {
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder.PathOf("chain.db"), new string('x', 5_000));
-        Assert.Contains(folder.PathOf("chain.db"), Assert.Throws<InvalidDataException>(() => new SqliteChainStore(folder.PathOf("chain.db"))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            folder.PathOf("chain.db"),
+            Assert.Throws<InvalidDataException>(() => new SqliteChainStore(folder.PathOf("chain.db"))).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -271,16 +282,25 @@ public sealed class NodeLedgerTests
     private static void AssertSame(NodeLedger expected, NodeLedger actual)
     {
         AssertSame(expected.Tip, actual.Tip);
-        Assert.Equal((expected.KeyCount, expected.CertifiedHeight, expected.CertifiedRoot, expected.HasUncertifiedState), (actual.KeyCount, actual.CertifiedHeight, actual.CertifiedRoot, actual.HasUncertifiedState));
-        Assert.Equal(expected.Range([], [], int.MaxValue, certified: false), actual.Range([], [], int.MaxValue, certified: false), (x, y) => KeyComparer.Instance.Equals(x.Key, y.Key) && KeyComparer.Instance.Equals(x.Value, y.Value));
+        Assert.Equal(
+            (expected.KeyCount, expected.CertifiedHeight, expected.CertifiedRoot, expected.HasUncertifiedState),
+            (actual.KeyCount, actual.CertifiedHeight, actual.CertifiedRoot, actual.HasUncertifiedState));
+        Assert.Equal(
+            expected.Range([], [], int.MaxValue, certified: false),
+            actual.Range([], [], int.MaxValue, certified: false),
+            (x, y) => KeyComparer.Instance.Equals(x.Key, y.Key) && KeyComparer.Instance.Equals(x.Value, y.Value));
     }
 
     private static void AssertSame(ChainTip expected, ChainTip actual)
     {
-        Assert.Equal((expected.Height, expected.BlockId, expected.TimeMs, expected.StateRoot, expected.ReceiptRoot, expected.EventRoot), (actual.Height, actual.BlockId, actual.TimeMs, actual.StateRoot, actual.ReceiptRoot, actual.EventRoot));
+        Assert.Equal(
+            (expected.Height, expected.BlockId, expected.TimeMs, expected.StateRoot, expected.ReceiptRoot, expected.EventRoot),
+            (actual.Height, actual.BlockId, actual.TimeMs, actual.StateRoot, actual.ReceiptRoot, actual.EventRoot));
         Assert.Equal((expected.ChainId, expected.Certificate?.Hash), (actual.ChainId, actual.Certificate?.Hash));
         Assert.Equal((expected.System.RulesVersion, expected.System.Parameters), (actual.System.RulesVersion, actual.System.Parameters));
-        Assert.Equal((expected.LastValidators.Hash, expected.Validators.Hash, expected.NextValidators.Hash), (actual.LastValidators.Hash, actual.Validators.Hash, actual.NextValidators.Hash));
+        Assert.Equal(
+            (expected.LastValidators.Hash, expected.Validators.Hash, expected.NextValidators.Hash),
+            (actual.LastValidators.Hash, actual.Validators.Hash, actual.NextValidators.Hash));
         Assert.Equal(expected.Proposers.Priorities, actual.Proposers.Priorities);
     }
 

@@ -47,15 +47,25 @@ internal sealed class Person
 
     /// <summary>Proposes, as an authority, another power for a validator.</summary>
     public TransactionEnvelope Propose(Person validator, ulong power, ulong nonce, ulong expiry = 100) =>
-        Sign(new TransactionBody { ProposeValidatorChange = new() { Validator = validator.KeyDid.ToString(), Power = power } }, KeyDid, nonce, expiry: expiry);
+        Sign(
+            new TransactionBody { ProposeValidatorChange = new() { Validator = validator.KeyDid.ToString(), Power = power } },
+            KeyDid,
+            nonce,
+            expiry: expiry);
 
     /// <summary>Approves, as an authority, what another has proposed in a transaction.</summary>
     public TransactionEnvelope Approve(Person proposer, TransactionEnvelope proposal, ulong nonce, ulong expiry = 100) =>
-        Sign(new TransactionBody { ApproveValidatorChange = new() { Proposer = proposer.KeyDid.ToString(), ProposalId = ByteString.CopyFrom(proposal.IdOn(TestChain.ChainId).Bytes) } }, KeyDid, nonce, expiry: expiry);
+        Sign(
+            new TransactionBody { ApproveValidatorChange =
+                new() { Proposer = proposer.KeyDid.ToString(), ProposalId = ByteString.CopyFrom(proposal.IdOn(TestChain.ChainId).Bytes) } },
+            KeyDid,
+            nonce,
+            expiry: expiry);
 
     /// <summary>Signs two different prevotes, or votes of another type, for one step.</summary>
     public Evidence Equivocate(ulong height, uint round = 0, VoteType type = VoteType.Prevote) => new(
-        Vote.Sign(type, height, round, Hash256.Of("one"u8), TestChain.ChainId, Key), Vote.Sign(type, height, round, blockId: null, TestChain.ChainId, Key));
+        Vote.Sign(type, height, round, Hash256.Of("one"u8), TestChain.ChainId, Key),
+        Vote.Sign(type, height, round, blockId: null, TestChain.ChainId, Key));
 
     public TransactionEnvelope Sign(TransactionBody body, Did sender, ulong nonce, string chainId = TestChain.ChainId, ulong expiry = 100)
     {
@@ -83,5 +93,6 @@ internal sealed class Person
     public RegistrationWork Work(Hash256 anchor, int bits) =>
         Enumerable.Range(0, int.MaxValue).Select(i => new RegistrationWork(anchor, (ulong)i)).First(work => work.Bits(Did, 0) == bits);
 
-    public V1Register RegistrationWith(Did rotationKey) => new() { SigningKey = KeyDid.ToString(), RotationKeys = { rotationKey.ToString() } };
+    public V1Register RegistrationWith(Did rotationKey) =>
+        new() { SigningKey = KeyDid.ToString(), RotationKeys = { rotationKey.ToString() } };
 }

@@ -19,10 +19,12 @@ internal sealed class RandomTraffic(int seed)
     private Dictionary<string, ulong> nextNonce = [];
 
     /// <summary>Limits that a few blocks reach.</summary>
-    public static ChainParameters TightParameters => new() { QuotaActions = 6, QuotaWindowHeights = 4, MaxRegistrations = 5, MaxExpiryAhead = 50, MaxEvidenceAge = 3 };
+    public static ChainParameters TightParameters =>
+        new() { QuotaActions = 6, QuotaWindowHeights = 4, MaxRegistrations = 5, MaxExpiryAhead = 50, MaxEvidenceAge = 3 };
 
     /// <summary>A chain with those limits and five validators.</summary>
-    public static TestChain NewChain(IChainStore? chain = null, IStateStore? values = null) => new(TightParameters, chain, values, validators: TestChain.Validators(5));
+    public static TestChain NewChain(IChainStore? chain = null, IStateStore? values = null) =>
+        new(TightParameters, chain, values, validators: TestChain.Validators(5));
 
     /// <summary>Candidates for one block at a height.</summary>
     public List<TransactionEnvelope> Next(ulong height, int most = 16)
@@ -33,7 +35,10 @@ internal sealed class RandomTraffic(int seed)
 
     /// <summary>Evidence for one block at a height: against anybody, of heights around it, some of it twice or nothing.</summary>
     public List<Evidence> NextEvidence(ulong height) => [.. Enumerable.Range(0, random.Next(6) == 0 ? random.Next(4) : 0).Select(_ =>
-        Authorities[random.Next(Authorities.Length)].Equivocate(height + 1 - (ulong)random.Next(Math.Min(6, (int)height + 1)), (uint)random.Next(2), random.Next(2) == 0 ? VoteType.Prevote : VoteType.Precommit))];
+        Authorities[random.Next(Authorities.Length)].Equivocate(
+            height + 1 - (ulong)random.Next(Math.Min(6, (int)height + 1)),
+            (uint)random.Next(2),
+            random.Next(2) == 0 ? VoteType.Prevote : VoteType.Precommit))];
 
     /// <summary>Tells which were taken: the others' nonces are used again.</summary>
     public void Included(IEnumerable<Transaction> transactions)
@@ -55,7 +60,8 @@ internal sealed class RandomTraffic(int seed)
         var sender = registers || random.Next(40) == 0 ? person.KeyDid : person.Did;
         var expiry = random.Next(20) switch { 0 => height - 1, 1 => height + 51, 2 => height + 50, 3 => height, _ => height + 5 };
         if (random.Next(30) == 0) body.Fee = 1;
-        return (random.Next(30) == 0 ? People[0] : person).Sign(body, sender, Nonce(sender.ToString()), random.Next(40) == 0 ? "another" : TestChain.ChainId, expiry);
+        return (random.Next(30) == 0 ? People[0] : person).Sign(
+            body, sender, Nonce(sender.ToString()), random.Next(40) == 0 ? "another" : TestChain.ChainId, expiry);
     }
 
     private TransactionEnvelope ByAuthority(ulong height)

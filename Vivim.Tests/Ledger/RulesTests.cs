@@ -31,13 +31,23 @@ public sealed class RulesTests
             var result = chain.Commit(block);
 
             var height = block.Header.Height;
-            Assert.Equal(expected.Included.Select((t, index) => (t.Id, height, (uint)index, expected.Codes[index])), result.Receipts.Select(r => (r.TransactionId, r.Height, r.Index, r.Code)));
+            Assert.Equal(
+                expected.Included.Select((t, index) => (t.Id, height, (uint)index, expected.Codes[index])),
+                result.Receipts.Select(r => (r.TransactionId, r.Height, r.Index, r.Code)));
             Assert.Equal(expected.Events, result.Events.Select(e => (e.Type, e.Actor, e.Subject)));
-            Assert.Equal(Enumerable.Range(0, result.Events.Count).Select(index => new EventCursor(height, (uint)index)), result.Events.Select(e => e.Cursor));
+            Assert.Equal(
+                Enumerable.Range(0, result.Events.Count).Select(index => new EventCursor(height, (uint)index)),
+                result.Events.Select(e => e.Cursor));
             Assert.All(result.Receipts, r => Assert.Equal(r.EventCount, result.Events.Count(e => e.TransactionId == r.TransactionId)));
 
-            foreach (var (at, set) in new[] { (height, chain.Ledger.Tip.LastValidators), (height + 1, chain.Ledger.Tip.Validators), (height + 2, chain.Ledger.Tip.NextValidators) })
-                Assert.Equal(model.Validators[at].OrderBy(v => v.Key.Key), Enumerable.Range(0, set.Count).Select(k => KeyValuePair.Create(Did.OfKey(set[k].Key), set[k].Power)));
+            foreach (var (at, set) in new[]
+            {
+                (height, chain.Ledger.Tip.LastValidators), (height + 1, chain.Ledger.Tip.Validators),
+                (height + 2, chain.Ledger.Tip.NextValidators),
+            })
+                Assert.Equal(
+                    model.Validators[at].OrderBy(v => v.Key.Key),
+                    Enumerable.Range(0, set.Count).Select(k => KeyValuePair.Create(Did.OfKey(set[k].Key), set[k].Power)));
 
             seen.UnionWith(model.Accounts);
             Assert.All(seen, did => Assert.Equal((did, model.Account(did)), (did, AccountOf(chain, did))));
@@ -70,8 +80,10 @@ public sealed class RulesTests
         Assert.Equal(Enum.GetValues<ReceiptCode>().Where(code => code < ReceiptCode.ActivationImpossible), codes.Order());
         RefusalReason[] ofInclusion =
         [
-            RefusalReason.WrongChain, RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.NotAnAuthority, RefusalReason.NonceStale, RefusalReason.NonceGap,
-            RefusalReason.Expired, RefusalReason.ExpiryTooFar, RefusalReason.FeeNotZero, RefusalReason.QuotaExceeded, RefusalReason.RegistrationsExceeded,
+            RefusalReason.WrongChain, RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.NotAnAuthority,
+            RefusalReason.NonceStale, RefusalReason.NonceGap,
+            RefusalReason.Expired, RefusalReason.ExpiryTooFar, RefusalReason.FeeNotZero, RefusalReason.QuotaExceeded,
+            RefusalReason.RegistrationsExceeded,
         ];
         Assert.Equal(ofInclusion, reasons.Order());
     }
@@ -95,7 +107,9 @@ public sealed class RulesTests
                 if (ExecutionRules.For(1, block.Header.Height).Execute(transaction, effects) == ReceiptCode.Ok) continue;
                 Assert.Equal((events, scheduled), (effects.Events.Count, effects.Scheduled));
                 byte[][] charged = transaction.Action is RegisterIdentity ? [account, StateKey.Registrations] : [account];
-                var changed = effects.State.Changes.Where(change => !before.TryGetValue(change.Key, out var value) || !ReferenceEquals(value, change.Value)).Select(change => change.Key);
+                var changed = effects.State.Changes
+                    .Where(change => !before.TryGetValue(change.Key, out var value) || !ReferenceEquals(value, change.Value))
+                    .Select(change => change.Key);
                 Assert.Equal(charged.ToHashSet(KeyComparer.Instance), changed.ToHashSet(KeyComparer.Instance));
                 Assert.Equal(counts, Counts(effects.State.Get(account)));
             }
@@ -103,7 +117,8 @@ public sealed class RulesTests
             chain.Commit(block);
         }
 
-        static (uint Followers, uint Following) Counts(byte[]? account) => account is null ? default : AccountRecord.FromBytes(account) is var a ? (a.Followers, a.Following) : default;
+        static (uint Followers, uint Following) Counts(byte[]? account) =>
+            account is null ? default : AccountRecord.FromBytes(account) is var a ? (a.Followers, a.Following) : default;
     }
 
     [Fact]
@@ -131,9 +146,11 @@ public sealed class RulesTests
         Assert.Equal(new EventCursor(2, 1), EdgeRecord.FromBytes(chain.Ledger.State.Get(StateKey.Edge(bob.Did, alice.Did))!).Since);
     }
 
-    private static readonly Comparer<(Did Follower, Did Followee)> ByText = Comparer<(Did Follower, Did Followee)>.Create((x, y) => string.CompareOrdinal($"{x}", $"{y}"));
+    private static readonly Comparer<(Did Follower, Did Followee)> ByText = Comparer<(Did Follower, Did Followee)>.Create((x, y) =>
+        string.CompareOrdinal($"{x}", $"{y}"));
 
-    private static AccountRecord AccountOf(TestChain chain, Did did) => chain.Ledger.State.Get(StateKey.Account(did)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
+    private static AccountRecord AccountOf(TestChain chain, Did did) =>
+        chain.Ledger.State.Get(StateKey.Account(did)) is { } bytes ? AccountRecord.FromBytes(bytes) : AccountRecord.Empty;
 
     private static IEnumerable<(Did Follower, Did Followee)> EdgesOf(TestChain chain) =>
         chain.Ledger.Range("f"u8.ToArray(), [], int.MaxValue, certified: false).Select(row => StateKey.ParseEdge(row.Key));

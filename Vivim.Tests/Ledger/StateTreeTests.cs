@@ -31,7 +31,8 @@ public sealed class StateTreeTests
     /// <summary>Commits of changes to keys 0 to 255; no value deletes.</summary>
     public sealed record History(IReadOnlyList<IReadOnlyList<(byte Key, byte? Value)>> Commits)
     {
-        public override string ToString() => string.Join(" | ", Commits.Select(commit => string.Join(' ', commit.Select(change => $"{change.Key}:{change.Value?.ToString() ?? "-"}"))));
+        public override string ToString() => string.Join(
+            " | ", Commits.Select(commit => string.Join(' ', commit.Select(change => $"{change.Key}:{change.Value?.ToString() ?? "-"}"))));
     }
 
     private static class Histories
@@ -49,12 +50,15 @@ public sealed class StateTreeTests
     [SharedFact]
     public void The_public_roots_are_reached()
     {
-        var file = JsonSerializer.Deserialize<VectorFile>(File.ReadAllText(SharedMaterial.PathOf("vectors/jellyfish/src/tests/sha2_256_vectors.json")), JsonSerializerOptions.Web)!;
+        var file = JsonSerializer.Deserialize<VectorFile>(
+            File.ReadAllText(SharedMaterial.PathOf("vectors/jellyfish/src/tests/sha2_256_vectors.json")), JsonSerializerOptions.Web)!;
         Assert.Equal(3, file.Vectors.Length);
         foreach (var vector in file.Vectors)
         {
             var tree = new StateTree();
-            tree.Commit(1, [.. vector.Data.Select(pair => new LeafChange(Hash256.Of(Convert.FromHexString(pair.Key)), Hash256.Of(Convert.FromHexString(pair.Value))))]);
+            tree.Commit(
+                1, [.. vector.Data.Select(pair =>
+                    new LeafChange(Hash256.Of(Convert.FromHexString(pair.Key)), Hash256.Of(Convert.FromHexString(pair.Value))))]);
             Assert.Equal(vector.Expected_root, tree.Root.ToString());
         }
     }
@@ -109,7 +113,8 @@ public sealed class StateTreeTests
     }
 
     [Property(Arbitrary = [typeof(Histories)])]
-    public void Existence_and_absence_of_every_key_are_provable_in_ics23_and_a_changed_byte_is_noticed(History history, byte probe, int tamper)
+    public void Existence_and_absence_of_every_key_are_provable_in_ics23_and_a_changed_byte_is_noticed(
+        History history, byte probe, int tamper)
     {
         var (tree, expected) = Play(history);
         if (expected.Count == 0 || expected[^1].Count == 0) return;
@@ -122,14 +127,17 @@ public sealed class StateTreeTests
                 var proof = ToIcs23(path);
                 Ics23Verifier.VerifyMembership(HashedSpec, root, proof, key.Bytes, path.ValueHash.Bytes);
                 var changed = Tamper(proof, random);
-                Assert.Throws<ProofException>(() => Ics23Verifier.VerifyMembership(HashedSpec, root, changed, changed.Key.Span, changed.Value.Span));
+                Assert.Throws<ProofException>(() =>
+                    Ics23Verifier.VerifyMembership(HashedSpec, root, changed, changed.Key.Span, changed.Value.Span));
             }
             else
             {
                 var (left, right) = tree.Neighbours(tree.Version, key);
                 var proof = new NonExistenceProof(left is null ? null : ToIcs23(left), right is null ? null : ToIcs23(right));
                 Ics23Verifier.VerifyNonMembership(HashedSpec, root, proof, key.Bytes);
-                var changed = proof.Left is null ? proof with { Right = Tamper(proof.Right!, random) } : proof with { Left = Tamper(proof.Left, random) };
+                var changed = proof.Left is null
+                    ? proof with { Right = Tamper(proof.Right!, random) }
+                    : proof with { Left = Tamper(proof.Left, random) };
                 Assert.Throws<ProofException>(() => Ics23Verifier.VerifyNonMembership(HashedSpec, root, changed, key.Bytes));
             }
         }
@@ -146,7 +154,8 @@ public sealed class StateTreeTests
             var key = keys[i];
             var left = i == 0 ? null : ToIcs23(tree.Find(tree.Version, keys[i - 1])!);
             var right = i == keys.Length - 1 ? null : ToIcs23(tree.Find(tree.Version, keys[i + 1])!);
-            Assert.Throws<ProofException>(() => Ics23Verifier.VerifyNonMembership(HashedSpec, root, new NonExistenceProof(left, right), key.Bytes));
+            Assert.Throws<ProofException>(() =>
+                Ics23Verifier.VerifyNonMembership(HashedSpec, root, new NonExistenceProof(left, right), key.Bytes));
         }
     }
 

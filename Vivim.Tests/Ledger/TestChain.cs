@@ -21,7 +21,12 @@ internal sealed class TestChain
     private readonly Dictionary<Hash256, ValidatorSet> sets = [];
     private readonly Dictionary<PublicKey, SigningKey> keys = new() { [Validator.PublicKey] = Validator };
 
-    public TestChain(ChainParameters? parameters = null, IChainStore? chain = null, IStateStore? values = null, uint rulesVersion = 1, IReadOnlyList<GenesisValidator>? validators = null)
+    public TestChain(
+        ChainParameters? parameters = null,
+        IChainStore? chain = null,
+        IStateStore? values = null,
+        uint rulesVersion = 1,
+        IReadOnlyList<GenesisValidator>? validators = null)
     {
         Genesis = GenesisWith(parameters ?? Parameters, rulesVersion);
         if (validators is not null) Genesis = Genesis with { Validators = validators };
@@ -59,7 +64,17 @@ internal sealed class TestChain
 
     /// <summary>The next block with exactly this evidence and these transactions, valid or not.</summary>
     public Block Make(IReadOnlyList<Evidence> evidence, params IReadOnlyList<TransactionEnvelope> transactions) =>
-        new(Ledger.Tip.NextHeader(0, GenesisTime + (long)NextHeight * 1_000, Ledger.Tip.Proposers.Proposer(0), transactions, evidence, Ledger.Tip.Certificate), [.. transactions], evidence, Ledger.Tip.Certificate);
+        new(
+            Ledger.Tip.NextHeader(
+                0,
+                GenesisTime + (long)NextHeight * 1_000,
+                Ledger.Tip.Proposers.Proposer(0),
+                transactions,
+                evidence,
+                Ledger.Tip.Certificate),
+            [.. transactions],
+            evidence,
+            Ledger.Tip.Certificate);
 
     /// <summary>The next block with those of the candidates that may be included.</summary>
     public Block Assemble(IEnumerable<TransactionEnvelope> candidates, params IReadOnlyList<Evidence> evidence) =>
@@ -86,7 +101,8 @@ internal sealed class TestChain
     public static Person ValidatorOf(int number) => new($"validator {number}");
 
     /// <summary>The first so many of them, each with a power of 1.</summary>
-    public static IReadOnlyList<GenesisValidator> Validators(int count) => [.. Enumerable.Range(0, count).Select(i => new GenesisValidator(ValidatorOf(i).KeyDid.ToString(), 1))];
+    public static IReadOnlyList<GenesisValidator> Validators(int count) =>
+        [.. Enumerable.Range(0, count).Select(i => new GenesisValidator(ValidatorOf(i).KeyDid.ToString(), 1))];
 
     /// <summary>Blocks and certificates as stored.</summary>
     public IEnumerable<(Block Block, CommitCertificate Certificate)> Stored()
@@ -110,8 +126,11 @@ internal sealed class TestChain
         header.Height,
         round,
         header.Id,
-        [.. keys.Select((key, index) => new CommitSignature((ushort)index, key.Sign(Vote.SignedBytes(VoteType.Precommit, header.Height, round, header.Id, ChainId))))]);
+        [.. keys.Select((key, index) =>
+            new CommitSignature((ushort)index, key.Sign(Vote.SignedBytes(VoteType.Precommit, header.Height, round, header.Id, ChainId))))]);
 
     public static Transaction Decode(TransactionEnvelope envelope) =>
-        Transaction.TryDecode(envelope, out var transaction, out var refusal) ? transaction : throw new InvalidOperationException(refusal.Message);
+        Transaction.TryDecode(envelope, out var transaction, out var refusal)
+            ? transaction
+            : throw new InvalidOperationException(refusal.Message);
 }

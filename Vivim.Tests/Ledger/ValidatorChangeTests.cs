@@ -25,7 +25,10 @@ public sealed class ValidatorChangeTests
         Assert.Equal([4, 4, 4], Counts(chain));
         var result = chain.Commit(Vote(4, 1, by: [0, 1, 2]));
         Assert.Equal(
-            [LedgerEventType.ValidatorChangeProposed, LedgerEventType.ValidatorChangeApproved, LedgerEventType.ValidatorChangeApproved, LedgerEventType.ValidatorSetChanged],
+            [
+                LedgerEventType.ValidatorChangeProposed, LedgerEventType.ValidatorChangeApproved, LedgerEventType.ValidatorChangeApproved,
+                LedgerEventType.ValidatorSetChanged,
+            ],
             result.Events.Select(e => e.Type));
         Assert.All(result.Events, e => Assert.Equal(V[4].KeyDid, e.Subject));
         Assert.Equal([4, 4, 5], Counts(chain));
@@ -57,7 +60,9 @@ public sealed class ValidatorChangeTests
     {
         var chain = new TestChain(validators: TestChain.Validators(1));
         TransactionEnvelope Propose(int validator, ulong power) => V[0].Propose(V[validator], power, nonces[0]++);
-        var codes = Codes(chain.Commit(Propose(0, 0), Propose(0, 1), Propose(1, 0), Propose(1, 5), Propose(1, 5), Propose(2, ValidatorSet.MaxTotalPower), Propose(1, 0), Propose(0, 0), Propose(3, 2), Propose(0, 0)));
+        var codes = Codes(chain.Commit(
+            Propose(0, 0), Propose(0, 1), Propose(1, 0), Propose(1, 5), Propose(1, 5), Propose(2, ValidatorSet.MaxTotalPower),
+            Propose(1, 0), Propose(0, 0), Propose(3, 2), Propose(0, 0)));
         const ReceiptCode Ok = ReceiptCode.Ok, Impossible = ReceiptCode.ChangeImpossible;
         Assert.Equal([Impossible, Impossible, Impossible, Ok, Impossible, Impossible, Ok, Impossible, Ok, Ok], codes);
         chain.Commit();
@@ -105,8 +110,10 @@ public sealed class ValidatorChangeTests
         Assert.Equal(3, chain.Ledger.Tip.Validators.Count);
 
         // One of three has proposed, one has approved and left: another one is not enough, all three are.
-        Assert.DoesNotContain(LedgerEventType.ValidatorSetChanged, chain.Commit(V[2].Approve(V[0], open, nonces[2]++)).Events.Select(e => e.Type));
-        Assert.Contains(LedgerEventType.ValidatorSetChanged, chain.Commit(V[3].Approve(V[0], open, nonces[3]++)).Events.Select(e => e.Type));
+        Assert.DoesNotContain(
+            LedgerEventType.ValidatorSetChanged, chain.Commit(V[2].Approve(V[0], open, nonces[2]++)).Events.Select(e => e.Type));
+        Assert.Contains(
+            LedgerEventType.ValidatorSetChanged, chain.Commit(V[3].Approve(V[0], open, nonces[3]++)).Events.Select(e => e.Type));
     }
 
     [Fact]
@@ -165,9 +172,13 @@ public sealed class ValidatorChangeTests
         {
             var again = new TestChain(null, store, values, validators: TestChain.Validators(4));
             var (expected, actual) = (chain.Ledger.Tip, again.Ledger.Tip);
-            Assert.Equal((expected.LastValidators.Hash, expected.Validators.Hash, expected.NextValidators.Hash), (actual.LastValidators.Hash, actual.Validators.Hash, actual.NextValidators.Hash));
+            Assert.Equal(
+                (expected.LastValidators.Hash, expected.Validators.Hash, expected.NextValidators.Hash),
+                (actual.LastValidators.Hash, actual.Validators.Hash, actual.NextValidators.Hash));
             Assert.Equal(expected.Proposers.Priorities, actual.Proposers.Priorities);
-            Assert.Equal(Enumerable.Range(0, 9).Select(r => expected.Proposers.Proposer((uint)r)), Enumerable.Range(0, 9).Select(r => actual.Proposers.Proposer((uint)r)));
+            Assert.Equal(
+                Enumerable.Range(0, 9).Select(r => expected.Proposers.Proposer((uint)r)),
+                Enumerable.Range(0, 9).Select(r => actual.Proposers.Proposer((uint)r)));
             chain = again;
         }
     }
@@ -177,7 +188,10 @@ public sealed class ValidatorChangeTests
     {
         var chain = new TestChain(validators: TestChain.Validators(4));
         var expected = ProposerRotation.Start(chain.Genesis.ValidatorSet);
-        TransactionEnvelope[][] blocks = [[], [], Vote(4, 3, by: [0, 1, 2]), Vote(5, 2, by: [0, 1, 2]), [], Vote(0, 0, by: [1, 2, 3, 4, 5]), [], [], []];
+        TransactionEnvelope[][] blocks =
+        [
+            [], [], Vote(4, 3, by: [0, 1, 2]), Vote(5, 2, by: [0, 1, 2]), [], Vote(0, 0, by: [1, 2, 3, 4, 5]), [], [], [],
+        ];
         foreach (var transactions in blocks)
         {
             Assert.Equal(expected.Priorities, chain.Ledger.Tip.Proposers.Priorities);
@@ -210,8 +224,12 @@ public sealed class ValidatorChangeTests
         var chain = new TestChain(new ChainParameters { QuotaActions = 1_000 }, validators: TestChain.Validators(1));
         for (var i = 0UL; i < 80; i++) chain.Commit(V[0].Propose(V[0], i + 2, i));
         Assert.Equal(64, chain.Ledger.Range(StateKey.Validators, StateKey.Validators, 100, certified: false).Count);
-        Assert.Equal((null, 18UL), (chain.Ledger.Tip.System.Schedule.At(18)?.TotalPower, chain.Ledger.Tip.System.Schedule.At(19)?.TotalPower));
-        Assert.Equal((79UL, 80UL, 81UL), (chain.Ledger.Tip.LastValidators.TotalPower, chain.Ledger.Tip.Validators.TotalPower, chain.Ledger.Tip.NextValidators.TotalPower));
+        Assert.Equal(
+            (null, 18UL), (chain.Ledger.Tip.System.Schedule.At(18)?.TotalPower, chain.Ledger.Tip.System.Schedule.At(19)?.TotalPower));
+        Assert.Equal(
+            (79UL, 80UL, 81UL),
+            (chain.Ledger.Tip.LastValidators.TotalPower, chain.Ledger.Tip.Validators.TotalPower,
+                chain.Ledger.Tip.NextValidators.TotalPower));
     }
 
     private static void AssertRefused(byte[] file, int at, GenesisFile genesis)
@@ -234,7 +252,9 @@ public sealed class ValidatorChangeTests
 
     private static IEnumerable<ReceiptCode> Codes(ExecutionResult result) => result.Receipts.Select(r => r.Code);
 
-    private static int[] Counts(TestChain chain) => [chain.Ledger.Tip.LastValidators.Count, chain.Ledger.Tip.Validators.Count, chain.Ledger.Tip.NextValidators.Count];
+    private static int[] Counts(TestChain chain) =>
+        [chain.Ledger.Tip.LastValidators.Count, chain.Ledger.Tip.Validators.Count, chain.Ledger.Tip.NextValidators.Count];
 
-    private static IEnumerable<Vivim.Protocol.Keys.PublicKey> Keys(ValidatorSet set) => Enumerable.Range(0, set.Count).Select(i => set[i].Key);
+    private static IEnumerable<Vivim.Protocol.Keys.PublicKey> Keys(ValidatorSet set) =>
+        Enumerable.Range(0, set.Count).Select(i => set[i].Key);
 }

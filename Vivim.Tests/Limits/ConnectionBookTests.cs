@@ -44,7 +44,8 @@ public sealed class ConnectionBookTests
             Assert.InRange(places.Count(one => one.Kind == PlaceKind.Regular), 0, Total);
             Assert.InRange(places.Count(one => one.Kind == PlaceKind.Regular && !one.Address.IsOwnMachine), 0, Total - (Total / 16));
             Assert.InRange(places.Count(one => one.Kind != PlaceKind.Regular), 0, ConnectionBook.Extra);
-            Assert.Equal(places.Where(one => !one.HasCalled && now - one.Opened >= Limit).ToHashSet(), book.Overdue(now, Limit).ToHashSet());
+            Assert.Equal(
+                places.Where(one => !one.HasCalled && now - one.Opened >= Limit).ToHashSet(), book.Overdue(now, Limit).ToHashSet());
         }
     }
 
@@ -134,7 +135,9 @@ public sealed class ConnectionBookTests
         {
             var own = places.Count(place => place.Kind == PlaceKind.Regular && place.Address == address);
             Assert.DoesNotContain(places, place => place.Kind == PlaceKind.Regular && place.IsIdle
-                && (place.Address == address || ((address.IsOwnMachine || !place.Address.IsOwnMachine) && places.Count(one => one.Kind == PlaceKind.Regular && one.Address == place.Address) > own + 1)));
+                && (place.Address == address
+                    || ((address.IsOwnMachine || !place.Address.IsOwnMachine)
+                        && places.Count(one => one.Kind == PlaceKind.Regular && one.Address == place.Address) > own + 1)));
         }
 
         if (entry.Place is not null) places.Add(entry.Place);

@@ -68,8 +68,10 @@ public sealed class FairSharesTests
         Assert.Equal(CallerAddress.Of(IPAddress.Parse("2001:db8:0:1::1")), CallerAddress.Of(IPAddress.Parse("2001:db8:0:1:ffff::")));
         Assert.NotEqual(CallerAddress.Of(IPAddress.Parse("2001:db8:0:1::1")), CallerAddress.Of(IPAddress.Parse("2001:db8:0:2::1")));
         Assert.Equal(CallerAddress.Of(IPAddress.Parse("192.0.2.7")), CallerAddress.Of(IPAddress.Parse("::ffff:192.0.2.7")));
-        Assert.All([IPAddress.Loopback, IPAddress.IPv6Loopback, IPAddress.Loopback.MapToIPv6()], address => Assert.True(CallerAddress.Of(address).IsOwnMachine));
-        Assert.All([IPAddress.Parse("127.0.0.2"), IPAddress.Any, IPAddress.IPv6Any, null], address => Assert.False(CallerAddress.Of(address).IsOwnMachine));
+        Assert.All([IPAddress.Loopback, IPAddress.IPv6Loopback, IPAddress.Loopback.MapToIPv6()], address =>
+            Assert.True(CallerAddress.Of(address).IsOwnMachine));
+        Assert.All([IPAddress.Parse("127.0.0.2"), IPAddress.Any, IPAddress.IPv6Any, null], address =>
+            Assert.False(CallerAddress.Of(address).IsOwnMachine));
     }
 
     /// <summary>The own machine for 0, others for others.</summary>

@@ -23,7 +23,8 @@ public sealed class InputTests
     public void Streams_are_counted_wherever_the_bytes_are_cut(byte[] payloadLengths, PositiveInt cut)
     {
         var book = new StreamBook();
-        var frames = payloadLengths.SelectMany((length, i) => RawCaller.Frame(Headers, 0, (2 * i) + 1, [.. Enumerable.Repeat(Headers, length)]));
+        var frames = payloadLengths.SelectMany((length, i) =>
+            RawCaller.Frame(Headers, 0, (2 * i) + 1, [.. Enumerable.Repeat(Headers, length)]));
         var found = Preface.Concat(frames).Chunk(cut.Get).Sum(part => book.Read(new ReadOnlySequence<byte>(part), TimeSpan.Zero));
         Assert.Equal(payloadLengths.Length, found);
         Assert.Equal(payloadLengths.Length, book.Kept);

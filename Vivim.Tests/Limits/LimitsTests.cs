@@ -159,7 +159,8 @@ public sealed class LimitsTests
     {
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files, Patient);
-        var callers = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => RawCaller.ConnectAsync(node.Grpc, 65_535, Callers.Stranger(1))));
+        var callers =
+            await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => RawCaller.ConnectAsync(node.Grpc, 65_535, Callers.Stranger(1))));
         try
         {
             foreach (var caller in callers)
@@ -207,7 +208,8 @@ public sealed class LimitsTests
     {
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files, Scarce);
-        using var other = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(Callers.Stranger(2)), DisposeHttpClient = true });
+        using var other = GrpcChannel.ForAddress(
+            node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(Callers.Stranger(2)), DisposeHttpClient = true });
         var callers = new List<RawCaller>();
         try
         {
@@ -252,7 +254,8 @@ public sealed class LimitsTests
         Assert.Equal("ANSWERS_LIMITED", refused?.Reason);
 
         Assert.Single((await ShowAsync(node, files, Callers.Stranger(1))).Members);
-        using var channel = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(Callers.Stranger(1)), DisposeHttpClient = true });
+        using var channel = GrpcChannel.ForAddress(
+            node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(Callers.Stranger(1)), DisposeHttpClient = true });
         using var tail = new V1.Logs.LogsClient(channel).Tail(new V1.TailLogRequest { Last = 1 }, await TokenAsync(node, files));
         Assert.True(await tail.ResponseStream.MoveNext(CancellationToken.None));
         Assert.Equal("ANSWERS_LIMITED", (await RefusedOrNullAsync(node, Callers.Stranger(1)))?.Reason);
@@ -269,7 +272,8 @@ public sealed class LimitsTests
             using var caller = port == node.Grpc ? await RawCaller.ConnectAsync(port, window: 65_535) : null;
             caller?.Post("/v1/transactions", "{\"body\": \"");
             using var http = port == node.Http ? await Callers.SocketAsync(port, null) : null;
-            const string Head = "POST /v1/transactions HTTP/1.1\r\nHost: node\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n";
+            const string Head =
+                "POST /v1/transactions HTTP/1.1\r\nHost: node\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n";
             if (http is not null) await http.SendAsync(Encoding.ASCII.GetBytes(Head + "{\"body\": \""));
             await Eventually.Async(async () => await FigureAsync(node, "vivim_bytes_in_flight_bytes") >= 2 << 20);
         }
@@ -288,7 +292,10 @@ public sealed class LimitsTests
 
         using var limited = new HttpClient(Callers.From(greedy)) { BaseAddress = node.Http };
         using var free = new HttpClient(Callers.From(Callers.Stranger(2))) { BaseAddress = node.Http };
-        foreach (var path in new[] { "v1/status", "v1/blocks/0", "healthz", "readyz", "metrics", "", "status.js", "events/status", "v1/nothing" })
+        foreach (var path in new[]
+        {
+            "v1/status", "v1/blocks/0", "healthz", "readyz", "metrics", "", "status.js", "events/status", "v1/nothing",
+        })
         {
             using var refused = await limited.GetAsync(new Uri(path, UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
             Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
@@ -297,14 +304,22 @@ public sealed class LimitsTests
         }
 
         // The endpoint decides that it is JSON, not what the caller says of itself.
-        using var pretending = new HttpRequestMessage(HttpMethod.Get, new Uri("v1/blocks/0", UriKind.Relative)) { Content = new ByteArrayContent([]) };
+        using var pretending = new HttpRequestMessage(HttpMethod.Get, new Uri("v1/blocks/0", UriKind.Relative))
+        {
+            Content = new ByteArrayContent([]),
+        };
         pretending.Content.Headers.ContentType = new("application/grpc");
         Assert.Equal(HttpStatusCode.TooManyRequests, (await limited.SendAsync(pretending)).StatusCode);
 
-        using var channel = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(greedy), DisposeHttpClient = true });
-        var failure = await Assert.ThrowsAsync<RpcException>(async () => await new V1.Chain.ChainClient(channel).GetStatusAsync(new V1.GetStatusRequest()));
+        using var channel =
+            GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(greedy), DisposeHttpClient = true });
+        var failure = await Assert.ThrowsAsync<RpcException>(async () =>
+            await new V1.Chain.ChainClient(channel).GetStatusAsync(new V1.GetStatusRequest()));
         Assert.Equal(TimeSpan.FromSeconds(1), failure.GetRpcStatus()!.GetDetail<RetryInfo>()!.RetryDelay.ToTimeSpan());
-        await SeenRefusal.IsAsync(StatusCode.ResourceExhausted, "CALLS_LIMITED", async () => await new Grpc.Health.V1.Health.HealthClient(channel).CheckAsync(new Grpc.Health.V1.HealthCheckRequest()));
+        await SeenRefusal.IsAsync(
+            StatusCode.ResourceExhausted,
+            "CALLS_LIMITED",
+            async () => await new Grpc.Health.V1.Health.HealthClient(channel).CheckAsync(new Grpc.Health.V1.HealthCheckRequest()));
         await SeenRefusal.IsAsync(StatusCode.ResourceExhausted, "CALLS_LIMITED", async () =>
         {
             using var reflection = new Grpc.Reflection.V1Alpha.ServerReflection.ServerReflectionClient(channel).ServerReflectionInfo();
@@ -318,7 +333,8 @@ public sealed class LimitsTests
     /// <summary>What an operator does at an address.</summary>
     private static async Task<V1.ClusterShowResponse> ShowAsync(NodeProcess node, NodeFiles files, IPAddress from)
     {
-        using var channel = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(from), DisposeHttpClient = true });
+        using var channel =
+            GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(from), DisposeHttpClient = true });
         return await new V1.Cluster.ClusterClient(channel).ShowAsync(new V1.ClusterShowRequest(), await TokenAsync(node, files));
     }
 
@@ -327,14 +343,16 @@ public sealed class LimitsTests
     {
         using var key = SigningKey.ReadFrom(Path.Combine(files.Data, "keys", "operator.key"));
         var chainId = (await node.Client.GetStatusAsync()).ChainId;
-        var token = CallerToken.Sign(chainId, "127.0.0.1", key, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime).ToText();
+        var token = CallerToken.Sign(chainId, "127.0.0.1", key, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime)
+            .ToText();
         return new Metadata { { "authorization", $"Bearer {token}" } };
     }
 
     /// <summary>What the node tells an address now, or nothing where it serves it.</summary>
     private static async Task<SeenRefusal?> RefusedOrNullAsync(NodeProcess node, IPAddress from)
     {
-        using var channel = GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(from), DisposeHttpClient = true });
+        using var channel =
+            GrpcChannel.ForAddress(node.Grpc, new GrpcChannelOptions { HttpHandler = Callers.From(from), DisposeHttpClient = true });
         try
         {
             await new V1.Chain.ChainClient(channel).GetStatusAsync(new V1.GetStatusRequest());
@@ -352,7 +370,8 @@ public sealed class LimitsTests
         var before = await FigureAsync(node, "vivim_calls");
         var socket = await Callers.SocketAsync(node.Http, null);
         socket.ReceiveBufferSize = 2_048;
-        await socket.SendAsync(Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("GET /metrics HTTP/1.1\r\nHost: node\r\n\r\n", 1_000))));
+        await socket.SendAsync(
+            Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("GET /metrics HTTP/1.1\r\nHost: node\r\n\r\n", 1_000))));
         // It has a call under way for as long as it stalls; a reader's calls are over before the next text is made.
         var (stalled, last) = (0, "");
         await Eventually.Async(async () =>
@@ -392,7 +411,8 @@ public sealed class LimitsTests
 
     private static double FigureIn(string text, string name)
     {
-        var line = text.Split('\n').FirstOrDefault(line => line.StartsWith(name + " ", StringComparison.Ordinal) || line.StartsWith(name + "{} ", StringComparison.Ordinal));
+        var line = text.Split('\n').FirstOrDefault(line =>
+            line.StartsWith(name + " ", StringComparison.Ordinal) || line.StartsWith(name + "{} ", StringComparison.Ordinal));
         return line is null ? 0 : double.Parse(line.Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture);
     }
 }

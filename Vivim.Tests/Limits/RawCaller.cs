@@ -89,7 +89,11 @@ internal sealed class RawCaller : IDisposable
         var stream = next;
         next += 2;
         var headers = new MemoryStream();
-        var fields = new[] { (":method", "POST"), (":scheme", "http"), (":authority", "node"), (":path", path), ("content-type", contentType), ("te", "trailers") };
+        var fields = new[]
+        {
+            (":method", "POST"), (":scheme", "http"), (":authority", "node"), (":path", path), ("content-type", contentType),
+            ("te", "trailers"),
+        };
         foreach (var (name, value) in fields)
         {
             headers.WriteByte(0);
@@ -134,7 +138,8 @@ internal sealed class RawCaller : IDisposable
                 if (header[3] == Data && payload.Length > 0) served[id] = true;
                 if (header[3] == Reset) reset[id] = true;
                 else if (header[3] is Data or Headers && (header[4] & EndStream) != 0) ended[id] = true;
-                else if (header[3] is Settings or Ping && (header[4] & Ack) == 0) Send(Frame(header[3], Ack, 0, header[3] == Ping ? payload : []));
+                else if (header[3] is Settings or Ping && (header[4] & Ack) == 0)
+                    Send(Frame(header[3], Ack, 0, header[3] == Ping ? payload : []));
             }
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
@@ -171,6 +176,7 @@ internal static class Callers
     public static SocketsHttpHandler From(IPAddress? from) => new()
     {
         UseProxy = false,
-        ConnectCallback = async (context, _) => new NetworkStream(await SocketAsync(context.InitialRequestMessage.RequestUri!, from), ownsSocket: true),
+        ConnectCallback = async (context, _) =>
+            new NetworkStream(await SocketAsync(context.InitialRequestMessage.RequestUri!, from), ownsSocket: true),
     };
 }

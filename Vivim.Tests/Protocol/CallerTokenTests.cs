@@ -13,7 +13,8 @@ public sealed class CallerTokenTests
     private const long Now = 1_700_000_000_000;
     private const long Lifetime = 120_000;
 
-    private static readonly CallerToken Token = CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.FromMilliseconds(Lifetime));
+    private static readonly CallerToken Token =
+        CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.FromMilliseconds(Lifetime));
 
     [Property]
     public void A_token_is_read_as_it_was_signed_and_proves_its_owner(PositiveInt issuedAt, PositiveInt lifetime, NonEmptyString letters)
@@ -45,7 +46,8 @@ public sealed class CallerTokenTests
     public void A_token_has_one_spelling()
     {
         var text = Token.ToText();
-        Assert.All((string[])[$" {text}", $"{text}=", $"{text}\n", text.Insert(9, " "), text[..^1], $"{text}A", text.Replace('_', '/').Replace('-', '+') + " ", "", "Bearer", new string('A', 10_000)], other =>
+        Assert.All((string[])[$" {text}", $"{text}=", $"{text}\n", text.Insert(9, " "), text[..^1], $"{text}A", text.Replace('_', '/')
+            .Replace('-', '+') + " ", "", "Bearer", new string('A', 10_000)], other =>
             Assert.Equal(TokenRefusalReason.Malformed, RefusalOf(other, Now)?.Reason));
     }
 
@@ -72,20 +74,40 @@ public sealed class CallerTokenTests
     [Fact]
     public void No_token_lives_longer_than_five_minutes_whoever_signs_it()
     {
-        Assert.Throws<ArgumentOutOfRangeException>(() => CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, CallerToken.MaxLifetime + TimeSpan.FromMilliseconds(1)));
-        Assert.Throws<ArgumentOutOfRangeException>(() => CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.Zero));
-        foreach (var (issuedAt, expiresAt) in ((long, long)[])[(Now, Now + 300_001), (Now, Now), (Now, Now - 1), (-1, 1), (0, long.MaxValue), (long.MinValue, long.MaxValue), (long.MaxValue, long.MinValue)])
-            Assert.Equal(TokenRefusalReason.Malformed, RefusalOf((Token with { IssuedAtMs = issuedAt, ExpiresAtMs = expiresAt }).ToText(), Now)?.Reason);
+        Assert.Throws<ArgumentOutOfRangeException>(() => CallerToken.Sign(
+            TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, CallerToken.MaxLifetime + TimeSpan.FromMilliseconds(1)));
+        Assert.Throws<ArgumentOutOfRangeException>(() =>
+            CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.Zero));
+        foreach (var (issuedAt, expiresAt) in ((long, long)[])
+        [
+            (Now, Now + 300_001), (Now, Now), (Now, Now - 1), (-1, 1), (0, long.MaxValue), (long.MinValue, long.MaxValue),
+            (long.MaxValue, long.MinValue),
+        ])
+            Assert.Equal(
+                TokenRefusalReason.Malformed,
+                RefusalOf((Token with { IssuedAtMs = issuedAt, ExpiresAtMs = expiresAt }).ToText(), Now)?.Reason);
     }
 
     [Fact]
     public void Only_keys_own_tokens_and_only_chains_and_hosts_can_be_named()
     {
-        Assert.Contains("not a did:key", Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { Caller = Examples.Alice.Did }).ToText())).Message, StringComparison.Ordinal);
-        Assert.Contains("chain id", Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { ChainId = "" }).ToText())).Message, StringComparison.Ordinal);
-        Assert.Contains("chain id", Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { ChainId = "a b" }).ToText())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "not a did:key",
+            Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { Caller = Examples.Alice.Did }).ToText())).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "chain id",
+            Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { ChainId = "" }).ToText())).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "chain id",
+            Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { ChainId = "a b" }).ToText())).Message,
+            StringComparison.Ordinal);
         foreach (var node in (string[])["", "Node.Example", "a b", "a/b"])
-            Assert.Contains("its node", Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { Node = node }).ToText())).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "its node",
+                Assert.Throws<MalformedException>(() => CallerToken.Parse((Token with { Node = node }).ToText())).Message,
+                StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,7 +120,8 @@ public sealed class CallerTokenTests
     [Fact]
     public void The_specification_shows_this_token()
     {
-        Assert.Contains($"\n{Examples.Token.ToText()}\n", File.ReadAllText(Repository.PathOf("docs", "spec", "tokens.md")), StringComparison.Ordinal);
+        Assert.Contains(
+            $"\n{Examples.Token.ToText()}\n", File.ReadAllText(Repository.PathOf("docs", "spec", "tokens.md")), StringComparison.Ordinal);
     }
 
     private static TokenRefusal? RefusalOf(string text, long now)

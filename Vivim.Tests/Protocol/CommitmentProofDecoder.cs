@@ -24,13 +24,22 @@ internal static class CommitmentProofDecoder
     private static ExistenceProof Existence(byte[] message)
     {
         var fields = Fields(message);
-        return new ExistenceProof(BytesOf(fields, 1), BytesOf(fields, 2), Leaf(BytesOf(fields, 3)), [.. fields.Where(field => field.Number == 4).Select(field => Inner(field.Bytes))]);
+        return new ExistenceProof(
+            BytesOf(fields, 1),
+            BytesOf(fields, 2),
+            Leaf(BytesOf(fields, 3)),
+            [.. fields.Where(field => field.Number == 4).Select(field => Inner(field.Bytes))]);
     }
 
     private static LeafOp Leaf(byte[] message)
     {
         var fields = Fields(message);
-        return new LeafOp((HashOp)NumberOf(fields, 1), (HashOp)NumberOf(fields, 2), (HashOp)NumberOf(fields, 3), (LengthOp)NumberOf(fields, 4), BytesOf(fields, 5));
+        return new LeafOp(
+            (HashOp)NumberOf(fields, 1),
+            (HashOp)NumberOf(fields, 2),
+            (HashOp)NumberOf(fields, 3),
+            (LengthOp)NumberOf(fields, 4),
+            BytesOf(fields, 5));
     }
 
     private static InnerOp Inner(byte[] message)
@@ -39,9 +48,11 @@ internal static class CommitmentProofDecoder
         return new InnerOp((HashOp)NumberOf(fields, 1), BytesOf(fields, 2), BytesOf(fields, 3));
     }
 
-    private static int NumberOf(List<(int Number, int Value, byte[] Bytes)> fields, int number) => fields.Find(field => field.Number == number).Value;
+    private static int NumberOf(List<(int Number, int Value, byte[] Bytes)> fields, int number) =>
+        fields.Find(field => field.Number == number).Value;
 
-    private static byte[] BytesOf(List<(int Number, int Value, byte[] Bytes)> fields, int number) => fields.Find(field => field.Number == number).Bytes ?? [];
+    private static byte[] BytesOf(List<(int Number, int Value, byte[] Bytes)> fields, int number) =>
+        fields.Find(field => field.Number == number).Bytes ?? [];
 
     private static List<(int Number, int Value, byte[] Bytes)> Fields(byte[] message)
     {

@@ -30,44 +30,65 @@ public sealed class DecoderTests
     private static readonly Dictionary<string, Decoder> Decoders = new()
     {
         ["block"] = Binary(Examples.Block.ToBytes(), bytes => Block.FromBytes(bytes).ToBytes()),
-        ["header"] = Binary(Examples.Encode(Examples.Header.Encode), bytes => Again(bytes, BlockHeader.Decode, static (v, w) => v.Encode(w))),
+        ["header"] = Binary(Examples.Encode(Examples.Header.Encode), bytes =>
+            Again(bytes, BlockHeader.Decode, static (v, w) => v.Encode(w))),
         ["certificate"] = Binary(Examples.Certificate.ToBytes(), bytes => CommitCertificate.FromBytes(bytes).ToBytes()),
         ["prevote"] = Binary(Examples.Encode(Examples.Prevote.Encode), bytes => Again(bytes, Vote.Decode, static (v, w) => v.Encode(w))),
-        ["precommit"] = Binary(Examples.Encode(Examples.Precommit.Encode), bytes => Again(bytes, Vote.Decode, static (v, w) => v.Encode(w))),
-        ["proposal"] = Binary(Examples.Encode(Examples.Proposal.Encode), bytes => Again(bytes, Proposal.Decode, static (v, w) => v.Encode(w))),
-        ["evidence"] = Binary(Examples.Encode(Examples.Evidence.Encode), bytes => Again(bytes, Evidence.Decode, static (v, w) => v.Encode(w))),
-        ["validator set"] = Binary(Examples.Encode(Examples.Validators.Encode), bytes => Again(bytes, ValidatorSet.Decode, static (v, w) => v.Encode(w))),
+        ["precommit"] = Binary(Examples.Encode(Examples.Precommit.Encode), bytes =>
+            Again(bytes, Vote.Decode, static (v, w) => v.Encode(w))),
+        ["proposal"] = Binary(Examples.Encode(Examples.Proposal.Encode), bytes =>
+            Again(bytes, Proposal.Decode, static (v, w) => v.Encode(w))),
+        ["evidence"] = Binary(Examples.Encode(Examples.Evidence.Encode), bytes =>
+            Again(bytes, Evidence.Decode, static (v, w) => v.Encode(w))),
+        ["validator set"] = Binary(Examples.Encode(Examples.Validators.Encode), bytes =>
+            Again(bytes, ValidatorSet.Decode, static (v, w) => v.Encode(w))),
         ["receipt"] = Binary(Examples.Encode(Examples.Receipt.Encode), bytes => Again(bytes, Receipt.Decode, static (v, w) => v.Encode(w))),
-        ["receipts"] = Binary(Twice(Examples.Receipt.Encode), bytes => Examples.Encode(w => StoredReceipts.Decode(bytes).ToList().ForEach(r => r.Encode(w)))),
+        ["receipts"] = Binary(Twice(Examples.Receipt.Encode), bytes =>
+            Examples.Encode(w => StoredReceipts.Decode(bytes).ToList().ForEach(r => r.Encode(w)))),
         ["event"] = Binary(Examples.Encode(Examples.Event.Encode), bytes => Again(bytes, LedgerEvent.Decode, static (v, w) => v.Encode(w))),
-        ["events"] = Binary(Twice(Examples.Event.Encode), bytes => Examples.Encode(w => StoredEvents.Decode(bytes).ToList().ForEach(e => e.Encode(w)))),
-        ["envelope"] = Binary(Examples.Encode(Examples.Follow.Encode), bytes => Again(bytes, TransactionEnvelope.Decode, static (v, w) => v.Encode(w))),
+        ["events"] = Binary(Twice(Examples.Event.Encode), bytes =>
+            Examples.Encode(w => StoredEvents.Decode(bytes).ToList().ForEach(e => e.Encode(w)))),
+        ["envelope"] = Binary(Examples.Encode(Examples.Follow.Encode), bytes =>
+            Again(bytes, TransactionEnvelope.Decode, static (v, w) => v.Encode(w))),
         ["proof file"] = Binary(Examples.ProofFile.ToBytes(), bytes => ProofFile.FromBytes(bytes).ToBytes()),
-        ["proof file with its digest"] = Binary(WithoutDigest(Examples.ProofFile.ToBytes()), bytes => WithoutDigest(ProofFile.FromBytes([.. bytes, .. Hash256.Of(bytes).Bytes]).ToBytes())),
-        ["existence proof"] = Binary(Examples.Encode(((ProofEntry.State)Examples.ProofFile.Entries[0]).Proof.Encode), bytes => Again(bytes, StateProof.Decode, static (v, w) => v.Encode(w))),
-        ["absence proof"] = Binary(Examples.Encode(((ProofEntry.State)Examples.ProofFile.Entries[1]).Proof.Encode), bytes => Again(bytes, StateProof.Decode, static (v, w) => v.Encode(w))),
+        ["proof file with its digest"] = Binary(WithoutDigest(Examples.ProofFile.ToBytes()), bytes =>
+            WithoutDigest(ProofFile.FromBytes([.. bytes, .. Hash256.Of(bytes).Bytes]).ToBytes())),
+        ["existence proof"] = Binary(Examples.Encode(((ProofEntry.State)Examples.ProofFile.Entries[0]).Proof.Encode), bytes =>
+            Again(bytes, StateProof.Decode, static (v, w) => v.Encode(w))),
+        ["absence proof"] = Binary(Examples.Encode(((ProofEntry.State)Examples.ProofFile.Entries[1]).Proof.Encode), bytes =>
+            Again(bytes, StateProof.Decode, static (v, w) => v.Encode(w))),
         ["account"] = Binary(Examples.Account.ToBytes(), bytes => AccountRecord.FromBytes(bytes).ToBytes()),
         ["identity"] = Binary(Examples.Identity.ToBytes(), bytes => IdentityRecord.FromBytes(bytes).ToBytes()),
         ["edge"] = Binary(Examples.Edge.ToBytes(), bytes => EdgeRecord.FromBytes(bytes).ToBytes()),
-        ["parameters"] = Binary(Examples.Encode(Examples.Genesis.Parameters.Encode), bytes => Again(bytes, ChainParameters.Decode, static (v, w) => v.Encode(w))),
+        ["parameters"] = Binary(Examples.Encode(Examples.Genesis.Parameters.Encode), bytes =>
+            Again(bytes, ChainParameters.Decode, static (v, w) => v.Encode(w))),
         ["change set"] = Binary(WriteSet.Encode(Examples.Changes), bytes => WriteSet.Encode(WriteSet.Decode(bytes))),
         ["did"] = Binary(Examples.Encode(Examples.Alice.Did.Encode), bytes => Again(bytes, Did.Decode, static (v, w) => v.Encode(w))),
-        ["edge key"] = Binary(StateKey.Edge(Examples.Alice.Did, Examples.Bob.Did), bytes => StateKey.ParseEdge(bytes) is var (follower, followee) ? StateKey.Edge(follower, followee) : []),
+        ["edge key"] = Binary(StateKey.Edge(Examples.Alice.Did, Examples.Bob.Did), bytes =>
+            StateKey.ParseEdge(bytes) is var (follower, followee) ? StateKey.Edge(follower, followee) : []),
         ["registration body"] = new(Examples.Registration.Body.ToArray(), DecodeBody, IsDocumented: _ => false),
         ["follow body"] = new(Examples.Follow.Body.ToArray(), DecodeBody, IsDocumented: _ => false),
         ["did:key text"] = new(Encoding.Latin1.GetBytes(Examples.Alice.KeyDid.ToString()), DecodeDidText, IsDocumented: _ => false),
         ["did:vivim text"] = new(Encoding.Latin1.GetBytes(Examples.Alice.Did.ToString()), DecodeDidText, IsDocumented: _ => false),
-        ["caller token text"] = new(Encoding.Latin1.GetBytes(Examples.Token.ToText()), bytes => Encoding.Latin1.GetBytes(CallerToken.Parse(Encoding.Latin1.GetString(bytes)).ToText()), IsDocumented: e => e is MalformedException),
-        ["caller token"] = new(Base64Url.DecodeFromChars(Examples.Token.ToText()), bytes => Base64Url.DecodeFromChars(CallerToken.Parse(Base64Url.EncodeToString(bytes)).ToText()), IsDocumented: e => e is MalformedException),
+        ["caller token text"] = new(
+            Encoding.Latin1.GetBytes(Examples.Token.ToText()),
+            bytes => Encoding.Latin1.GetBytes(CallerToken.Parse(Encoding.Latin1.GetString(bytes)).ToText()),
+            IsDocumented: e => e is MalformedException),
+        ["caller token"] = new(
+            Base64Url.DecodeFromChars(Examples.Token.ToText()),
+            bytes => Base64Url.DecodeFromChars(CallerToken.Parse(Base64Url.EncodeToString(bytes)).ToText()),
+            IsDocumented: e => e is MalformedException),
         ["cursor"] = new("18446744073709551615:4294967295"u8.ToArray(), DecodeCursor, IsDocumented: e => e is FormatException),
         ["proposed"] = Message(new ConsensusMessage.Proposed(Examples.Proposal, Examples.Block)),
         ["proposed without its block"] = Message(new ConsensusMessage.Proposed(Examples.Proposal, null)),
         ["voted"] = Message(new ConsensusMessage.Voted(Examples.Precommit)),
         ["accused"] = Message(new ConsensusMessage.Accused(Examples.Evidence)),
-        ["status"] = Message(new ConsensusMessage.Status(5, 1, 2, Examples.Digest, VoteBits.Of(12, i => i is 1 or 9), default, HasWork: true)),
+        ["status"] =
+            Message(new ConsensusMessage.Status(5, 1, 2, Examples.Digest, VoteBits.Of(12, i => i is 1 or 9), default, HasWork: true)),
         ["sync tip"] = Message(new SyncMessage.Tip(5)),
         ["sync request"] = Message(new SyncMessage.GetBlocks(5)),
-        ["sync blocks"] = Message(new SyncMessage.Blocks([new CertifiedBlock(Examples.Block, Examples.Certificate), new CertifiedBlock(Examples.Block, Examples.Certificate)])),
+        ["sync blocks"] = Message(new SyncMessage.Blocks(
+            [new CertifiedBlock(Examples.Block, Examples.Certificate), new CertifiedBlock(Examples.Block, Examples.Certificate)])),
         ["snapshots question"] = Message(new SyncMessage.GetSnapshots()),
         ["snapshots"] = Message(new SyncMessage.Snapshots([new SnapshotOffer(5, Examples.Digest), new SnapshotOffer(6, Examples.Digest)])),
         ["manifest request"] = Message(new SyncMessage.GetManifest(Examples.Digest)),
@@ -75,7 +96,8 @@ public sealed class DecoderTests
         ["chunk request"] = Message(new SyncMessage.GetChunk(Examples.Digest, 7)),
         ["chunk answer"] = Message(new SyncMessage.Chunk(Examples.Digest, 7, new byte[] { 1, 2, 3 })),
         ["snapshot manifest"] = Binary(Examples.Manifest.ToBytes(), bytes => SnapshotManifest.FromBytes(bytes).ToBytes()),
-        ["chunk map"] = Binary(Examples.Encode(Examples.Manifest.Chunks.Encode), bytes => Again(bytes, ChunkMap.Decode, static (v, w) => v.Encode(w))),
+        ["chunk map"] = Binary(Examples.Encode(Examples.Manifest.Chunks.Encode), bytes =>
+            Again(bytes, ChunkMap.Decode, static (v, w) => v.Encode(w))),
         ["genesis"] = new(Examples.Genesis.ToJson(), DecodeGenesis, IsDocumented: e => e is InvalidDataException),
     };
 
@@ -89,7 +111,8 @@ public sealed class DecoderTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_example_is_taken(string name) => Assert.Equal(Decoders[name].Valid, Decoders[name].DecodeAndEncode(Decoders[name].Valid));
+    public void The_example_is_taken(string name) =>
+        Assert.Equal(Decoders[name].Valid, Decoders[name].DecodeAndEncode(Decoders[name].Valid));
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -134,7 +157,8 @@ public sealed class DecoderTests
     {
         // A path of 256 placeholders takes 32 bytes, and 8 KiB once decoded: the worst there is.
         var leaf = new ProvenLeaf("k"u8.ToArray(), "v"u8.ToArray(), [.. Enumerable.Repeat(Jellyfish.Placeholder, 256)]);
-        var file = Examples.ProofFile with { Entries = [.. Enumerable.Repeat(new ProofEntry.State(new StateProof.Absence("a"u8.ToArray(), leaf, leaf)), ProofFile.MaxEntries)] };
+        var file = Examples.ProofFile with { Entries =
+            [.. Enumerable.Repeat(new ProofEntry.State(new StateProof.Absence("a"u8.ToArray(), leaf, leaf)), ProofFile.MaxEntries)] };
         var bytes = file.ToBytes();
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal(ProofFile.MaxEntries, ProofFile.FromBytes(bytes).Entries.Count);
@@ -163,7 +187,8 @@ public sealed class DecoderTests
     [InlineData("00000002" + "0000000101" + "00" + "0000000101" + "00", "not above")]
     [InlineData("00000001" + "0000000101" + "02", "neither deleted")]
     public void A_change_set_has_one_spelling(string hex, string reason) =>
-        Assert.Contains(reason, Assert.Throws<MalformedException>(() => WriteSet.Decode(Convert.FromHexString(hex))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason, Assert.Throws<MalformedException>(() => WriteSet.Decode(Convert.FromHexString(hex))).Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData(" 1:0")]
@@ -177,7 +202,8 @@ public sealed class DecoderTests
     [InlineData("18446744073709551616:0")]
     [InlineData("1:4294967296")]
     public void What_is_no_cursor_is_refused(string text) =>
-        Assert.Contains("write height:index", Assert.Throws<FormatException>(() => EventCursor.Parse(text)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "write height:index", Assert.Throws<FormatException>(() => EventCursor.Parse(text)).Message, StringComparison.Ordinal);
 
     [Property]
     public void A_cursor_is_read_as_written(ulong height, uint index)
@@ -210,11 +236,13 @@ public sealed class DecoderTests
         }
     }
 
-    private static Decoder Message(ConsensusMessage message) => Binary(message.ToBytes(), bytes => ConsensusMessage.FromBytes(bytes).ToBytes());
+    private static Decoder Message(ConsensusMessage message) =>
+        Binary(message.ToBytes(), bytes => ConsensusMessage.FromBytes(bytes).ToBytes());
 
     private static Decoder Message(SyncMessage message) => Binary(message.ToBytes(), bytes => SyncMessage.FromBytes(bytes).ToBytes());
 
-    private static Decoder Binary(byte[] valid, Func<byte[], byte[]?> decodeAndEncode) => new(valid, decodeAndEncode, e => e is MalformedException);
+    private static Decoder Binary(byte[] valid, Func<byte[], byte[]?> decodeAndEncode) =>
+        new(valid, decodeAndEncode, e => e is MalformedException);
 
     private static byte[] Again<T>(byte[] bytes, Decode<T> decode, Action<T, CanonicalWriter> encode)
     {
@@ -242,7 +270,14 @@ public sealed class DecoderTests
 
     private static byte[] BodyOf(Transaction transaction)
     {
-        var body = new Vivim.Protocol.V1.TransactionBody { ChainId = transaction.ChainId, Sender = transaction.Sender.ToString(), Nonce = transaction.Nonce, ExpiryHeight = transaction.ExpiryHeight, Fee = transaction.Fee };
+        var body = new Vivim.Protocol.V1.TransactionBody
+        {
+            ChainId = transaction.ChainId,
+            Sender = transaction.Sender.ToString(),
+            Nonce = transaction.Nonce,
+            ExpiryHeight = transaction.ExpiryHeight,
+            Fee = transaction.Fee,
+        };
         switch (transaction.Action)
         {
             case Follow follow:
@@ -252,14 +287,19 @@ public sealed class DecoderTests
                 body.Unfollow = new() { Followee = unfollow.Followee.ToString() };
                 break;
             case RegisterIdentity registration:
-                body.RegisterIdentity = new() { SigningKey = Did.OfKey(registration.SigningKey).ToString(), RotationKeys = { registration.RotationKeys.Select(key => Did.OfKey(key).ToString()) } };
+                body.RegisterIdentity = new()
+                {
+                    SigningKey = Did.OfKey(registration.SigningKey).ToString(),
+                    RotationKeys = { registration.RotationKeys.Select(key => Did.OfKey(key).ToString()) },
+                };
                 break;
         }
 
         return Google.Protobuf.MessageExtensions.ToByteArray(body);
     }
 
-    private static byte[]? DecodeDidText(byte[] bytes) => Did.TryParse(Encoding.Latin1.GetString(bytes), out var did) ? Encoding.Latin1.GetBytes(did.ToString()) : null;
+    private static byte[]? DecodeDidText(byte[] bytes) =>
+        Did.TryParse(Encoding.Latin1.GetString(bytes), out var did) ? Encoding.Latin1.GetBytes(did.ToString()) : null;
 
     /// <summary>A cursor's index may be left out, and leading zeros do no harm: what counts is that the value is the same.</summary>
     private static byte[] DecodeCursor(byte[] bytes)

@@ -19,14 +19,16 @@ public sealed class DidTests
         Assert.Equal(5, entries.Count);
         Assert.All(entries, entry =>
         {
-            var key = new PublicKey(Base58.Bitcoin.Decode(entry.Value.GetProperty("verificationKeyPair").GetProperty("publicKeyBase58").GetString()!));
+            var key = new PublicKey(
+                Base58.Bitcoin.Decode(entry.Value.GetProperty("verificationKeyPair").GetProperty("publicKeyBase58").GetString()!));
             using var signing = new SigningKey(Convert.FromHexString(entry.Value.GetProperty("seed").GetString()!));
             Assert.Equal(key, signing.PublicKey);
             Assert.Equal(key, Did.Parse(entry.Name).Key);
             Assert.Equal(entry.Name, Did.OfKey(key).ToString());
 
             // Its X25519 key is a did:key too, of a kind that signs nothing.
-            Assert.False(Did.TryParse("did:key:" + entry.Value.GetProperty("keyAgreementKeyPair").GetProperty("id").GetString()![1..], out _));
+            Assert.False(
+                Did.TryParse("did:key:" + entry.Value.GetProperty("keyAgreementKeyPair").GetProperty("id").GetString()![1..], out _));
         });
     }
 
@@ -93,7 +95,9 @@ public sealed class DidTests
                 changed.Remove(at, 1);
                 break;
             default:
-                changed[at] = char.IsAsciiLetterUpper(changed[at]) ? char.ToLowerInvariant(changed[at]) : char.ToUpperInvariant(changed[at]);
+                changed[at] = char.IsAsciiLetterUpper(changed[at])
+                    ? char.ToLowerInvariant(changed[at])
+                    : char.ToUpperInvariant(changed[at]);
                 break;
         }
 

@@ -29,9 +29,12 @@ internal static class Examples
     public static readonly Vote Prevote = Vote.Sign(VoteType.Prevote, 5, 1, blockId: null, TestChain.ChainId, TestChain.Validator);
     public static readonly Vote Precommit = Vote.Sign(VoteType.Precommit, 5, 1, Digest, TestChain.ChainId, TestChain.Validator);
     public static readonly Proposal Proposal = Proposal.Sign(5, 1, -1, Digest, TestChain.ChainId, TestChain.Validator);
-    public static readonly CallerToken Token = CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Alice.Key, TestChain.GenesisTime, CallerToken.MaxLifetime);
-    public static readonly CommitCertificate Certificate = new(4, 0, Digest, [new CommitSignature(0, Precommit.Signature), new CommitSignature(258, Prevote.Signature)]);
-    public static readonly ValidatorSet Validators = new([new Validator(TestChain.Validator.PublicKey, 10), new Validator(Alice.Key.PublicKey, 1)]);
+    public static readonly CallerToken Token =
+        CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Alice.Key, TestChain.GenesisTime, CallerToken.MaxLifetime);
+    public static readonly CommitCertificate Certificate =
+        new(4, 0, Digest, [new CommitSignature(0, Precommit.Signature), new CommitSignature(258, Prevote.Signature)]);
+    public static readonly ValidatorSet Validators =
+        new([new Validator(TestChain.Validator.PublicKey, 10), new Validator(Alice.Key.PublicKey, 1)]);
     public static readonly Evidence Evidence = Validator.Equivocate(5, 1);
     public static readonly Receipt Receipt = new(Digest, 5, 3, ReceiptCode.AlreadyFollowing, 0);
     public static readonly LedgerEvent Event = new(5, 2, LedgerEventType.Followed, Alice.Did, Bob.Did, Digest);
@@ -40,7 +43,8 @@ internal static class Examples
     public static readonly EdgeRecord Edge = new(new EventCursor(5, 2));
     public static readonly TransactionEnvelope Proposing = Validator.Propose(Bob, 5, nonce: 3, expiry: 300);
     public static readonly TransactionEnvelope Approving = Alice.Approve(Validator, Proposing, nonce: 4, expiry: 300);
-    public static readonly ValidatorProposal ValidatorProposal = new(Proposing.IdOn(TestChain.ChainId), Bob.Key.PublicKey, 5, 6, [TestChain.Validator.PublicKey, Alice.Key.PublicKey]);
+    public static readonly ValidatorProposal ValidatorProposal =
+        new(Proposing.IdOn(TestChain.ChainId), Bob.Key.PublicKey, 5, 6, [TestChain.Validator.PublicKey, Alice.Key.PublicKey]);
     public static readonly Dictionary<byte[], byte[]?> Schedule = new(
         ValidatorSchedule.Of(Validators).With(7, ProposerRotation.Start(Validators).Next(), 0, most: 64).ChangesFrom(before: null),
         KeyComparer.Instance);
@@ -75,7 +79,8 @@ internal static class Examples
     public static readonly SnapshotManifest Manifest = new(
         ProofFile with { Entries = [] },
         new BlockRecord(5, Block.ToBytes(), Certificate.ToBytes(), Encode(Receipt.Encode), Encode(Event.Encode)),
-        new ChunkMap([new ChunkEntry(1, 0, 0, Jellyfish.Placeholder), new ChunkEntry(2, 3, 200, Digest), new ChunkEntry(2, 1, 60, Digest)]));
+        new ChunkMap(
+            [new ChunkEntry(1, 0, 0, Jellyfish.Placeholder), new ChunkEntry(2, 3, 200, Digest), new ChunkEntry(2, 1, 60, Digest)]));
 
     public static byte[] Encode(Action<CanonicalWriter> encode)
     {
@@ -91,6 +96,9 @@ internal static class Examples
         chain.Commit();
         var file = chain.Ledger.Prove([StateKey.Account(Alice.KeyDid), StateKey.Account(Bob.Did)])!;
         var leaves = MerkleTree.LeafHashes(receipts, Receipt.Size, static (r, w) => r.Encode(w));
-        return file with { Entries = [.. file.Entries, new ProofEntry.Included(receipts[0], (uint)receipts.Count, MerkleTree.InclusionProof(leaves, 0))] };
+        return file with
+        {
+            Entries = [.. file.Entries, new ProofEntry.Included(receipts[0], (uint)receipts.Count, MerkleTree.InclusionProof(leaves, 0))],
+        };
     }
 }

@@ -71,7 +71,8 @@ public sealed class GoldenEncodingTests
         change set: 00000002000000010100000000020102010000000103
         """;
 
-    private static readonly Dictionary<string, string> Expected = Golden.Split('\n').Select(line => line.Split(": ")).ToDictionary(line => line[0], line => line[1]);
+    private static readonly Dictionary<string, string> Expected = Golden.Split('\n').Select(line => line.Split(": "))
+        .ToDictionary(line => line[0], line => line[1]);
 
     private static readonly Dictionary<string, byte[]> Actual = new()
     {
@@ -155,7 +156,8 @@ public sealed class GoldenEncodingTests
     [Fact]
     public void A_signature_for_one_purpose_or_chain_stands_for_no_other()
     {
-        var frames = new[] { SigningDomain.Transaction, SigningDomain.Proposal, SigningDomain.Vote, SigningDomain.CallerToken }.SelectMany(domain => new[] { "a", "ab" }.Select(chain => domain.Frame(chain, "bc"u8))).ToList();
+        var frames = new[] { SigningDomain.Transaction, SigningDomain.Proposal, SigningDomain.Vote, SigningDomain.CallerToken }
+            .SelectMany(domain => new[] { "a", "ab" }.Select(chain => domain.Frame(chain, "bc"u8))).ToList();
         Assert.Equal(8, frames.Distinct(KeyComparer.Instance).Count());
         Assert.NotEqual(SigningDomain.Vote.Frame("a", "bc"u8), SigningDomain.Vote.Frame("ab", "c"u8));
         Assert.False((Examples.Precommit with { Type = VoteType.Prevote }).SignatureVerifies(TestChain.ChainId, Ed25519Scheme.Instance));

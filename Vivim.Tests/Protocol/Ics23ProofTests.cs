@@ -24,7 +24,8 @@ public sealed class Ics23ProofTests
 
     private sealed record Vector(string Root, string Proof, string Key, string Value);
 
-    private sealed record Case(string Name, ProofSpec Spec, byte[] Root, byte[] Key, byte[] Value, ExistenceProof? Exists, NonExistenceProof? Absent)
+    private sealed record Case(
+        string Name, ProofSpec Spec, byte[] Root, byte[] Key, byte[] Value, ExistenceProof? Exists, NonExistenceProof? Absent)
     {
         public IEnumerable<ExistenceProof> Paths => new[] { Exists, Absent?.Left, Absent?.Right }.OfType<ExistenceProof>();
 
@@ -77,7 +78,8 @@ public sealed class Ics23ProofTests
     });
 
     [SharedFact]
-    public void Leaving_out_a_neighbour_that_exists_is_noticed() => Assert.All(ReadAll().Where(c => c.Absent is { Left: not null, Right: not null }), c =>
+    public void Leaving_out_a_neighbour_that_exists_is_noticed() => Assert.All(ReadAll().Where(c =>
+        c.Absent is { Left: not null, Right: not null }), c =>
     {
         Refused(() => (c with { Absent = c.Absent! with { Left = null } }).Verify());
         Refused(() => (c with { Absent = c.Absent! with { Right = null } }).Verify());
@@ -96,7 +98,10 @@ public sealed class Ics23ProofTests
     private static Case With(Case c, ExistenceProof old, ExistenceProof changed)
     {
         if (ReferenceEquals(c.Exists, old)) return c with { Exists = changed };
-        return c with { Absent = ReferenceEquals(c.Absent!.Left, old) ? c.Absent with { Left = changed } : c.Absent with { Right = changed } };
+        return c with
+        {
+            Absent = ReferenceEquals(c.Absent!.Left, old) ? c.Absent with { Left = changed } : c.Absent with { Right = changed },
+        };
     }
 
     private static InnerOp[] Replace(IReadOnlyList<InnerOp> path, int index, InnerOp step)
@@ -116,11 +121,19 @@ public sealed class Ics23ProofTests
 
     private static List<Case> ReadAll() => [.. Specs.SelectMany(spec => Directory
         .EnumerateFiles(SharedMaterial.PathOf("vectors/ics23/testdata/" + spec.Key), "*.json")
-        .Select(file => Read($"{spec.Key}/{Path.GetFileName(file)}", spec.Value, JsonSerializer.Deserialize<Vector>(File.ReadAllText(file), CamelCase)!)))];
+        .Select(file => Read(
+            $"{spec.Key}/{Path.GetFileName(file)}", spec.Value, JsonSerializer.Deserialize<Vector>(File.ReadAllText(file), CamelCase)!)))];
 
     private static Case Read(string name, ProofSpec spec, Vector vector)
     {
         var (exists, absent) = CommitmentProofDecoder.Decode(Convert.FromHexString(vector.Proof));
-        return new Case(name, spec, Convert.FromHexString(vector.Root), Convert.FromHexString(vector.Key), Convert.FromHexString(vector.Value), exists, absent);
+        return new Case(
+            name,
+            spec,
+            Convert.FromHexString(vector.Root),
+            Convert.FromHexString(vector.Key),
+            Convert.FromHexString(vector.Value),
+            exists,
+            absent);
     }
 }

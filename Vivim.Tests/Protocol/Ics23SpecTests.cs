@@ -9,11 +9,17 @@ namespace Vivim.Tests.Protocol;
 /// <summary>The spec cases of cosmos/ics23, one file per rule.</summary>
 public sealed class Ics23SpecTests
 {
-    private static readonly JsonSerializerOptions SnakeCase = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, PropertyNameCaseInsensitive = true };
+    private static readonly JsonSerializerOptions SnakeCase = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+        PropertyNameCaseInsensitive = true,
+    };
 
-    private sealed record HashCase([property: JsonPropertyName("HashOp")] HashOp Op, [property: JsonPropertyName("Preimage")] string Preimage, [property: JsonPropertyName("ExpectedHash")] string Expected);
+    private sealed record HashCase([property: JsonPropertyName("HashOp")] HashOp Op, [property: JsonPropertyName(
+        "Preimage")] string Preimage, [property: JsonPropertyName("ExpectedHash")] string Expected);
 
-    private sealed record LeafCase([property: JsonPropertyName("Op")] LeafOp Op, byte[]? Key, byte[]? Value, [property: JsonPropertyName("IsErr")] bool IsErr, byte[]? Expected);
+    private sealed record LeafCase([property: JsonPropertyName(
+        "Op")] LeafOp Op, byte[]? Key, byte[]? Value, [property: JsonPropertyName("IsErr")] bool IsErr, byte[]? Expected);
 
     private sealed record CheckLeafCase(LeafOp Leaf, LeafOp Spec, [property: JsonPropertyName("IsErr")] bool IsErr);
 
@@ -28,7 +34,8 @@ public sealed class Ics23SpecTests
 
     private sealed record CheckCase(Proof Proof, ProofSpec Spec, string Err);
 
-    private sealed record EmptyBranchCase(InnerOp Op, ProofSpec Spec, [property: JsonPropertyName("IsLeft")] bool IsLeft, [property: JsonPropertyName("IsRight")] bool IsRight);
+    private sealed record EmptyBranchCase(InnerOp Op, ProofSpec Spec, [property: JsonPropertyName(
+        "IsLeft")] bool IsLeft, [property: JsonPropertyName("IsRight")] bool IsRight);
 
     [SharedFact]
     public void Supported_hash_functions_match_and_the_others_are_refused_by_name()
@@ -57,7 +64,8 @@ public sealed class Ics23SpecTests
 
     [SharedFact]
     public void Paths_lead_to_the_published_root() =>
-        CheckEach<ExistenceCase>("TestExistenceProofData.json", 6, c => c.IsErr, c => Assert.Equal(c.Expected, c.Proof.ToProof().CalculateRoot()));
+        CheckEach<ExistenceCase>(
+            "TestExistenceProofData.json", 6, c => c.IsErr, c => Assert.Equal(c.Expected, c.Proof.ToProof().CalculateRoot()));
 
     [SharedFact]
     public void Proofs_are_checked_against_their_spec() =>
@@ -104,5 +112,6 @@ public sealed class Ics23SpecTests
         });
     }
 
-    private static T Read<T>(string file) => JsonSerializer.Deserialize<T>(File.ReadAllText(SharedMaterial.PathOf("vectors/ics23/testdata/" + file)), SnakeCase)!;
+    private static T Read<T>(string file) =>
+        JsonSerializer.Deserialize<T>(File.ReadAllText(SharedMaterial.PathOf("vectors/ics23/testdata/" + file)), SnakeCase)!;
 }

@@ -58,9 +58,11 @@ public sealed class KeyTests
     [SharedFact]
     public void Every_wycheproof_case_is_judged_as_published()
     {
-        var cases = Read<WycheproofFile>("wycheproof/testvectors_v1/ed25519_test.json").TestGroups.SelectMany(group => group.Tests.Select(test => (group.PublicKey.Pk, Test: test))).ToList();
+        var cases = Read<WycheproofFile>("wycheproof/testvectors_v1/ed25519_test.json").TestGroups
+            .SelectMany(group => group.Tests.Select(test => (group.PublicKey.Pk, Test: test))).ToList();
         Assert.Equal(151, cases.Count);
-        Assert.All(cases, c => Assert.Equal((c.Test.TcId, c.Test.Result == "valid"), (c.Test.TcId, Verifies(c.Pk, c.Test.Msg, c.Test.Sig))));
+        Assert.All(cases, c =>
+            Assert.Equal((c.Test.TcId, c.Test.Result == "valid"), (c.Test.TcId, Verifies(c.Pk, c.Test.Msg, c.Test.Sig))));
     }
 
     [Fact]
@@ -147,8 +149,10 @@ public sealed class KeyTests
     private static bool Verifies(string key, string message, string signature)
     {
         var bytes = Convert.FromHexString(signature);
-        return bytes.Length == Signature.Size && new PublicKey(Convert.FromHexString(key)).Verifies(Convert.FromHexString(message), new Signature(bytes));
+        return bytes.Length == Signature.Size
+            && new PublicKey(Convert.FromHexString(key)).Verifies(Convert.FromHexString(message), new Signature(bytes));
     }
 
-    private static T Read<T>(string path) => JsonSerializer.Deserialize<T>(File.ReadAllText(SharedMaterial.PathOf("vectors/" + path)), JsonSerializerOptions.Web)!;
+    private static T Read<T>(string path) =>
+        JsonSerializer.Deserialize<T>(File.ReadAllText(SharedMaterial.PathOf("vectors/" + path)), JsonSerializerOptions.Web)!;
 }

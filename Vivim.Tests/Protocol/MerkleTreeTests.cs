@@ -9,7 +9,8 @@ public sealed class MerkleTreeTests
 {
     private static readonly JsonSerializerOptions CamelCase = new(JsonSerializerDefaults.Web);
 
-    private sealed record InclusionCase(ulong LeafIdx, ulong TreeSize, byte[] Root, byte[] LeafHash, byte[][]? Proof, string Desc, bool WantErr);
+    private sealed record InclusionCase(
+        ulong LeafIdx, ulong TreeSize, byte[] Root, byte[] LeafHash, byte[][]? Proof, string Desc, bool WantErr);
 
     private sealed record ConsistencyCase(ulong Size1, ulong Size2, byte[] Root1, byte[] Root2, byte[][]? Proof, string Desc, bool WantErr);
 
@@ -95,7 +96,8 @@ public sealed class MerkleTreeTests
         }
     }
 
-    private static Hash256[] Leaves(int count) => [.. Enumerable.Range(0, count).Select(i => MerkleTree.LeafHash(BitConverter.GetBytes(i)))];
+    private static Hash256[] Leaves(int count) =>
+        [.. Enumerable.Range(0, count).Select(i => MerkleTree.LeafHash(BitConverter.GetBytes(i)))];
 
     private static Hash256 Flip(Hash256 hash, byte bit)
     {

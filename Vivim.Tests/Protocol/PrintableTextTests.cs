@@ -12,8 +12,10 @@ public sealed class PrintableTextTests
     /// <summary>For each script and sequence of emoji a text that people write.</summary>
     public static TheoryData<string> Ordinary =>
     [
-        "", " ", "plain ASCII, with \"quotes\", back\\slashes, [brackets] and ~tilde~", "C:\\users\\u{1B}", "Zoë Øst, naïve façade", "Ελένη", "Мария Петрова", "שרה לוי", "فاطمة الزهراء",
-        "می\u200cخواهم", "क्‍ष", "สมชาย", "山田太郎", "김철수", "👩\u200d👩\u200d👧\u200d👦", "🏳️\u200d🌈", "❤️\u200d🔥", "1️⃣", "👍🏽", "a\u00a0b", "e\u0301", "𝒳 and 𠮷", "“curly” — dashes …",
+        "", " ", "plain ASCII, with \"quotes\", back\\slashes, [brackets] and ~tilde~", "C:\\users\\u{1B}", "Zoë Øst, naïve façade",
+        "Ελένη", "Мария Петрова", "שרה לוי", "فاطمة الزهراء",
+        "می\u200cخواهم", "क्‍ष", "สมชาย", "山田太郎", "김철수", "👩\u200d👩\u200d👧\u200d👦", "🏳️\u200d🌈", "❤️\u200d🔥", "1️⃣", "👍🏽",
+        "a\u00a0b", "e\u0301", "𝒳 and 𠮷", "“curly” — dashes …",
     ];
 
     [Theory]
@@ -36,7 +38,8 @@ public sealed class PrintableTextTests
     [InlineData("\ue000\uffff\u3164", "\\u{E000}\\u{FFFF}\\u{3164}")]
     [InlineData("ad\u200dmin\u200c", "ad\\u{200D}min\\u{200C}")]
     [InlineData("é\u200d\u200d\ufe0f\ufe0f", "é\u200d\\u{200D}\\u{FE0F}\\u{FE0F}")]
-    public void What_a_terminal_obeys_or_does_not_show_is_shown_by_its_number(string text, string printed) => Assert.Equal(printed, PrintableText.Of(text));
+    public void What_a_terminal_obeys_or_does_not_show_is_shown_by_its_number(string text, string printed) =>
+        Assert.Equal(printed, PrintableText.Of(text));
 
     /// <summary>A fact of its own, as no attribute can hold half a character.</summary>
     [Fact]
@@ -52,14 +55,16 @@ public sealed class PrintableTextTests
         for (var codePoint = 0; codePoint <= 0x10FFFF; codePoint++)
         {
             var text = Rune.IsValid(codePoint) ? new Rune(codePoint).ToString() : ((char)codePoint).ToString();
-            foreach (var around in (string[])[text, $"a{text}b", $"é{text}é", $"\u200d{text}\u202e"]) AssertPrintable(PrintableText.Of(around));
+            foreach (var around in (string[])[text, $"a{text}b", $"é{text}é", $"\u200d{text}\u202e"])
+                AssertPrintable(PrintableText.Of(around));
         }
     }
 
     [Property(MaxTest = 2_000)]
     public void Any_text_becomes_printable_once_and_for_all_and_no_longer_than_its_bound(string? random, int[] codePoints, byte bound)
     {
-        var text = (random ?? "") + string.Concat(codePoints.Select(c => (char)(ushort)c)) + string.Concat(codePoints.Select(c => Hostile[(int)((uint)c % Hostile.Length)]));
+        var text = (random ?? "") + string.Concat(codePoints.Select(c => (char)(ushort)c))
+            + string.Concat(codePoints.Select(c => Hostile[(int)((uint)c % Hostile.Length)]));
         var (whole, max) = (PrintableText.Of(text), 1 + bound);
         var cut = PrintableText.Of(text, max);
 
@@ -86,9 +91,17 @@ public sealed class PrintableTextTests
         Assert.True(JsonElement.DeepEquals(JsonDocument.Parse(json).RootElement, JsonDocument.Parse(printable).RootElement));
     }
 
-    private static readonly JsonSerializerOptions Relaxed = new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
+    private static readonly JsonSerializerOptions Relaxed = new()
+    {
+        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        WriteIndented = true,
+    };
 
-    private static readonly string[] Hostile = ["\e[31m", "\u009b", "\u202e", "\u2066", "\u200d", "\ufe0f", "é", "👩", "\ud83d", "\udc00", "\n", "\u2028", "\U000E0041", "x", "\\u{1B}", "\u00ad"];
+    private static readonly string[] Hostile =
+    [
+        "\e[31m", "\u009b", "\u202e", "\u2066", "\u200d", "\ufe0f", "é", "👩", "\ud83d", "\udc00", "\n", "\u2028", "\U000E0041", "x",
+        "\\u{1B}", "\u00ad",
+    ];
 
     private static void AssertPrintable(string text) => Assert.Empty(ForbiddenCharacters.In(text));
 }

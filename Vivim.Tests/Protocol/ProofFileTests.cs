@@ -51,12 +51,17 @@ public sealed class ProofFileTests
         Assert.True(receipts.Count > 4);
         var whole = RoundTrip(FileOf(receipts, receipts.Count));
         Assert.All(receipts, receipt => Assert.Equal(receipt, whole.Verify(Chain.Genesis).ReceiptOf(receipt.TransactionId)));
-        Assert.Contains("no receipt of", Assert.Throws<ProofException>(() => whole.Verify(Chain.Genesis).ReceiptOf(Hash256.Zero)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "no receipt of",
+            Assert.Throws<ProofException>(() => whole.Verify(Chain.Genesis).ReceiptOf(Hash256.Zero)).Message,
+            StringComparison.Ordinal);
 
-        Assert.Throws<ProofException>(() => FileOf([receipts[0] with { Code = ReceiptCode.NotFollowing }, .. receipts.Skip(1)], 1).Verify(Chain.Genesis));
+        Assert.Throws<ProofException>(() =>
+            FileOf([receipts[0] with { Code = ReceiptCode.NotFollowing }, .. receipts.Skip(1)], 1).Verify(Chain.Genesis));
         Assert.Throws<ProofException>(() => FileOf([receipts[0] with { Index = 1 }, .. receipts.Skip(1)], 1).Verify(Chain.Genesis));
         var old = StoredReceipts.Decode(Chain.Chain.Read(1)!.Receipts);
-        Assert.Contains("is of height 1", Assert.Throws<ProofException>(() => FileOf(old, 1).Verify(Chain.Genesis)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "is of height 1", Assert.Throws<ProofException>(() => FileOf(old, 1).Verify(Chain.Genesis)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,7 +76,8 @@ public sealed class ProofFileTests
     public void A_proof_about_something_else_is_no_answer()
     {
         var facts = Chain.Ledger.Prove([FollowKey])!.Verify(Chain.Genesis);
-        Assert.Contains("says nothing of the key", Assert.Throws<ProofException>(() => facts.ValueOf(NoFollowKey)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "says nothing of the key", Assert.Throws<ProofException>(() => facts.ValueOf(NoFollowKey)).Message, StringComparison.Ordinal);
         Assert.Throws<ProofException>(() => facts.ValueOf(FollowKey.AsSpan(1)));
     }
 
@@ -85,12 +91,30 @@ public sealed class ProofFileTests
     public void A_proof_holds_under_its_own_genesis_only()
     {
         var file = Chain.Ledger.Prove([FollowKey])!;
-        Assert.Contains("of the chain 'vivim-test', the genesis of 'another'", Refused(file, Chain.Genesis with { ChainId = "another" }), StringComparison.Ordinal);
-        Assert.Contains("names another validator set", Refused(file, Chain.Genesis with { Validators = [new(Alice.KeyDid.ToString(), 10)] }), StringComparison.Ordinal);
-        Assert.Contains("names another validator set", Refused(file, Chain.Genesis with { Validators = [Chain.Genesis.Validators[0] with { Power = 11 }] }), StringComparison.Ordinal);
-        Assert.Contains("not more than two thirds", Refused(file with { Certificate = file.Certificate with { Signatures = [] } }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("not for the header", Refused(file with { Certificate = file.Certificate with { Height = 1 } }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("not for the header", Refused(file with { Header = file.Header with { StateRoot = Hash256.Zero } }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "of the chain 'vivim-test', the genesis of 'another'",
+            Refused(file, Chain.Genesis with { ChainId = "another" }),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "names another validator set",
+            Refused(file, Chain.Genesis with { Validators = [new(Alice.KeyDid.ToString(), 10)] }),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "names another validator set",
+            Refused(file, Chain.Genesis with { Validators = [Chain.Genesis.Validators[0] with { Power = 11 }] }),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "not more than two thirds",
+            Refused(file with { Certificate = file.Certificate with { Signatures = [] } }, Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "not for the header",
+            Refused(file with { Certificate = file.Certificate with { Height = 1 } }, Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "not for the header",
+            Refused(file with { Header = file.Header with { StateRoot = Hash256.Zero } }, Chain.Genesis),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,12 +125,26 @@ public sealed class ProofFileTests
 
         var (first, second, third) = (file.SetChanges[0], file.SetChanges[1], file.SetChanges[2]);
         Assert.Contains("another validator set", Refused(file with { SetChanges = [] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("another validator set", Refused(file with { SetChanges = [first, third] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("another validator set", Refused(file with { SetChanges = [first, second] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("another validator set", Refused(file with { SetChanges = [second, first, third] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("does not come after", Refused(file with { SetChanges = [first, first, second, third] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("does not change to", Refused(file with { SetChanges = [first with { Next = third.Next }, second, third] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("a wrong signature", Refused(file with { SetChanges = [first with { Certificate = TestChain.Certify(first.Header, [Alice.Key]) }, second, third] }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "another validator set", Refused(file with { SetChanges = [first, third] }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "another validator set", Refused(file with { SetChanges = [first, second] }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "another validator set", Refused(file with { SetChanges = [second, first, third] }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "does not come after",
+            Refused(file with { SetChanges = [first, first, second, third] }, Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "does not change to",
+            Refused(file with { SetChanges = [first with { Next = third.Next }, second, third] }, Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "a wrong signature",
+            Refused(
+                file with { SetChanges = [first with { Certificate = TestChain.Certify(first.Header, [Alice.Key]) }, second, third] },
+                Chain.Genesis),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -116,17 +154,36 @@ public sealed class ProofFileTests
         var file = ChangingFile();
         var back = ChangeOf(12, [Alice.Key, Fans[0].Key], [TestChain.Validator]);
         var forth = ChangeOf(10, [TestChain.Validator], [Alice.Key, Fans[0].Key]);
-        Assert.Contains("does not come after", Refused(file with { SetChanges = [forth, back, forth, .. file.SetChanges.Skip(1)] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("does not come after", Refused(file with { SetChanges = [.. file.SetChanges, ChangeOf(40, [Alice.Key], [Fans[1].Key]), ChangeOf(41, [Fans[1].Key], [Alice.Key])] }, Chain.Genesis), StringComparison.Ordinal);
-        Assert.Contains("does not change to", Refused(file with { SetChanges = [ChangeOf(5, [TestChain.Validator], [TestChain.Validator]), .. file.SetChanges] }, Chain.Genesis), StringComparison.Ordinal);
+        Assert.Contains(
+            "does not come after",
+            Refused(file with { SetChanges = [forth, back, forth, .. file.SetChanges.Skip(1)] }, Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "does not come after",
+            Refused(
+                file with
+                {
+                    SetChanges = [.. file.SetChanges, ChangeOf(40, [Alice.Key], [Fans[1].Key]), ChangeOf(41, [Fans[1].Key], [Alice.Key])],
+                },
+                Chain.Genesis),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "does not change to",
+            Refused(
+                file with { SetChanges = [ChangeOf(5, [TestChain.Validator], [TestChain.Validator]), .. file.SetChanges] }, Chain.Genesis),
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_file_of_something_else_is_called_that()
     {
         Assert.Equal("not a VIVIM proof file", Assert.Throws<MalformedException>(() => ProofFile.FromBytes(new byte[100])).Message);
-        Assert.Contains("damaged", Assert.Throws<MalformedException>(() => ProofFile.FromBytes("VIVIMPRF"u8)).Message, StringComparison.Ordinal);
-        Assert.Contains("at most", Assert.Throws<MalformedException>(() => ProofFile.FromBytes(new byte[ProofFile.MaxSize + 1])).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "damaged", Assert.Throws<MalformedException>(() => ProofFile.FromBytes("VIVIMPRF"u8)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "at most",
+            Assert.Throws<MalformedException>(() => ProofFile.FromBytes(new byte[ProofFile.MaxSize + 1])).Message,
+            StringComparison.Ordinal);
     }
 
     [Property(MaxTest = 20)]
@@ -193,15 +250,26 @@ public sealed class ProofFileTests
     private static ProofFile FileOf(IReadOnlyList<Receipt> receipts, int entries)
     {
         var leaves = MerkleTree.LeafHashes(receipts, Receipt.Size, static (r, w) => r.Encode(w));
-        return Chain.Ledger.Prove([])! with { Entries = [.. receipts.Take(entries).Select((receipt, i) => new ProofEntry.Included(receipt, (uint)receipts.Count, MerkleTree.InclusionProof(leaves, i)))] };
+        return Chain.Ledger.Prove([])! with
+        {
+            Entries = [.. receipts.Take(entries)
+                .Select((receipt, i) => new ProofEntry.Included(receipt, (uint)receipts.Count, MerkleTree.InclusionProof(leaves, i)))],
+        };
     }
 
     /// <summary>From the genesis' validator to Alice and a fan, to two fans, to Alice alone.</summary>
     private static ProofFile ChangingFile()
     {
         SigningKey[] one = [TestChain.Validator], two = [Alice.Key, Fans[0].Key], three = [Fans[1].Key, Fans[2].Key], four = [Alice.Key];
-        var header = Examples.Header with { Height = 40, ValidatorSetHash = SetOf(four).Hash, NextValidatorSetHash = SetOf(four).Hash, Proposer = Alice.Key.PublicKey };
-        return new ProofFile(header, TestChain.Certify(header, four), [ChangeOf(10, one, two), ChangeOf(20, two, three), ChangeOf(30, three, four)], []);
+        var header = Examples.Header with
+        {
+            Height = 40,
+            ValidatorSetHash = SetOf(four).Hash,
+            NextValidatorSetHash = SetOf(four).Hash,
+            Proposer = Alice.Key.PublicKey,
+        };
+        return new ProofFile(
+            header, TestChain.Certify(header, four), [ChangeOf(10, one, two), ChangeOf(20, two, three), ChangeOf(30, three, four)], []);
     }
 
     private static ValidatorSetChange ChangeOf(ulong height, SigningKey[] from, SigningKey[] to)

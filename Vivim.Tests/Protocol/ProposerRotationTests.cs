@@ -40,7 +40,11 @@ public sealed class ProposerRotationTests
         {
             Assert.Equal(elections switch { 5 => "1", 9 => "2", _ => "0" }, Name(rotation.Proposer(0)));
             rotation = rotation.Next();
-            long[] expected = [elections * 10 - firstWins[elections - 1] * 12, elections - (elections >= 5 ? 12 : 0), elections - (elections >= 9 ? 12 : 0)];
+            long[] expected =
+            [
+                elections * 10 - firstWins[elections - 1] * 12, elections - (elections >= 5 ? 12 : 0),
+                elections - (elections >= 9 ? 12 : 0),
+            ];
             Assert.Equal(expected, rotation.Priorities);
         }
     }
@@ -119,7 +123,10 @@ public sealed class ProposerRotationTests
         var rotation = ProposerRotation.Start(Set(("1", ValidatorSet.MaxTotalPower)));
         rotation = rotation.Change(Set(("2", ValidatorSet.MaxTotalPower - 1), ("3", 1)));
         rotation = rotation.Change(Set(("3", 1), ("4", 1)));
-        for (var i = 0; i < 100; i++) rotation = i % 7 == 0 ? rotation.Change(Set(("4", 1), ("5", ValidatorSet.MaxTotalPower - 2), ((char)('a' + i % 20) + "", 1))) : rotation.Next();
+        for (var i = 0; i < 100; i++)
+            rotation = i % 7 == 0
+                ? rotation.Change(Set(("4", 1), ("5", ValidatorSet.MaxTotalPower - 2), ((char)('a' + i % 20) + "", 1)))
+                : rotation.Next();
         Assert.NotEqual(default, rotation.Proposer(3));
     }
 
@@ -141,11 +148,13 @@ public sealed class ProposerRotationTests
     private static string Elected(ValidatorSet set, int elections)
     {
         var names = new List<string>();
-        for (var rotation = ProposerRotation.Start(set); names.Count < elections; rotation = rotation.Next()) names.Add(Name(rotation.Proposer(0)));
+        for (var rotation = ProposerRotation.Start(set); names.Count < elections; rotation = rotation.Next())
+            names.Add(Name(rotation.Proposer(0)));
         return string.Join(' ', names);
     }
 
-    private static ValidatorSet Set(params (string Name, ulong Power)[] validators) => new(validators.Select(v => new Validator(Key(v.Name), v.Power)));
+    private static ValidatorSet Set(params (string Name, ulong Power)[] validators) =>
+        new(validators.Select(v => new Validator(Key(v.Name), v.Power)));
 
     private static PublicKey Key(string name)
     {
@@ -157,5 +166,6 @@ public sealed class ProposerRotationTests
     private static string Name(PublicKey key) => System.Text.Encoding.ASCII.GetString(key.Bytes).TrimEnd('\0');
 
     private static ValidatorSet RandomSet(System.Random random, long maxPower) =>
-        new(Enumerable.Range(0, 15).Where(i => i == 7 || random.Next(2) == 0).Select(i => new Validator(Key($"validator {i:00}"), (ulong)random.NextInt64(1, maxPower / 16 + 2))));
+        new(Enumerable.Range(0, 15).Where(i => i == 7 || random.Next(2) == 0)
+            .Select(i => new Validator(Key($"validator {i:00}"), (ulong)random.NextInt64(1, maxPower / 16 + 2))));
 }

@@ -35,7 +35,10 @@ public sealed class RegularFileTests : IDisposable
 
         Assert.Equal(content, RegularFile.Read(folder.PathOf("file"), length));
         File.AppendAllText(folder.PathOf("file"), "x");
-        Assert.Contains($"more than {length} bytes", Assert.Throws<IOException>(() => RegularFile.Read(folder.PathOf("file"), length)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"more than {length} bytes",
+            Assert.Throws<IOException>(() => RegularFile.Read(folder.PathOf("file"), length)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +69,8 @@ public sealed class RegularFileTests : IDisposable
     public async Task A_pipe_is_refused_at_once_though_nobody_writes_to_it()
     {
         var pipe = Pipe(folder.PathOf("pipe"));
-        var refused = await Assert.ThrowsAsync<IOException>(() => Task.Run(() => RegularFile.Read(pipe, 100)).WaitAsync(TimeSpan.FromSeconds(60)));
+        var refused = await Assert.ThrowsAsync<IOException>(() =>
+            Task.Run(() => RegularFile.Read(pipe, 100)).WaitAsync(TimeSpan.FromSeconds(60)));
         Assert.Equal($"{pipe} is a pipe, not a regular file", refused.Message);
     }
 
@@ -88,7 +92,9 @@ public sealed class RegularFileTests : IDisposable
         {
             PrivateFile.SetMode(path, OwnerOnly | others);
             var message = Assert.Throws<IOException>(() => SigningKey.ReadFrom(path)).Message;
-            Assert.Equal($"{path} has mode 0{Convert.ToString((int)(OwnerOnly | others), 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}", message);
+            Assert.Equal(
+                $"{path} has mode 0{Convert.ToString((int)(OwnerOnly | others), 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}",
+                message);
         }
 
         foreach (var own in (UnixFileMode[])[OwnerOnly, UnixFileMode.UserRead, OwnerOnly | UnixFileMode.UserExecute])

@@ -10,7 +10,8 @@ namespace Vivim.Tests.Protocol;
 
 public sealed class StateProofTests
 {
-    private static readonly Dictionary<Hash256, string> Keys = Enumerable.Range(0, 40).Select(number => $"key {number}").ToDictionary(HashOf);
+    private static readonly Dictionary<Hash256, string> Keys = Enumerable.Range(0, 40).Select(number => $"key {number}")
+        .ToDictionary(HashOf);
     private static readonly StateTree Tree = Plant();
 
     [Fact]
@@ -36,7 +37,8 @@ public sealed class StateProofTests
     public void Any_ics23_verifier_accepts_the_expanded_form()
     {
         var present = (StateProof.Existence)Prove("key 3");
-        Ics23Verifier.VerifyMembership(Jellyfish.Spec, Tree.Root.Bytes, present.Leaf.ToIcs23(), "key 3"u8, Encoding.UTF8.GetBytes(ValueOf("key 3")));
+        Ics23Verifier.VerifyMembership(
+            Jellyfish.Spec, Tree.Root.Bytes, present.Leaf.ToIcs23(), "key 3"u8, Encoding.UTF8.GetBytes(ValueOf("key 3")));
         var absent = (StateProof.Absence)Prove("absent 3");
         Ics23Verifier.VerifyNonMembership(Jellyfish.Spec, Tree.Root.Bytes, absent.ToIcs23(), "absent 3"u8);
     }
@@ -74,18 +76,22 @@ public sealed class StateProofTests
         new StateProof.Existence(leaf).Verify(tree.Root);
         var isLeft = HashOf("only") < HashOf("other");
         RoundTrip(new StateProof.Absence("other"u8.ToArray(), isLeft ? leaf : null, isLeft ? null : leaf)).Verify(tree.Root);
-        Assert.Throws<ProofException>(() => new StateProof.Absence("other"u8.ToArray(), isLeft ? null : leaf, isLeft ? leaf : null).Verify(tree.Root));
+        Assert.Throws<ProofException>(() =>
+            new StateProof.Absence("other"u8.ToArray(), isLeft ? null : leaf, isLeft ? leaf : null).Verify(tree.Root));
     }
 
     [Fact]
     public void Placeholders_take_a_bit_and_the_bytes_are_these()
     {
         var leaf = new ProvenLeaf("k"u8.ToArray(), "v"u8.ToArray(), [Hash256.Of([]), Jellyfish.Placeholder, Jellyfish.Placeholder]);
-        Assert.Equal("01" + "000000016b" + "0000000176" + "0003" + "60" + Hash256.Of([]), Convert.ToHexStringLower(Encode(new StateProof.Existence(leaf))));
+        Assert.Equal(
+            "01" + "000000016b" + "0000000176" + "0003" + "60" + Hash256.Of([]),
+            Convert.ToHexStringLower(Encode(new StateProof.Existence(leaf))));
     }
 
     [Theory]
-    [InlineData("01" + "000000016b" + "0000000176" + "0001" + "00" + "5350415253455f4d45524b4c455f504c414345484f4c4445525f484153485f5f", "placeholder written out")]
+    [InlineData("01" + "000000016b" + "0000000176" + "0001" + "00"
+        + "5350415253455f4d45524b4c455f504c414345484f4c4445525f484153485f5f", "placeholder written out")]
     [InlineData("01" + "000000016b" + "0000000176" + "0003" + "e1", "padding")]
     [InlineData("01" + "000000016b" + "0000000176" + "0101", "at most 256")]
     [InlineData("01" + "00000000" + "0000000176" + "0000", "empty key")]
@@ -97,7 +103,8 @@ public sealed class StateProofTests
     [InlineData("03", "unknown kind")]
     [InlineData("", "0 left")]
     public void What_is_not_the_one_encoding_is_refused(string hex, string reason) =>
-        Assert.Contains(reason, Assert.Throws<MalformedException>(() => Decode(Convert.FromHexString(hex))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason, Assert.Throws<MalformedException>(() => Decode(Convert.FromHexString(hex))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_leaf_that_could_not_be_decoded_cannot_be_made()

@@ -20,7 +20,10 @@ public sealed class TransactionTests
         { "an unknown field inside the action", [.. Head, 0x5a, 0x43, .. Action[2..], 0x10, 0x01], RefusalReason.Malformed },
         { "the action before the rest", [.. Action, .. Head], RefusalReason.Malformed },
         { "the fee's default written out", [.. Head, 0x28, 0x00, .. Action], RefusalReason.Malformed },
-        { "a nonce in too many bytes", [.. HeadOf(nonce: 0)[..^3], 0x18, 0x87, 0x00, 0x20, 0xac, 0x02, .. Action], RefusalReason.Malformed },
+        {
+            "a nonce in too many bytes", [.. HeadOf(nonce: 0)[..^3], 0x18, 0x87, 0x00, 0x20, 0xac, 0x02, .. Action],
+            RefusalReason.Malformed
+        },
         { "a length in too many bytes", [.. Head, 0x5a, 0xc1, 0x00, .. Action[2..]], RefusalReason.Malformed },
         { "a field twice", [.. Head, .. Head, .. Action], RefusalReason.Malformed },
         { "two actions", [.. Head, .. Action, 0x62, 0x41, .. Action[2..]], RefusalReason.Malformed },
@@ -46,12 +49,42 @@ public sealed class TransactionTests
                 { "chain id too long", Body(b => b.ChainId = new string('x', 51)), "the chain id must have 1 to 50 characters" },
                 { "followee by key", Body(b => b.Follow = new() { Followee = key }), "the followee is not a did:vivim" },
                 { "followee left out", Body(b => b.Unfollow = new()), "the followee is not a did:vivim" },
-                { "signing key", Body(b => (b.Sender, b.RegisterIdentity) = (did, new RegisterIdentity { SigningKey = did, RotationKeys = { key } })), "the signing key is not a did:key" },
-                { "another's registration", Body(b => (b.Sender, b.RegisterIdentity) = (Examples.Bob.KeyDid.ToString(), new RegisterIdentity { SigningKey = key, RotationKeys = { key } })), "a registration is sent by the did:key of its signing key" },
-                { "no rotation key", Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key })), "an identity has 1 to 5 rotation keys" },
-                { "six rotation keys", Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key, RotationKeys = { Enumerable.Range(0, 6).Select(i => Person.RotationKeyOf(i).ToString()) } })), "an identity has 1 to 5 rotation keys" },
-                { "a rotation key by hash", Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key, RotationKeys = { did } })), "a rotation key is not a did:key" },
-                { "a rotation key twice", Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key, RotationKeys = { key, key } })), "a rotation key is named twice" },
+                {
+                    "signing key",
+                    Body(b => (b.Sender, b.RegisterIdentity) = (did, new RegisterIdentity { SigningKey = did, RotationKeys = { key } })),
+                    "the signing key is not a did:key"
+                },
+                {
+                    "another's registration",
+                    Body(b => (b.Sender, b.RegisterIdentity) =
+                        (Examples.Bob.KeyDid.ToString(), new RegisterIdentity { SigningKey = key, RotationKeys = { key } })),
+                    "a registration is sent by the did:key of its signing key"
+                },
+                {
+                    "no rotation key", Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key })),
+                    "an identity has 1 to 5 rotation keys"
+                },
+                {
+                    "six rotation keys",
+                    Body(b =>
+                        (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity
+                        {
+                            SigningKey = key,
+                            RotationKeys = { Enumerable.Range(0, 6).Select(i => Person.RotationKeyOf(i).ToString()) },
+                        })),
+                    "an identity has 1 to 5 rotation keys"
+                },
+                {
+                    "a rotation key by hash",
+                    Body(b => (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key, RotationKeys = { did } })),
+                    "a rotation key is not a did:key"
+                },
+                {
+                    "a rotation key twice",
+                    Body(b =>
+                        (b.Sender, b.RegisterIdentity) = (key, new RegisterIdentity { SigningKey = key, RotationKeys = { key, key } })),
+                    "a rotation key is named twice"
+                },
             };
         }
     }
@@ -108,7 +141,9 @@ public sealed class TransactionTests
         Assert.Equal("IDENTITY_REGISTERED", (Examples.Event with { Type = LedgerEventType.IdentityRegistered }).TypeName);
     }
 
-    private static byte[] HeadOf(ulong nonce) => new TransactionBody { ChainId = TestChain.ChainId, Sender = Examples.Alice.Did.ToString(), Nonce = nonce, ExpiryHeight = 300 }.ToByteArray();
+    private static byte[] HeadOf(ulong nonce) =>
+        new TransactionBody { ChainId =
+            TestChain.ChainId, Sender = Examples.Alice.Did.ToString(), Nonce = nonce, ExpiryHeight = 300 }.ToByteArray();
 
     private static TransactionBody Body(System.Action<TransactionBody> change)
     {

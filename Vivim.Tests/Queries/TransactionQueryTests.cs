@@ -168,6 +168,7 @@ public sealed class TransactionQueryTests
         await answering.Task;
         Interlocked.Increment(ref asks);
         if (find.Partition == 0) Interlocked.Add(ref idsAsked, find.TransactionIds.Count);
-        lock (pool) return new TransactionsFound([.. find.TransactionIds.Select(id => new PoolTransactionState(pool.GetValueOrDefault(id), heights.Current))]);
+        lock (pool) return new TransactionsFound(
+            [.. find.TransactionIds.Select(id => new PoolTransactionState(pool.GetValueOrDefault(id), heights.Current))]);
     }
 }

@@ -46,7 +46,8 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
             hangs.Wait();
             return "";
         }));
-        await Eventually.Async(() => Task.FromResult(node.Health.Read().Problems.Any(problem => problem.StartsWith("the ledger does not answer", StringComparison.Ordinal))));
+        await Eventually.Async(() => Task.FromResult(
+            node.Health.Read().Problems.Any(problem => problem.StartsWith("the ledger does not answer", StringComparison.Ordinal))));
         hangs.Set();
         await Eventually.Async(() => Task.FromResult(node.Health.Read().IsHealthy));
         Assert.False(fault.Task.IsCompleted);
@@ -78,7 +79,8 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     {
         using (var other = SqliteDatabase.OpenWriter(folder.PathOf("data/signer.db")))
         using (other.BeginTransaction())
-            await Eventually.Async(() => Task.FromResult(node.Health.Read().Problems.Contains("a journal or the signers' rows cannot be written", StringComparer.Ordinal)));
+            await Eventually.Async(() => Task.FromResult(
+                node.Health.Read().Problems.Contains("a journal or the signers' rows cannot be written", StringComparer.Ordinal)));
         await Eventually.Async(() => Task.FromResult(node.Health.Read().IsHealthy));
     }
 }

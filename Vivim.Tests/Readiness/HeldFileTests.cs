@@ -52,7 +52,10 @@ public sealed class HeldFileTests : IDisposable
         chain.Commit(new Person("ann").Register());
         File.Delete(folder.PathOf(name));
 
-        Assert.Contains($"{name} was deleted", Assert.Throws<FileLostException>(() => chain.Commit(new Person("bob").Register())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{name} was deleted",
+            Assert.Throws<FileLostException>(() => chain.Commit(new Person("bob").Register())).Message,
+            StringComparison.Ordinal);
         Assert.Equal(1UL, chain.Ledger.Tip.Height);
     }
 

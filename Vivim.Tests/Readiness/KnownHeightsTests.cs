@@ -62,7 +62,8 @@ public sealed class KnownHeightsTests
         Assert.True(known.KeepsUp(new PeerId("has told nothing yet")));
     }
 
-    private void Tell(params (PeerId Node, ulong Height)[] heights) => known.Tell(heights.Select(told => KeyValuePair.Create(told.Node, told.Height)));
+    private void Tell(params (PeerId Node, ulong Height)[] heights) =>
+        known.Tell(heights.Select(told => KeyValuePair.Create(told.Node, told.Height)));
 
     private async Task<TimeSpan> PassUntil(Task<bool> reached)
     {

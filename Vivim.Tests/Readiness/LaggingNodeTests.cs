@@ -64,7 +64,8 @@ public sealed class LaggingNodeTests : IAsyncLifetime
         var starting = nodes[3].Start(("state-sync.enabled", "false"));
         await Eventually.Async(() => Task.FromResult(nodes[3].IsRunning));
         var health = nodes[3].Node.Health;
-        await Eventually.Async(() => Task.FromResult(health.Read().Problems.Any(problem => problem.Contains("set vivim.state-sync.enabled = true", StringComparison.Ordinal))));
+        await Eventually.Async(() => Task.FromResult(
+            health.Read().Problems.Any(problem => problem.Contains("set vivim.state-sync.enabled = true", StringComparison.Ordinal))));
 
         Assert.False(starting.IsCompleted, $"it serves, or has failed: {starting.Exception}");
         Assert.Equal(0UL, (await nodes[3].Tip()).Height);

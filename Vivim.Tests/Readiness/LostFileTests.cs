@@ -25,7 +25,8 @@ public sealed class LostFileTests
 
         Assert.Equal(1, exit.Code);
         var database = Path.ChangeExtension(path, "db");
-        Assert.Contains($"{name} was {(isReplaced ? "replaced" : "deleted")} while the node runs ({database})", exit.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{name} was {(isReplaced ? "replaced" : "deleted")} while the node runs ({database})", exit.Error, StringComparison.Ordinal);
     }
 
     [RootFact]
@@ -40,11 +41,16 @@ public sealed class LostFileTests
 
         SmallDisk.Fill(data);
         await Eventually.Async(async () => !await node.IsReadyAsync());
-        var asked = await NodeProcess.RunAsync(new NodeStart(files) { Settings = $"http.port = {node.Http.Port}", Arguments = ["healthcheck"] });
+        var asked =
+            await NodeProcess.RunAsync(new NodeStart(files) { Settings = $"http.port = {node.Http.Port}", Arguments = ["healthcheck"] });
         Assert.Contains("its disk is full", asked.Error, StringComparison.Ordinal);
-        Assert.Contains((await node.Client.GetStatusAsync()).Problems, problem => problem.Contains("its disk is full", StringComparison.Ordinal));
-        Assert.Equal(Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus.NotServing, (await new Grpc.Health.V1.Health.HealthClient(node.Channel).CheckAsync(new())).Status);
-        using (var http = new HttpClient()) Assert.Contains("vivim_probe_healthy{probe=\"disk\"} 0", await http.GetStringAsync(new Uri(node.Http, "metrics")), StringComparison.Ordinal);
+        Assert.Contains((await node.Client.GetStatusAsync()).Problems, problem =>
+            problem.Contains("its disk is full", StringComparison.Ordinal));
+        Assert.Equal(
+            Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus.NotServing,
+            (await new Grpc.Health.V1.Health.HealthClient(node.Channel).CheckAsync(new())).Status);
+        using (var http = new HttpClient()) Assert.Contains(
+            "vivim_probe_healthy{probe=\"disk\"} 0", await http.GetStringAsync(new Uri(node.Http, "metrics")), StringComparison.Ordinal);
 
         SmallDisk.Free(data);
         await Eventually.Async(node.IsReadyAsync);

@@ -22,7 +22,10 @@ public sealed class NodeHealthTests : IAsyncLifetime, IAsyncDisposable
     public async Task Each_thing_that_is_not_well_is_named_and_so_is_what_the_node_waits_for()
     {
         string? full = "the disk is full";
-        await health.Watch(Probe("disk", _ => Task.FromResult<string?>(full)), Probe("ledger", _ => Task.FromResult<string?>(null)), Probe("stores", _ => throw new IOException("/a/path that is nobody's business")));
+        await health.Watch(
+            Probe("disk", _ => Task.FromResult<string?>(full)),
+            Probe("ledger", _ => Task.FromResult<string?>(null)),
+            Probe("stores", _ => throw new IOException("/a/path that is nobody's business")));
         Assert.Equal(["the disk is full", "no stores"], health.Read().Problems);
 
         health.WaitingFor = "it catches up";
@@ -42,7 +45,9 @@ public sealed class NodeHealthTests : IAsyncLifetime, IAsyncDisposable
     {
         var hangs = new TaskCompletionSource<string?>();
         var (asked, others) = (0, 0);
-        await health.Watch(Probe("disk", _ => ++asked == 1 ? Task.FromResult<string?>(null) : hangs.Task), Probe("ledger", _ => Task.FromResult<string?>(++others < 0 ? "" : null)));
+        await health.Watch(
+            Probe("disk", _ => ++asked == 1 ? Task.FromResult<string?>(null) : hangs.Task),
+            Probe("ledger", _ => Task.FromResult<string?>(++others < 0 ? "" : null)));
         Assert.True(health.Read().IsHealthy);
 
         await Eventually.Async(() =>

@@ -11,7 +11,8 @@ public sealed class PromptAnswersTests
         var time = new VirtualTime();
         var dead = new TaskCompletionSource<string?>();
         var late = new TaskCompletionSource<string?>();
-        var gathered = PromptAnswers.Gather([Task.FromResult<string?>("ann"), dead.Task, Task.FromResult<string?>("bob"), late.Task], time, CancellationToken.None);
+        var gathered = PromptAnswers.Gather(
+            [Task.FromResult<string?>("ann"), dead.Task, Task.FromResult<string?>("bob"), late.Task], time, CancellationToken.None);
         while (time.Timers == 0) await Task.Yield();
         late.SetResult("late");
         Assert.False(gathered.IsCompleted);
@@ -23,7 +24,9 @@ public sealed class PromptAnswersTests
     public async Task Where_all_answer_nothing_is_waited_for()
     {
         var time = new VirtualTime();
-        Assert.Equal(["ann", "bob"], await PromptAnswers.Gather([Task.FromResult<string?>("ann"), Task.FromResult<string?>("bob")], time, CancellationToken.None));
+        Assert.Equal(
+            ["ann", "bob"],
+            await PromptAnswers.Gather([Task.FromResult<string?>("ann"), Task.FromResult<string?>("bob")], time, CancellationToken.None));
         Assert.Empty(await PromptAnswers.Gather<string>([], time, CancellationToken.None));
     }
 }

@@ -13,7 +13,10 @@ public sealed class HandshakeStreamTests
         await using var stream = new HandshakeStream(new MemoryStream(sent), 1_000);
         var read = new byte[4_000];
         await stream.ReadExactlyAsync(read.AsMemory(0, 1_000));
-        Assert.Contains("without showing a certificate", (await Assert.ThrowsAsync<IOException>(() => stream.ReadAsync(new byte[1]).AsTask())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "without showing a certificate",
+            (await Assert.ThrowsAsync<IOException>(() => stream.ReadAsync(new byte[1]).AsTask())).Message,
+            StringComparison.Ordinal);
         stream.EndLimit();
         await stream.ReadExactlyAsync(read.AsMemory(0, 3_999));
         Assert.Equal(sent[1_001..], read[..3_999]);

@@ -54,7 +54,8 @@ public sealed class InboundRulesTests
     [InlineData(Other + "/user/sync")]
     [InlineData("/user/sync")]
     [InlineData("sync")]
-    public void An_actor_is_named_by_the_nodes_own_address(string path) => Assert.Equal(InboundRefusalReason.Recipient, Rules.Judge(To(path))?.Reason);
+    public void An_actor_is_named_by_the_nodes_own_address(string path) =>
+        Assert.Equal(InboundRefusalReason.Recipient, Rules.Judge(To(path))?.Reason);
 
     [Theory]
     [InlineData(Ours, "sync/2")]
@@ -81,7 +82,8 @@ public sealed class InboundRulesTests
     [InlineData(Other + "/temp/b")]
     [InlineData(Self + "/temp/a")]
     [InlineData(null)]
-    public void An_answer_may_go_to_another_node_or_to_who_waits_for_one(string? sender) => Assert.Null(Rules.Judge(To(Self + "/user/sync", sender: sender)));
+    public void An_answer_may_go_to_another_node_or_to_who_waits_for_one(string? sender) =>
+        Assert.Null(Rules.Judge(To(Self + "/user/sync", sender: sender)));
 
     [Fact]
     public void A_selection_finds_the_paths_that_are_listed() => Assert.Null(Rules.Judge(Select(Self + "/", ["user", "sync"])));
@@ -111,7 +113,10 @@ public sealed class InboundRulesTests
         var about = new RemotingActor { Path = actor };
         var watchee = new RemotingDeath { Actor = new RemotingActor { Path = Self + "/user/sync" } };
         Assert.Equal(refusal, Rules.Judge(Message(Death, new RemotingDeath { Actor = about }.ToByteString()))?.Reason);
-        Assert.Equal(refusal, Rules.Judge(Message(Watch, ByteString.CopyFrom([.. watchee.ToByteArray(), .. new RemotingWatch { Watcher = about }.ToByteArray()])))?.Reason);
+        Assert.Equal(
+            refusal,
+            Rules.Judge(Message(
+                Watch, ByteString.CopyFrom([.. watchee.ToByteArray(), .. new RemotingWatch { Watcher = about }.ToByteArray()])))?.Reason);
 
         static ByteString Message(string manifest, ByteString bytes) =>
             With(new RemotingEnvelope
@@ -150,7 +155,8 @@ public sealed class InboundRulesTests
     [Property(MaxTest = 300)]
     public void No_path_that_is_not_listed_is_taken(string path)
     {
-        var isKnown = path.Split('#')[0] is "/user/sync" or "/temp" or "/system/sharding" || path.StartsWith("/temp/", StringComparison.Ordinal) || path.StartsWith("/system/sharding/", StringComparison.Ordinal);
+        var isKnown = path.Split('#')[0] is "/user/sync" or "/temp" or "/system/sharding"
+            || path.StartsWith("/temp/", StringComparison.Ordinal) || path.StartsWith("/system/sharding/", StringComparison.Ordinal);
         if (!isKnown) Assert.NotNull(Rules.Judge(To(Self + path)));
     }
 
@@ -160,21 +166,30 @@ public sealed class InboundRulesTests
         forms.Add(Ours, ["sync/1"]);
         forms.Add(Selection, [""]);
         forms.Add(SystemMessages, [Watch, Death]);
-        return new InboundRules(Address.Parse(Self), ["/user/sync", "/user/bus-*", "/system/sharding/*", "/temp/*"], new HashSet<string>(["/user/sync"]), forms);
+        return new InboundRules(
+            Address.Parse(Self),
+            ["/user/sync", "/user/bus-*", "/system/sharding/*", "/temp/*"],
+            new HashSet<string>(["/user/sync"]),
+            forms);
     }
 
-    private static ByteString To(string recipient, int serializer = Ours, string manifest = "sync/1", string? sender = null) => Frame(new RemotingEnvelope
+    private static ByteString To(
+        string recipient, int serializer = Ours, string manifest = "sync/1", string? sender = null) => Frame(new RemotingEnvelope
     {
         Recipient = new RemotingActor { Path = recipient },
         Message = new RemotingForm { SerializerId = serializer, Manifest = manifest },
         Sender = sender is null ? null : new RemotingActor { Path = sender },
     });
 
-    private static ByteString Select(string from, string[] names, RemotingStepKind last = RemotingStepKind.Child, int serializer = Ours, string manifest = "sync/1")
+    private static ByteString Select(
+        string from, string[] names, RemotingStepKind last = RemotingStepKind.Child, int serializer = Ours, string manifest = "sync/1")
     {
         var selection = new RemotingSelection { Message = new RemotingForm { SerializerId = serializer, Manifest = manifest } };
-        selection.Steps.AddRange(names.Select((name, i) => new RemotingStep { Kind = i == names.Length - 1 ? last : RemotingStepKind.Child, Name = name }));
-        return With(new RemotingEnvelope { Recipient = new RemotingActor { Path = from }, Message = new RemotingForm { SerializerId = Selection } }, selection.ToByteString());
+        selection.Steps.AddRange(
+            names.Select((name, i) => new RemotingStep { Kind = i == names.Length - 1 ? last : RemotingStepKind.Child, Name = name }));
+        return With(
+            new RemotingEnvelope { Recipient = new RemotingActor { Path = from }, Message = new RemotingForm { SerializerId = Selection } },
+            selection.ToByteString());
     }
 
     /// <summary>The envelope's two halves: who is meant, and the message with its bytes.</summary>
@@ -184,5 +199,6 @@ public sealed class InboundRulesTests
         return Frame(envelope);
     }
 
-    private static ByteString Frame(RemotingEnvelope envelope) => new RemotingFrame { Payload = new RemotingPayload { Envelope = envelope }.ToByteString() }.ToByteString();
+    private static ByteString Frame(RemotingEnvelope envelope) =>
+        new RemotingFrame { Payload = new RemotingPayload { Envelope = envelope }.ToByteString() }.ToByteString();
 }

@@ -30,7 +30,8 @@ public sealed class NodeCertificatesTests : IDisposable
             Assert.True(MutualTls.IsOf(authority, certificate));
             Assert.True(certificate.MatchesHostname(host));
             Assert.False(certificate.MatchesHostname("node3"));
-            Assert.Contains(certificate.Extensions, extension => extension is X509BasicConstraintsExtension { CertificateAuthority: false });
+            Assert.Contains(certificate.Extensions, extension =>
+                extension is X509BasicConstraintsExtension { CertificateAuthority: false });
             _ = RemotingTls.Of(Of(host), clock);
         }
     }
@@ -85,7 +86,8 @@ public sealed class NodeCertificatesTests : IDisposable
         Issue(Hosts);
         File.Delete(folder.PathOf("tls/authority.key"));
         Assert.Empty(Issue(Hosts));
-        Assert.Contains("authority.key is missing", Assert.Throws<StartException>(() => Issue(["node3"])).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "authority.key is missing", Assert.Throws<StartException>(() => Issue(["node3"])).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -98,9 +100,11 @@ public sealed class NodeCertificatesTests : IDisposable
         Assert.False(Directory.Exists(folder.PathOf("tls")));
     }
 
-    private IReadOnlyList<string> Issue(IEnumerable<string> hosts) => new NodeCertificates(folder.PathOf(""), clock).Issue("vivim-test", hosts);
+    private IReadOnlyList<string> Issue(IEnumerable<string> hosts) =>
+        new NodeCertificates(folder.PathOf(""), clock).Issue("vivim-test", hosts);
 
     private TlsSettings Of(string host) => TlsSettings.Of(folder.PathOf(""), host);
 
-    private Dictionary<string, string> Files() => Directory.GetFiles(folder.PathOf("tls")).ToDictionary(file => file, File.ReadAllText, StringComparer.Ordinal);
+    private Dictionary<string, string> Files() =>
+        Directory.GetFiles(folder.PathOf("tls")).ToDictionary(file => file, File.ReadAllText, StringComparer.Ordinal);
 }

@@ -69,7 +69,8 @@ public sealed class NodeTransportTests : IAsyncLifetime
         Assert.True(await IsAnsweredAsync(node, valid));
 
         var stranger = new Stranger();
-        Assert.Null(await Stranger.IdentifyAsync(stranger.System.ActorSelection($"{Cluster.Get(node).SelfAddress}/user"), TimeSpan.FromSeconds(5)));
+        Assert.Null(
+            await Stranger.IdentifyAsync(stranger.System.ActorSelection($"{Cluster.Get(node).SelfAddress}/user"), TimeSpan.FromSeconds(5)));
         await stranger.EndAsync();
         await IsUpAsync(node);
     }
@@ -220,10 +221,15 @@ public sealed class NodeTransportTests : IAsyncLifetime
     {
         using var client = await ConnectAsync(node);
         // Somebody who does not care whom they reach.
-        await using var secured = new SslStream(client.GetStream(), leaveInnerStreamOpen: false, static (_, shown, _, _) => shown is not null);
+        await using var secured =
+            new SslStream(client.GetStream(), leaveInnerStreamOpen: false, static (_, shown, _, _) => shown is not null);
         try
         {
-            await secured.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "127.0.0.1", ClientCertificates = certificate is null ? null : [certificate] });
+            await secured.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+            {
+                TargetHost = "127.0.0.1",
+                ClientCertificates = certificate is null ? null : [certificate],
+            });
             return await IsAnsweredAsync(secured);
         }
         catch (Exception e) when (e is IOException or System.Security.Authentication.AuthenticationException)

@@ -64,6 +64,7 @@ internal sealed class Pki : IDisposable
         if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
         else names.AddDnsName(host);
         request.CertificateExtensions.Add(names.Build());
-        return request.Create(authority, DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow + lifetime, RandomNumberGenerator.GetBytes(8));
+        return request.Create(
+            authority, DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow + lifetime, RandomNumberGenerator.GetBytes(8));
     }
 }

@@ -16,7 +16,8 @@ internal sealed class RefusalCount
 
     /// <summary>By reason.</summary>
     public Dictionary<string, long> Since() =>
-        Read(Listener).Select(now => (now.Key, Count: now.Value - before.GetValueOrDefault(now.Key))).Where(since => since.Count > 0).ToDictionary(since => since.Key, since => since.Count, StringComparer.Ordinal);
+        Read(Listener).Select(now => (now.Key, Count: now.Value - before.GetValueOrDefault(now.Key))).Where(since => since.Count > 0)
+            .ToDictionary(since => since.Key, since => since.Count, StringComparer.Ordinal);
 
     private static Dictionary<string, long> Read(MeterListener listener)
     {
@@ -33,7 +34,8 @@ internal sealed class RefusalCount
                 if (instrument.Meter.Name == RefusedMessages.MeterName) hearing.EnableMeasurementEvents(instrument);
             },
         };
-        listener.SetMeasurementEventCallback<long>(static (_, count, tags, _) => Counts.AddOrUpdate((string)tags[0].Value!, count, (_, all) => all + count));
+        listener.SetMeasurementEventCallback<long>(static (_, count, tags, _) =>
+            Counts.AddOrUpdate((string)tags[0].Value!, count, (_, all) => all + count));
         listener.Start();
         return listener;
     }

@@ -7,7 +7,8 @@ namespace Vivim.Tests.Remoting;
 
 /// <summary>What is refused is counted one by one, and told of in one line for many.</summary>
 [Collection(ActorTests.Collection)]
-public sealed class RefusedMessagesTests() : TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"] }")
+public sealed class RefusedMessagesTests()
+    : TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"] }")
 {
     [Fact]
     public async Task A_flood_of_refusals_makes_one_line_and_says_how_many_they_were()

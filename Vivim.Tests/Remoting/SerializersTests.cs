@@ -24,9 +24,12 @@ public sealed class SerializersTests : SerializerTests
         // Replicated data uses serializers of its own, made anew from the same configuration.
         foreach (var serialization in new[] { System.Serialization, new Serialization((ExtendedActorSystem)System) })
         {
-            var byId = (Dictionary<int, Serializer>)typeof(Serialization).GetField("_serializersById", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(serialization)!;
+            var byId = (Dictionary<int, Serializer>)typeof(Serialization).GetField(
+                "_serializersById", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(serialization)!;
             Assert.True(byId.Count > 20);
-            Assert.All(byId.Values, serializer => Assert.True(serializer is RefusingSerializer or AdmittingSerializer or ManifestSerializer or NullSerializer, $"{serializer.GetType()} reads whatever comes"));
+            Assert.All(byId.Values, serializer => Assert.True(
+                serializer is RefusingSerializer or AdmittingSerializer or ManifestSerializer or NullSerializer,
+                $"{serializer.GetType()} reads whatever comes"));
         }
     }
 
@@ -92,7 +95,10 @@ public sealed class SerializersTests : SerializerTests
     {
         var read = Assert.IsType<Status.Failure>(Again(new Status.Failure(new FileNotFoundException("the file is gone"))));
         Assert.Equal("the file is gone", Assert.IsType<RemoteFailureException>(read.Cause).Message);
-        Assert.InRange(Assert.IsType<Status.Failure>(Again(new Status.Failure(new IOException(new string('x', 1 << 20))))).Cause.Message.Length, 1, 1_000);
+        Assert.InRange(
+            Assert.IsType<Status.Failure>(Again(new Status.Failure(new IOException(new string('x', 1 << 20))))).Cause.Message.Length,
+            1,
+            1_000);
     }
 
     private UniqueAddress UniqueAddress() => Cluster.Get(System).SelfUniqueAddress;
@@ -101,6 +107,7 @@ public sealed class SerializersTests : SerializerTests
     private object Again(object message)
     {
         var serializer = System.Serialization.FindSerializerFor(message);
-        return System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
+        return System.Serialization.Deserialize(
+            serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
     }
 }

@@ -19,7 +19,8 @@ internal sealed class Stranger
     public ActorSystem System => system;
 
     /// <summary>A reference to an actor of a node, made of its path alone.</summary>
-    public IInternalActorRef Ref(Address node, string path) => (IInternalActorRef)((ExtendedActorSystem)system).Provider.ResolveActorRef(node + path);
+    public IInternalActorRef Ref(Address node, string path) =>
+        (IInternalActorRef)((ExtendedActorSystem)system).Provider.ResolveActorRef(node + path);
 
     /// <summary>Asks an actor who it is.</summary>
     /// <returns>Null when nobody answers in time.</returns>

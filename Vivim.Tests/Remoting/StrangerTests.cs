@@ -64,8 +64,10 @@ public sealed class StrangerTests : IAsyncLifetime
     {
         object[] messages =
         [
-            PoisonPill.Instance, Kill.Instance, IntentionalRestart.Instance, new Trap(), new Status.Failure(new TrapException()), new Status.Success(new Trap()), new byte[] { 1 },
-            ConfigurationFactory.ParseString("a = 1"), new RoundRobinPool(3), new RemoteScope(address), new Send("/user/ledger", "hidden"), new Publish("topic", PoisonPill.Instance),
+            PoisonPill.Instance, Kill.Instance, IntentionalRestart.Instance, new Trap(), new Status.Failure(new TrapException()),
+            new Status.Success(new Trap()), new byte[] { 1 },
+            ConfigurationFactory.ParseString("a = 1"), new RoundRobinPool(3), new RemoteScope(address), new Send("/user/ledger", "hidden"),
+            new Publish("topic", PoisonPill.Instance),
         ];
         Trap.Reset();
         var sync = stranger.Ref(address, $"/user/{MemberInbox.Name}");
@@ -124,7 +126,8 @@ public sealed class StrangerTests : IAsyncLifetime
         await Eventually.Async(() => Task.FromResult(!heard.IsEmpty));
     }
 
-    private async Task IsAliveAsync(string name) => Assert.NotNull(await Stranger.IdentifyAsync(node.ActorSelection($"/user/{name}"), Patience));
+    private async Task IsAliveAsync(string name) =>
+        Assert.NotNull(await Stranger.IdentifyAsync(node.ActorSelection($"/user/{name}"), Patience));
 
     private sealed class Listener : UntypedActor
     {

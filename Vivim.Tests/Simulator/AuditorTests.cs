@@ -58,7 +58,8 @@ public sealed class AuditorTests
         Assert.Equal([Keys[1], Keys[2], Keys[3]], Blame(Decided(X, 0, 0, 1, 2), Decided(Y, 3, 1, 2, 3)));
     }
 
-    private static Decision Decided(Hash256 block, uint round, params int[] signers) => new(block, round, [.. signers.Select(i => Keys[i])]);
+    private static Decision Decided(Hash256 block, uint round, params int[] signers) =>
+        new(block, round, [.. signers.Select(i => Keys[i])]);
 
     private void Vote(VoteType type, uint round, Hash256? block, params int[] voters)
     {

@@ -15,7 +15,10 @@ public sealed class SafetyOracleTests
 {
     private const string ChainId = Traffic.ChainId;
 
-    private static readonly SimulatedKey[] Keys = [.. Enumerable.Range(0, 4).Select(i => new SimulatedKey(ValidatorKeys.Real(i), usesHash: true)).OrderBy(key => key.PublicKey)];
+    private static readonly SimulatedKey[] Keys =
+    [
+        .. Enumerable.Range(0, 4).Select(i => new SimulatedKey(ValidatorKeys.Real(i), usesHash: true)).OrderBy(key => key.PublicKey),
+    ];
     private static readonly Member[] Members = [.. Keys.Select(key => new Member(key.PublicKey, 10))];
     private static readonly Hash256 Genesis = Hash256.Of("genesis"u8);
     private static readonly Hash256 X = Hash256.Of("x"u8);
@@ -185,22 +188,32 @@ public sealed class SafetyOracleTests
 
     private static TransactionEnvelope Registration => Traffic.Instance.People[0][0].Transaction.Envelope;
 
-    private static void Expect(string check, Action broken) => Assert.Equal(check, Assert.Throws<ViolationException>(broken).Violation.Check);
+    private static void Expect(string check, Action broken) =>
+        Assert.Equal(check, Assert.Throws<ViolationException>(broken).Violation.Check);
 
-    private static Vote SignedVote(int by, VoteType type, uint round, Hash256? block) => Vote.Sign(type, 1, round, block, ChainId, Keys[by]);
+    private static Vote SignedVote(int by, VoteType type, uint round, Hash256? block) =>
+        Vote.Sign(type, 1, round, block, ChainId, Keys[by]);
 
     private static Evidence Equivocation(int by) => new(SignedVote(by, VoteType.Prevote, 0, X), SignedVote(by, VoteType.Prevote, 0, Y));
 
     private static Block First(int proposer = 0, long time = 1, TransactionEnvelope[]? transactions = null, Evidence[]? evidence = null) =>
         Make(1, Genesis, proposer, time, transactions ?? [], evidence ?? [], null);
 
-    private static Block Second(Block first, Func<BlockHeader, BlockHeader>? change = null, TransactionEnvelope[]? transactions = null, Evidence[]? evidence = null)
+    private static Block Second(
+        Block first, Func<BlockHeader, BlockHeader>? change = null, TransactionEnvelope[]? transactions = null, Evidence[]? evidence = null)
     {
         var block = Make(2, first.Id, 1, 10, transactions ?? [], evidence ?? [], Certify(first, [0, 1, 2], null));
         return block with { Header = (change ?? (header => header))(block.Header) };
     }
 
-    private static Block Make(ulong height, Hash256 parent, int proposer, long time, TransactionEnvelope[] transactions, Evidence[] evidence, CommitCertificate? certificate)
+    private static Block Make(
+        ulong height,
+        Hash256 parent,
+        int proposer,
+        long time,
+        TransactionEnvelope[] transactions,
+        Evidence[] evidence,
+        CommitCertificate? certificate)
     {
         var members = MemberSchedule.Hash(Members);
         var header = new BlockHeader
@@ -235,13 +248,16 @@ public sealed class SafetyOracleTests
     private static CommitCertificate Certify(Block block, int[] signers, int? forger)
     {
         var signed = Vote.SignedBytes(VoteType.Precommit, block.Header.Height, 0, block.Id, ChainId);
-        return new CommitCertificate(block.Header.Height, 0, block.Id, [.. signers.Select(i => new CommitSignature((ushort)i, Keys[forger ?? i].Sign(signed)))]);
+        return new CommitCertificate(
+            block.Header.Height, 0, block.Id, [.. signers.Select(i => new CommitSignature((ushort)i, Keys[forger ?? i].Sign(signed)))]);
     }
 
     private void Commit(int node, Block block, int[]? signers = null, int? forger = null, StateRoots? roots = null) =>
-        oracle.Committed(node, block.Header.Height, block.ToBytes(), Certify(block, signers ?? [0, 1, 2], forger).ToBytes(), roots ?? Roots);
+        oracle.Committed(
+            node, block.Header.Height, block.ToBytes(), Certify(block, signers ?? [0, 1, 2], forger).ToBytes(), roots ?? Roots);
 
     private void Submit(TransactionEnvelope envelope) => oracle.Acknowledgements.Submitted(envelope.IdOn(ChainId), 5_000);
 
-    private void Send(int from, VoteType type, uint round, Hash256? block) => oracle.Sent(from, new ConsensusMessage.Voted(SignedVote(from, type, round, block)));
+    private void Send(int from, VoteType type, uint round, Hash256? block) =>
+        oracle.Sent(from, new ConsensusMessage.Voted(SignedVote(from, type, round, block)));
 }

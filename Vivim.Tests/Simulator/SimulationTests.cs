@@ -15,17 +15,21 @@ public sealed class SimulationTests
     [InlineData(7, 1, 15, true)]
     public void No_promise_is_broken_whatever_goes_wrong(int validators, ulong first, int seeds, bool byzantine)
     {
-        var report = Run(new RunSettings(validators, seeds, first, Heights, byzantine, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
+        var report = Run(new RunSettings(
+            validators, seeds, first, Heights, byzantine, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false,
+            TimeSpan.Zero));
         Assert.True(report.Heights > (ulong)seeds * 10, $"only {report.Heights} heights");
     }
 
     [Fact]
     public void No_promise_is_broken_with_real_signatures() =>
-        Run(new RunSettings(4, 6, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: true, null, StopsAtFirst: false, TimeSpan.Zero));
+        Run(new RunSettings(
+            4, 6, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: true, null, StopsAtFirst: false, TimeSpan.Zero));
 
     [Fact]
     public void The_set_of_validators_grows_and_shrinks_under_load() =>
-        Run(new RunSettings(4, 20, 1, Heights, Byzantine: false, SetChanges: true, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
+        Run(new RunSettings(
+            4, 20, 1, Heights, Byzantine: false, SetChanges: true, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
 
     [Fact]
     public void Where_nothing_goes_wrong_nothing_stalls_while_the_set_changes()
@@ -53,7 +57,8 @@ public sealed class SimulationTests
     [Fact]
     public void Too_many_liars_fork_the_chain_and_are_named()
     {
-        var report = Run(new RunSettings(4, 100, 500, Heights, Byzantine: true, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
+        var report = Run(new RunSettings(
+            4, 100, 500, Heights, Byzantine: true, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
         Assert.True(report.Disagreements >= 5, $"only {report.Disagreements} forks");
         Assert.True(report.Culprits >= report.Disagreements);
     }
@@ -98,7 +103,9 @@ public sealed class SimulationTests
     private static SeedReport Run(RunSettings settings)
     {
         var report = new SeedRunner(settings).Run(static _ => { }, CancellationToken.None);
-        Assert.True(report.Violation is null, $"seed {report.Violation?.Seed}: {report.Violation?.Check}: {report.Violation?.Message}; {report.Violation?.Replay}");
+        Assert.True(
+            report.Violation is null,
+            $"seed {report.Violation?.Seed}: {report.Violation?.Check}: {report.Violation?.Message}; {report.Violation?.Replay}");
         Assert.Equal(settings.Seeds, report.Seeds);
         return report;
     }

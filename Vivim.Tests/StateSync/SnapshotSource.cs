@@ -45,7 +45,8 @@ internal sealed class SnapshotSource : IDisposable
 
     public byte[] Chunk(int index) => Folder.ReadChunk(Offer.Id, index, out _)!;
 
-    public IEnumerable<KeyValuePair<byte[], byte[]>> Rows() => Enumerable.Range(0, Manifest.Chunks.Count).SelectMany(i => ChunkBody.Open(Manifest.Chunks, i, Chunk(i)));
+    public IEnumerable<KeyValuePair<byte[], byte[]>> Rows() =>
+        Enumerable.Range(0, Manifest.Chunks.Count).SelectMany(i => ChunkBody.Open(Manifest.Chunks, i, Chunk(i)));
 
     /// <summary>Flushes the state and cuts it.</summary>
     public SnapshotDraft? Cut()

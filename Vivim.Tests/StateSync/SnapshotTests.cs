@@ -45,11 +45,15 @@ public sealed class SnapshotTests
     public void Chunks_of_any_size_fold_to_the_root_of_the_tree(int seed)
     {
         var random = new System.Random(seed);
-        var leaves = Enumerable.Range(0, random.Next(200)).Select(_ => RandomNumberGenerator.GetBytes(random.Next(1, 40))).DistinctBy(Convert.ToHexString)
-            .Select(key => new KeyValuePair<byte[], byte[]>(key, RandomNumberGenerator.GetBytes(random.Next(1, 100)))).OrderBy(leaf => Hash256.Of(leaf.Key)).ToArray();
+        var leaves = Enumerable.Range(0, random.Next(200)).Select(_ => RandomNumberGenerator.GetBytes(random.Next(1, 40))).DistinctBy(
+            Convert.ToHexString)
+            .Select(key => new KeyValuePair<byte[], byte[]>(key, RandomNumberGenerator.GetBytes(random.Next(1, 100))))
+            .OrderBy(leaf => Hash256.Of(leaf.Key)).ToArray();
         var tree = new StateTree();
         tree.Commit(1, [.. leaves.Select(leaf => new LeafChange(Hash256.Of(leaf.Key), Hash256.Of(leaf.Value)))]);
-        var pieces = ChunkPlan.Of([.. leaves.Select(leaf => new ChunkPlan.LeafSize(Hash256.Of(leaf.Key), ChunkBody.SizeOf(leaf.Key, leaf.Value)))], random.Next(150, 5_000));
+        var pieces = ChunkPlan.Of(
+            [.. leaves.Select(leaf => new ChunkPlan.LeafSize(Hash256.Of(leaf.Key), ChunkBody.SizeOf(leaf.Key, leaf.Value)))],
+            random.Next(150, 5_000));
         var (entries, bodies, at) = (new List<ChunkEntry>(), new List<byte[]>(), 0);
         foreach (var piece in pieces)
         {
@@ -69,7 +73,8 @@ public sealed class SnapshotTests
         AssertOther([.. entries.Where((_, i) => i != index)]);
         AssertOther([.. entries, entries[index]]);
         AssertOther([.. entries[..index], entries[index] with { Depth = entries[index].Depth + 1 }, .. entries[(index + 1)..]]);
-        if (entries[index].Hash != entries[index + 1].Hash) AssertOther([.. entries[..index], entries[index + 1], entries[index], .. entries[(index + 2)..]]);
+        if (entries[index].Hash != entries[index + 1].Hash)
+            AssertOther([.. entries[..index], entries[index + 1], entries[index], .. entries[(index + 2)..]]);
 
         void AssertOther(List<ChunkEntry> changed)
         {
@@ -97,7 +102,8 @@ public sealed class SnapshotTests
             if (chunks[index].Leaves == 0) continue;
             var body = source.Chunk(index);
             var leaves = ChunkBody.Open(chunks, index, body).ToList();
-            for (var at = 0; at < body.Length; at++) Refused(index, [.. body[..at], (byte)(body[at] ^ (1 << random.Next(8))), .. body[(at + 1)..]]);
+            for (var at = 0; at < body.Length; at++)
+                Refused(index, [.. body[..at], (byte)(body[at] ^ (1 << random.Next(8))), .. body[(at + 1)..]]);
             Refused(index, Bytes(leaves[1..]));
             Refused(index, Bytes([.. leaves, leaves[^1]]));
             Refused(index, Bytes([leaves[0], .. leaves]));
@@ -126,7 +132,8 @@ public sealed class SnapshotTests
         var forged = leaves.ToArray();
         forged[0] = new(forged[0].Key, [.. forged[0].Value[..^1], (byte)(forged[0].Value[^1] ^ 1)]);
         var (body, _) = ChunkBody.Make(forged, chunks[index].Depth);
-        Assert.Contains("hashes to", Assert.Throws<SnapshotException>(() => ChunkBody.Open(chunks, index, body)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "hashes to", Assert.Throws<SnapshotException>(() => ChunkBody.Open(chunks, index, body)).Message, StringComparison.Ordinal);
     }
 
     [Property(MaxTest = 300)]
@@ -155,12 +162,21 @@ public sealed class SnapshotTests
         var manifest = source.Manifest;
         Refused(manifest, source.Genesis with { Time = source.Genesis.Time + 1, Validators = TestChain.Validators(4) });
         Refused(manifest with { Chunks = new ChunkMap([new ChunkEntry(0, 1, 100, Hash256.Of([1]))]) }, source.Genesis);
-        Refused(manifest with { Base = manifest.Base with { Receipts = manifest.Base.Receipts.Length == 0 ? new byte[Receipt.Size] : [] } }, source.Genesis);
+        Refused(
+            manifest with { Base = manifest.Base with { Receipts = manifest.Base.Receipts.Length == 0 ? new byte[Receipt.Size] : [] } },
+            source.Genesis);
         Refused(manifest with { Base = source.Chain.Chain.Read(manifest.Height - 1)! }, source.Genesis);
-        Refused(manifest with { Certified = manifest.Certified with { Certificate = manifest.Certified.Certificate with { Signatures = [.. manifest.Certified.Certificate.Signatures.Take(1)] } } }, source.Genesis);
+        Refused(
+            manifest with
+            {
+                Certified = manifest.Certified with { Certificate =
+                    manifest.Certified.Certificate with { Signatures = [.. manifest.Certified.Certificate.Signatures.Take(1)] } },
+            },
+            source.Genesis);
         manifest.Verify(source.Genesis);
 
-        static void Refused(SnapshotManifest manifest, GenesisFile genesis) => Assert.Throws<SnapshotException>(() => manifest.Verify(genesis));
+        static void Refused(SnapshotManifest manifest, GenesisFile genesis) =>
+            Assert.Throws<SnapshotException>(() => manifest.Verify(genesis));
     }
 
     [Fact]
@@ -177,7 +193,8 @@ public sealed class SnapshotTests
             {
                 var ledger = new NodeLedger(source.Genesis, chain, values, Ed25519Scheme.Instance);
                 // The last: a node that had some of the chain by itself.
-                if (point == 3) foreach (var (block, certificate) in source.Chain.Stored().Take(3)) ledger.Commit(block, certificate, static _ => false);
+                if (point == 3) foreach (var (block, certificate) in source.Chain.Stored().Take(3))
+                    ledger.Commit(block, certificate, static _ => false);
                 if (point == 0) chain.BeginReplacing();
                 if (point is 1 or 3) Assert.Throws<IOException>(() => ledger.Install(source.Manifest, Failing(rows, rows.Count / 2)));
                 if (point != 2) continue;
@@ -196,7 +213,8 @@ public sealed class SnapshotTests
 
             using var chainAgain = new SqliteChainStore(chainFile);
             using var valuesAgain = new SqliteStateStore(stateFile);
-            Assert.Equal(source.Manifest.StateRoot, new NodeLedger(source.Genesis, chainAgain, valuesAgain, Ed25519Scheme.Instance).Tip.StateRoot);
+            Assert.Equal(
+                source.Manifest.StateRoot, new NodeLedger(source.Genesis, chainAgain, valuesAgain, Ed25519Scheme.Instance).Tip.StateRoot);
         }
 
         static IEnumerable<KeyValuePair<byte[], byte[]>> Failing(List<KeyValuePair<byte[], byte[]>> rows, int after)
@@ -256,7 +274,10 @@ public sealed class SnapshotTests
     {
         using var source = new SnapshotSource(seed: 2, height: 6);
         var other = new SnapshotDraft(source.Draft.Height, new ChunkMap([new ChunkEntry(0, 1, 100, Hash256.Of([1]))]));
-        Assert.Contains("folds to", Assert.Throws<SnapshotException>(() => source.Folder.Complete(other, source.Chain.Chain)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "folds to",
+            Assert.Throws<SnapshotException>(() => source.Folder.Complete(other, source.Chain.Chain)).Message,
+            StringComparison.Ordinal);
     }
 
     private static readonly Lazy<(SnapshotManifest Manifest, GenesisFile Genesis)> Shared = new(() =>

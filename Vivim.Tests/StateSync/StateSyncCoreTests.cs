@@ -42,7 +42,8 @@ public sealed class StateSyncCoreTests : IDisposable
     public void Who_sends_a_poisoned_chunk_is_named_and_asked_for_nothing_more_and_another_sends_it()
     {
         peers["honest"] = Honest;
-        peers["poisoner"] = message => Honest(message) is SyncMessage.Chunk chunk ? chunk with { Body = Flipped(chunk.Body, 20) } : Honest(message);
+        peers["poisoner"] = message =>
+            Honest(message) is SyncMessage.Chunk chunk ? chunk with { Body = Flipped(chunk.Body, 20) } : Honest(message);
         Run(new StateSyncCore(source.Genesis, 0, 1));
         AssertInstalled();
         Assert.Equal("poisoner", Assert.Single(refused).Peer.Value);
@@ -168,7 +169,9 @@ public sealed class StateSyncCoreTests : IDisposable
     private void AssertInstalled()
     {
         Assert.Equal(source.Manifest.Id, installed?.Id);
-        Assert.Equal(Enumerable.Range(0, source.Manifest.Chunks.Count).Where(i => source.Manifest.Chunks[i].Leaves > 0).Except(found).Order(), kept.Keys.Order());
+        Assert.Equal(
+            Enumerable.Range(0, source.Manifest.Chunks.Count).Where(i => source.Manifest.Chunks[i].Leaves > 0).Except(found).Order(),
+            kept.Keys.Order());
         Assert.All(kept, chunk => Assert.Equal(source.Chunk(chunk.Key), chunk.Value));
     }
 
@@ -228,6 +231,7 @@ public sealed class StateSyncCoreTests : IDisposable
 
     private void Ask(string name, SyncMessage.Snapshot message, Queue<StateSyncInput> waiting)
     {
-        if (peers[name](message) is { } answer) waiting.Enqueue(new StateSyncInput.Received(new PeerId(name), (SyncMessage.Snapshot)SyncMessage.FromBytes(answer.ToBytes())));
+        if (peers[name](message) is { } answer)
+            waiting.Enqueue(new StateSyncInput.Received(new PeerId(name), (SyncMessage.Snapshot)SyncMessage.FromBytes(answer.ToBytes())));
     }
 }

@@ -24,7 +24,8 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.Services.AddGrpc();
         builder.Services.AddSingleton(received);
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
         app = builder.Build();
         app.MapGrpcService<Service>();
     }
@@ -34,14 +35,16 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <summary>All that has come so far.</summary>
     public IReadOnlyList<ResourceSpans> Resources => [.. received.Resources];
 
-    public IReadOnlyList<Span> Spans => [.. received.Resources.SelectMany(resource => resource.ScopeSpans).SelectMany(scope => scope.Spans)];
+    public IReadOnlyList<Span> Spans =>
+        [.. received.Resources.SelectMany(resource => resource.ScopeSpans).SelectMany(scope => scope.Spans)];
 
     /// <summary>Every span with the name of the node that has sent it.</summary>
     public IReadOnlyList<(string Node, Span Span)> SpansByNode =>
     [
         .. received.Resources.SelectMany(
             resource => resource.ScopeSpans.SelectMany(scope => scope.Spans),
-            (resource, span) => (resource.Resource.Attributes.Single(attribute => attribute.Key == "service.instance.id").Value.StringValue, span)),
+            (resource, span) =>
+                (resource.Resource.Attributes.Single(attribute => attribute.Key == "service.instance.id").Value.StringValue, span)),
     ];
 
     public static async Task<OtlpReceiver> StartAsync()

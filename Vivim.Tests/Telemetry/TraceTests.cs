@@ -20,7 +20,8 @@ public sealed class TraceTests
     {
         await using var receiver = await OtlpReceiver.StartAsync();
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, $"genesis.block-interval = 250ms, telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1 }}");
+        await using var node = await NodeProcess.StartAsync(
+            files, $"genesis.block-interval = 250ms, telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1 }}");
         using var alice = new TestPerson((await node.Client.GetStatusAsync()).ChainId);
         var (accepted, correlation) = await SubmitAsync(node, alice, $"00-{TraceId}-{Caller}-01");
 
@@ -46,9 +47,11 @@ public sealed class TraceTests
         Assert.Equal(accepted.TransactionId, Attribute(Named("block commit"), "vivim.transaction").StringValue);
         Assert.Equal(1, Attribute(Named("pool admit"), "vivim.admitted").IntValue);
         var height = Attribute(Named("block commit"), "vivim.height").IntValue;
-        Assert.Equal(height, (long)(await node.Client.GetTransactionAsync(Vivim.Protocol.Hash256.FromHex(accepted.TransactionId))).Receipt.Height);
+        Assert.Equal(
+            height, (long)(await node.Client.GetTransactionAsync(Vivim.Protocol.Hash256.FromHex(accepted.TransactionId))).Receipt.Height);
         Assert.InRange(Named("block commit").EndTimeUnixNano, call.StartTimeUnixNano, ulong.MaxValue);
-        var resource = receiver.Resources[0].Resource.Attributes.ToDictionary(attribute => attribute.Key, attribute => attribute.Value.StringValue);
+        var resource = receiver.Resources[0].Resource.Attributes.ToDictionary(attribute => attribute.Key, attribute =>
+            attribute.Value.StringValue);
         Assert.Equal(("vivim", "local"), (resource["service.name"], resource["service.instance.id"]));
 
         Span Named(string name) => Assert.Single(trace, span => span.Name == name);
@@ -59,7 +62,8 @@ public sealed class TraceTests
     {
         await using var receiver = await OtlpReceiver.StartAsync();
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, $"genesis.block-interval = 250ms, telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1000000 }}");
+        await using var node = await NodeProcess.StartAsync(
+            files, $"genesis.block-interval = 250ms, telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1000000 }}");
         using var alice = new TestPerson((await node.Client.GetStatusAsync()).ChainId);
         // The second trace is one that the ratio lets through, by its id; when it has come, the first would have come too.
         await SubmitAsync(node, alice, $"00-{TraceId}-{Caller}-01");
@@ -88,7 +92,8 @@ public sealed class TraceTests
     [InlineData("00-4BF92F3577B34DA6A3CE929D0E0E4736-00f067aa0ba902bz-01")]
     public void What_is_no_traceparent_goes_no_further(string text) => Assert.Equal("", TransactionTrace.Checked(text));
 
-    private static async Task<(V1.SubmitResponse Response, string Correlation)> SubmitAsync(NodeProcess node, TestPerson person, string traceParent)
+    private static async Task<(V1.SubmitResponse Response, string Correlation)> SubmitAsync(
+        NodeProcess node, TestPerson person, string traceParent)
     {
         var request = new V1.SubmitRequest { Transaction = person.Sign(person.Registration()).ToMessage() };
         using var call = new V1.Chain.ChainClient(node.Channel).SubmitAsync(request, new Metadata { { "traceparent", traceParent } });

@@ -29,7 +29,8 @@ internal static class TracesAcrossNodes
             async () =>
             {
                 await RegisterAsync(called, chainId);
-                ways = [.. receiver.SpansByNode.GroupBy(sent => Convert.ToHexStringLower(sent.Span.TraceId.Span)).Select(trace => Way.Of(trace.Key, [.. trace])).OfType<Way>()];
+                ways = [.. receiver.SpansByNode.GroupBy(sent => Convert.ToHexStringLower(sent.Span.TraceId.Span))
+                    .Select(trace => Way.Of(trace.Key, [.. trace])).OfType<Way>()];
                 return ways.Any(way => way.Call == name && way.Admit != name) && ways.Any(way => way.Admit == name && way.Include != name);
             },
             "a trace leads from one node's call to another one's partition, and one from a partition to another node's block");
@@ -64,7 +65,8 @@ internal static class TracesAcrossNodes
             Assert.True(sent.Count(s => s.Span.Name == "pool admit") == 1, $"the trace {trace} was admitted more than once");
             return new Way(call.Node, admit.Node, include.Node, commit.Node);
 
-            (string Node, Span Span)? ParentOf((string Node, Span Span) child) => sent.Where(s => s.Span.SpanId == child.Span.ParentSpanId).Select(s => ((string, Span)?)s).FirstOrDefault();
+            (string Node, Span Span)? ParentOf((string Node, Span Span) child) =>
+                sent.Where(s => s.Span.SpanId == child.Span.ParentSpanId).Select(s => ((string, Span)?)s).FirstOrDefault();
         }
     }
 }

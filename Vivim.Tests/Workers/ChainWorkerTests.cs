@@ -52,12 +52,14 @@ public sealed class ChainWorkerTests : ActorTests
         TransactionEnvelope[] transactions = [.. Enumerable.Range(0, 40).Select(nonce => Registration(person, (ulong)nonce))];
         for (var i = 0; i < transactions.Length; i++)
         {
-            var submitted = pool.AskPool<SubmitOutcomes>(new SubmitTransactions(partition, [transactions[i]], 0), Patience, CancellationToken.None);
+            var submitted =
+                pool.AskPool<SubmitOutcomes>(new SubmitTransactions(partition, [transactions[i]], 0), Patience, CancellationToken.None);
             if (i == 10) await workers.Ask<WorkerReport>(new RestartWorker(worker, "op"), Patience);
             Assert.Null((await submitted).Outcomes.Single().Refusal);
         }
 
-        await Eventually.Async(async () => (await Report(worker)).Changes.Select(change => change.To).ToList() is [.., WorkerState.Stopping, WorkerState.Stopped, WorkerState.Starting, WorkerState.Running]);
+        await Eventually.Async(async () => (await Report(worker)).Changes.Select(change => change.To)
+            .ToList() is [.., WorkerState.Stopping, WorkerState.Stopped, WorkerState.Starting, WorkerState.Running]);
         Assert.NotEqual(former, await Life(pool, $"{partition}"));
         Assert.Equal(other, await Life(pool, $"{(partition + 1) % 8}"));
         Assert.Equal(transactions, (await pool.Ask<Reaped>(new Reap(partition, 100, 1 << 20), Patience)).Transactions);
@@ -65,7 +67,9 @@ public sealed class ChainWorkerTests : ActorTests
         var told = await Told(SupervisionKind.Passivated, path);
         Assert.Equal((FailureCause.None, "restarted by op"), (told.Cause, told.Detail));
         await Told(SupervisionKind.Started, path);
-        Assert.Equal("40 transactions pending at height 0; 40 of 1000 places taken, 0 by parked ones", (await pool.Ask<EntityStatus>(new CheckEntity($"{partition}"), Patience)).Message);
+        Assert.Equal(
+            "40 transactions pending at height 0; 40 of 1000 places taken, 0 by parked ones",
+            (await pool.Ask<EntityStatus>(new CheckEntity($"{partition}"), Patience)).Message);
         Assert.Matches("^[0-9]+ transactions pending at height 0; ", (await Report(worker)).Health.Message);
     }
 
@@ -77,7 +81,10 @@ public sealed class ChainWorkerTests : ActorTests
         await HostWorkers(keys);
         await Running("validator-1");
         var key = keys[0].PublicKey.ToString();
-        var entities = new (string Worker, string Region, string Entity)[] { ("pool-7", "pool", "7"), ("block-maker-1", "block-makers", key), ("validator-1", "validators", key) };
+        var entities = new (string Worker, string Region, string Entity)[]
+        {
+            ("pool-7", "pool", "7"), ("block-maker-1", "block-makers", key), ("validator-1", "validators", key),
+        };
         var former = await Task.WhenAll(entities.Select(entity => Life(RegionOf(entity.Region), entity.Entity)));
         Assert.Equal(3, former.Distinct().Count());
         Sys.EventStream.Subscribe(TestActor, typeof(SupervisionRecorded));
@@ -87,7 +94,8 @@ public sealed class ChainWorkerTests : ActorTests
         {
             var told = await Told(SupervisionKind.Restarted, $"/system/sharding/{region}/{entity}/{entity}");
             Assert.Equal(("CrashedOnPurposeException", "crashed on purpose by op"), (told.Cause.Type, told.Cause.Message));
-            await Eventually.Async(async () => await Report(worker) is { State: WorkerState.Running, Metrics.Crashes: 1, Health.Status: HealthStatus.Healthy });
+            await Eventually.Async(async () =>
+                await Report(worker) is { State: WorkerState.Running, Metrics.Crashes: 1, Health.Status: HealthStatus.Healthy });
         }
 
         var height = await Ledger.Read(ledger => ledger.Tip.Height);
@@ -123,13 +131,22 @@ public sealed class ChainWorkerTests : ActorTests
     [Fact]
     public async Task An_entity_that_does_not_answer_makes_its_worker_unhealthy_and_is_named()
     {
-        var worker = new ChainWorker(() => new ChainEntity(TestActor, "3", "pool partition 3")) { AnswerLimit = TimeSpan.FromMilliseconds(50) };
+        var worker = new ChainWorker(() => new ChainEntity(TestActor, "3", "pool partition 3"))
+        {
+            AnswerLimit = TimeSpan.FromMilliseconds(50),
+        };
         var health = await worker.CheckHealth(CancellationToken.None);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.Matches("^pool partition 3 in /system/testActor[0-9]+ did not answer within 0.05 s$", health.Message);
         using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
-        Assert.Contains("pool partition 3", (await Assert.ThrowsAsync<TimeoutException>(() => worker.Initialize(limit.Token))).Message, StringComparison.Ordinal);
-        Assert.Contains("has not begun anew", (await Assert.ThrowsAsync<TimeoutException>(() => worker.Renew("op", limit.Token))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "pool partition 3",
+            (await Assert.ThrowsAsync<TimeoutException>(() => worker.Initialize(limit.Token))).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "has not begun anew",
+            (await Assert.ThrowsAsync<TimeoutException>(() => worker.Renew("op", limit.Token))).Message,
+            StringComparison.Ordinal);
 
         await worker.Crash("op", CancellationToken.None);
         Assert.Equal(new CrashEntity("3", "op"), await FishForMessageAsync<object>(message => message is CrashEntity, Patience));
@@ -179,7 +196,8 @@ public sealed class ChainWorkerTests : ActorTests
 
     private IActorRef RegionOf(string name) => ClusterSharding.Get(Sys).ShardRegion(name);
 
-    private static async Task<string> Life(IActorRef region, string entity) => (await region.Ask<EntityStatus>(new CheckEntity(entity), Patience)).Incarnation;
+    private static async Task<string> Life(IActorRef region, string entity) =>
+        (await region.Ask<EntityStatus>(new CheckEntity(entity), Patience)).Incarnation;
 
     private async Task<SupervisionEvent> Told(SupervisionKind kind, string path)
     {

@@ -19,8 +19,12 @@ public sealed class GcWorkerTests : IDisposable
     [Fact]
     public async Task What_was_deleted_is_given_back_while_somebody_else_writes()
     {
-        using var writer = SqliteDatabase.OpenWriter(Database, "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, data BLOB); CREATE TABLE IF NOT EXISTS kept (id INTEGER PRIMARY KEY)");
-        Run(writer, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) INSERT INTO t SELECT i, randomblob(1000) FROM n");
+        using var writer = SqliteDatabase.OpenWriter(
+            Database,
+            "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, data BLOB); CREATE TABLE IF NOT EXISTS kept (id INTEGER PRIMARY KEY)");
+        Run(
+            writer,
+            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) INSERT INTO t SELECT i, randomblob(1000) FROM n");
         Run(writer, "DELETE FROM t WHERE id > 1000");
         Run(writer, "PRAGMA wal_checkpoint(TRUNCATE)");
         var before = new FileInfo(Database).Length;
@@ -30,7 +34,8 @@ public sealed class GcWorkerTests : IDisposable
         var writing = Task.Run(() =>
         {
             // As a node does, which has pauses: who writes without any leaves the file to nobody else.
-            for (; !stop.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(5)); written++) Run(writer, $"INSERT INTO kept VALUES ({written})");
+            for (; !stop.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(5)); written++)
+                Run(writer, $"INSERT INTO kept VALUES ({written})");
         });
         var worker = Worker();
         var outcome = await worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.FreeSpace, ""), CancellationToken.None);
@@ -45,7 +50,9 @@ public sealed class GcWorkerTests : IDisposable
         Assert.Equal("ok", Run(writer, "PRAGMA integrity_check"));
         Assert.Equal(1_000L, Run(writer, "SELECT count(*) FROM t"));
         Assert.Equal((long)written, Run(writer, "SELECT count(*) FROM kept"));
-        Assert.Equal("nothing to free in 1 files", await worker.Execute(new TaskAttempt("gc/2", 1, 1, GcWorker.FreeSpace, ""), CancellationToken.None));
+        Assert.Equal(
+            "nothing to free in 1 files",
+            await worker.Execute(new TaskAttempt("gc/2", 1, 1, GcWorker.FreeSpace, ""), CancellationToken.None));
     }
 
     [Fact]
@@ -59,7 +66,8 @@ public sealed class GcWorkerTests : IDisposable
         await File.WriteAllTextAsync(Database, new string('x', 10_000));
         var damaged = await Assert.ThrowsAsync<InvalidDataException>(async () => await worker.CheckHealth(CancellationToken.None));
         Assert.Contains("some.db", damaged.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<InvalidDataException>(async () => await worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.FreeSpace, ""), CancellationToken.None));
+        await Assert.ThrowsAsync<InvalidDataException>(async () =>
+            await worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.FreeSpace, ""), CancellationToken.None));
         await Assert.ThrowsAsync<InvalidDataException>(async () => await worker.Initialize(CancellationToken.None));
     }
 
@@ -93,7 +101,8 @@ public sealed class GcWorkerTests : IDisposable
         return command.ExecuteScalar()!;
     }
 
-    private static Task<string> Read(GcWorker worker) => worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.Scrub, ""), CancellationToken.None);
+    private static Task<string> Read(GcWorker worker) =>
+        worker.Execute(new TaskAttempt("gc/1", 1, 1, GcWorker.Scrub, ""), CancellationToken.None);
 
     private GcWorker Worker(long scrubBytes = 1 << 20) =>
         new([Database], ChainSettings.From(TestSettings.Of().Reader).Gc with { ScrubBytes = scrubBytes });

@@ -17,7 +17,8 @@ public sealed class ScaleCoreTests
     [InlineData(0xDEAD10CCUL, 1, 0)]
     [InlineData(0xDEAD10CCUL, 666, 361)]
     [InlineData(256UL, 1024, 520)]
-    public void Placement_is_jump_consistent_hashing(ulong key, int workers, int place) => Assert.Equal(place, TaskPlacement.Of(key, workers));
+    public void Placement_is_jump_consistent_hashing(ulong key, int workers, int place) =>
+        Assert.Equal(place, TaskPlacement.Of(key, workers));
 
     [Property]
     public void One_more_worker_takes_its_share_and_nothing_moves_among_the_others(NonEmptyString id, PositiveInt workers)
@@ -86,5 +87,11 @@ public sealed class ScaleCoreTests
     [InlineData(4, 3)]
     [InlineData(1, 1_001)]
     public void Impossible_bounds_are_refused(int least, int most) =>
-        Assert.Throws<WorkerConfigException>(() => new WorkerRegistry("here", [new WorkerType(new WorkerConfig { WorkerId = "test-0", WorkerType = "test" }, most, _ => new ScriptedWorker(new Effects())) { Scale = new ScaleLimits(least, most) }]));
+        Assert.Throws<WorkerConfigException>(() =>
+            new WorkerRegistry(
+                "here",
+                [new WorkerType(new WorkerConfig { WorkerId = "test-0", WorkerType = "test" }, most, _ => new ScriptedWorker(new Effects()))
+                {
+                    Scale = new ScaleLimits(least, most),
+                }]));
 }

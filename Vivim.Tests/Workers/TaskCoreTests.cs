@@ -7,7 +7,8 @@ public sealed class TaskCoreTests
 {
     private const long Minute = 60_000;
 
-    private static readonly TaskLimits Limits = new(5, 1 << 20, TimeSpan.FromSeconds(10), new RetryPolicy(3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30), 0));
+    private static readonly TaskLimits Limits =
+        new(5, 1 << 20, TimeSpan.FromSeconds(10), new RetryPolicy(3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30), 0));
 
     private static readonly Job[] Kinds = [new("store", IsIdempotent: true), new("charge", IsIdempotent: false)];
 
@@ -231,7 +232,9 @@ public sealed class TaskCoreTests
 
         var changed = worker.Crash();
         changed.Begin("node-1", 7 * Minute, schedule with { When = new CronTimes("0 4 * * *") });
-        Assert.Equal(("cron 0 4 * * *", 7 * Minute), (Assert.Single(changed.Core.Book.Schedules).Schedule.When.Text, Assert.Single(changed.Core.Book.Schedules).LastMs));
+        Assert.Equal(
+            ("cron 0 4 * * *", 7 * Minute),
+            (Assert.Single(changed.Core.Book.Schedules).Schedule.When.Text, Assert.Single(changed.Core.Book.Schedules).LastMs));
         var dropped = changed.Crash();
         dropped.Begin("node-1", 8 * Minute);
         Assert.Empty(dropped.Core.Book.Schedules);
@@ -248,8 +251,11 @@ public sealed class TaskCoreTests
         Assert.Null(ScheduleTimes.Parse("cron 0 0 31 2 *").NextAfter(0));
         Assert.Equal(At("2026-01-01T00:07"), ScheduleTimes.Parse("cron * * * * *").LatestBetween(0, At("2026-01-01T00:07") + 59_999));
         Assert.Equal(new IntervalTimes(90_000), ScheduleTimes.Parse("every 90s"));
-        Assert.Equal(["every 90s", "every 2m", "every 1h", "every 1500ms"], new[] { 90_000L, 120_000, 3_600_000, 1_500 }.Select(ms => new IntervalTimes(ms).Text));
-        foreach (var wrong in (string[])["", "every", "every 0s", "every -1s", "every 5", "cron", "cron x", "cron 61 * * * *", "daily"]) Assert.Throws<FormatException>(() => ScheduleTimes.Parse(wrong));
+        Assert.Equal(
+            ["every 90s", "every 2m", "every 1h", "every 1500ms"],
+            new[] { 90_000L, 120_000, 3_600_000, 1_500 }.Select(ms => new IntervalTimes(ms).Text));
+        foreach (var wrong in (string[])["", "every", "every 0s", "every -1s", "every 5", "cron", "cron x", "cron 61 * * * *", "daily"])
+            Assert.Throws<FormatException>(() => ScheduleTimes.Parse(wrong));
     }
 
     /// <summary>
@@ -349,8 +355,12 @@ public sealed class TaskCoreTests
             for (var i = 0; i < 200; i++, now += 30_000) Work(canDie: false);
             Assert.All(worker.Core.Book.Open, task => Assert.Equal(TaskPhase.InDoubt, task.Phase));
             Assert.All(taken, id => Assert.NotNull(worker.Core.Book.Find(id)));
-            Assert.All(worker.Core.Book.Over.Where(task => task.Phase == TaskPhase.Done && !task.Outcome.StartsWith("done, says", StringComparison.Ordinal)), task => Assert.True(effects.GetValueOrDefault(task.Id) > 0));
-            Assert.All(effects.Where(effect => !worker.Task(effect.Key).IsIdempotent), effect => Assert.InRange(effect.Value, 1, 1 + allowed.GetValueOrDefault(effect.Key)));
+            Assert.All(
+                worker.Core.Book.Over.Where(task =>
+                    task.Phase == TaskPhase.Done && !task.Outcome.StartsWith("done, says", StringComparison.Ordinal)),
+                task => Assert.True(effects.GetValueOrDefault(task.Id) > 0));
+            Assert.All(effects.Where(effect => !worker.Task(effect.Key).IsIdempotent), effect =>
+                Assert.InRange(effect.Value, 1, 1 + allowed.GetValueOrDefault(effect.Key)));
         }
 
         private string Node() => $"node-{random.Next(2)}";
@@ -387,7 +397,8 @@ public sealed class TaskCoreTests
             }
 
             var end = canDie ? (AttemptEnd)random.Next(3) : AttemptEnd.Succeeded;
-            if (end == AttemptEnd.Succeeded || (end == AttemptEnd.Unknown && random.Next(2) == 0)) effects[started.Id] = effects.GetValueOrDefault(started.Id) + 1;
+            if (end == AttemptEnd.Succeeded || (end == AttemptEnd.Unknown && random.Next(2) == 0))
+                effects[started.Id] = effects.GetValueOrDefault(started.Id) + 1;
             if (canDie && random.Next(6) == 0) Crash();
             else worker.Finish(started, end, now);
         }

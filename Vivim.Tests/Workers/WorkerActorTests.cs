@@ -101,7 +101,8 @@ public sealed class WorkerActorTests : ActorTests
 
         gate.SetResult("ok");
         await Running("test-0");
-        var answer = await region.Ask<TaskAnswer>(new ResolveTask("test-0", "task", decision == "done" ? TaskDecision.Done : TaskDecision.Again, "op"), Patience);
+        var answer = await region.Ask<TaskAnswer>(
+            new ResolveTask("test-0", "task", decision == "done" ? TaskDecision.Done : TaskDecision.Again, "op"), Patience);
         Assert.Equal(TaskRefusal.None, answer.Refusal);
         Assert.Equal(then, await Settled("test-0"));
         Assert.Equal(attempts, effects.CountOf("test-0/task"));
@@ -143,7 +144,10 @@ public sealed class WorkerActorTests : ActorTests
         await Eventually.Async(async () => (await Report("test-0")).Metrics.Done == 2);
         var report = await Report("test-0");
         Assert.Equal(
-            [WorkerState.Starting, WorkerState.Running, WorkerState.Stopping, WorkerState.Stopped, WorkerState.Starting, WorkerState.Running],
+            [
+                WorkerState.Starting, WorkerState.Running, WorkerState.Stopping, WorkerState.Stopped, WorkerState.Starting,
+                WorkerState.Running,
+            ],
             report.Changes.Select(change => change.To));
         Assert.Equal((2UL, 0UL, 1), (report.Incarnation, report.Metrics.Crashes, effects.Stops));
     }
@@ -156,7 +160,8 @@ public sealed class WorkerActorTests : ActorTests
         Sys.EventStream.Subscribe(TestActor, typeof(WorkerStateChanged));
         region.Tell(new KillWorker("test-0"));
         await Eventually.Async(async () => (await Report("test-0")).Incarnation == 2);
-        foreach (var state in (WorkerState[])[WorkerState.Failed, WorkerState.Restarting, WorkerState.Running]) Assert.Equal(state, (await ExpectMsgAsync<WorkerStateChanged>(Patience)).Change.To);
+        foreach (var state in (WorkerState[])[WorkerState.Failed, WorkerState.Restarting, WorkerState.Running])
+            Assert.Equal(state, (await ExpectMsgAsync<WorkerStateChanged>(Patience)).Change.To);
         Assert.Equal(1UL, (await Report("test-0")).Metrics.Crashes);
 
         effects.Last!.BreakNow("its connection is gone");
@@ -178,7 +183,9 @@ public sealed class WorkerActorTests : ActorTests
         effects.Launching = () => ++tries < 3 ? throw new IOException("the disk is gone") : Task.CompletedTask;
         await Running("test-0");
         var changes = (await Report("test-0")).Changes;
-        Assert.Equal(["the disk is gone", "the disk is gone"], changes.Where(change => change.To == WorkerState.Failed).Select(change => change.Cause));
+        Assert.Equal(
+            ["the disk is gone", "the disk is gone"],
+            changes.Where(change => change.To == WorkerState.Failed).Select(change => change.Cause));
         Assert.Equal(3, tries);
     }
 
@@ -189,12 +196,19 @@ public sealed class WorkerActorTests : ActorTests
         var needed = new Effects { Launching = () => opened.Task };
         Host(
             new WorkerType(Template, 1, _ => new ScriptedWorker(effects)),
-            new WorkerType(Template with { WorkerType = "late", WorkerId = "late-0", Dependencies = ["test"] }, 1, _ => new ScriptedWorker(new Effects())),
+            new WorkerType(
+                Template with { WorkerType = "late", WorkerId = "late-0", Dependencies = ["test"] },
+                1,
+                _ => new ScriptedWorker(new Effects())),
             new WorkerType(Template with { WorkerType = "slow", WorkerId = "slow-0" }, 1, _ => new ScriptedWorker(needed)),
-            new WorkerType(Template with { WorkerType = "last", WorkerId = "last-0", Dependencies = ["test", "slow"] }, 1, _ => new ScriptedWorker(new Effects())));
+            new WorkerType(
+                Template with { WorkerType = "last", WorkerId = "last-0", Dependencies = ["test", "slow"] },
+                1,
+                _ => new ScriptedWorker(new Effects())));
         await Running("late-0");
         region.Tell(new WakeWorker("last-0"));
-        await Eventually.Async(async () => (await Report("last-0")) is { State: WorkerState.Starting, Note: "waits for slow-0, which is Starting" });
+        await Eventually.Async(async () =>
+            (await Report("last-0")) is { State: WorkerState.Starting, Note: "waits for slow-0, which is Starting" });
         opened.SetResult();
         await Running("last-0");
     }
@@ -240,7 +254,8 @@ public sealed class WorkerActorTests : ActorTests
         effects.Job = (_, _) => new TaskCompletionSource<string>().Task;
         await Submit("test-0", "store", "a");
         await Submit("test-0", "store", "b");
-        Assert.Equal(TaskRefusal.QueueFull, (await region.Ask<TaskAnswer>(new SubmitTask("test-0", "c", "store", "", 0), Patience)).Refusal);
+        Assert.Equal(
+            TaskRefusal.QueueFull, (await region.Ask<TaskAnswer>(new SubmitTask("test-0", "c", "store", "", 0), Patience)).Refusal);
         Assert.Equal(2, (await Report("test-0")).Metrics.Waiting);
     }
 
@@ -264,7 +279,8 @@ public sealed class WorkerActorTests : ActorTests
         Host(1);
         await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);
         effects.Health = () => throw new IOException("the disk is gone");
-        await Eventually.Async(async () => (await Report("test-0")).Health is { Status: HealthStatus.Unhealthy, Message: "the disk is gone" });
+        await Eventually.Async(async () =>
+            (await Report("test-0")).Health is { Status: HealthStatus.Unhealthy, Message: "the disk is gone" });
         effects.Health = () => new WorkerHealth(HealthStatus.Healthy, "back");
         await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);
     }
@@ -293,7 +309,8 @@ public sealed class WorkerActorTests : ActorTests
     {
         effects.Launching = () => new TaskCompletionSource().Task.WaitAsync(effects.Launch);
         Host(1);
-        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Starting, Incarnation: 1 } && effects.Launch.CanBeCanceled);
+        await Eventually.Async(async () =>
+            await Report("test-0") is { State: WorkerState.Starting, Incarnation: 1 } && effects.Launch.CanBeCanceled);
         var actor = await Sys.ActorSelection(region.Path / "test-0").ResolveOne(Patience);
         await WatchAsync(actor);
         actor.Tell(new LeaveWorker());
@@ -323,14 +340,21 @@ public sealed class WorkerActorTests : ActorTests
         Assert.Equal(fails ? ["its connection is gone", "it does not begin anew"] : ["its connection is gone"], causes);
     }
 
-    private void Host(int partitions, int maxOpen = 1_000) => Host(maxOpen, new WorkerType(Template, partitions, _ => new ScriptedWorker(effects)));
+    private void Host(int partitions, int maxOpen = 1_000) =>
+        Host(maxOpen, new WorkerType(Template, partitions, _ => new ScriptedWorker(effects)));
 
     private void Host(params IReadOnlyList<WorkerType> types) => Host(1_000, types);
 
     private void Host(int maxOpen, params IReadOnlyList<WorkerType> types)
     {
         var turns = Sys.ActorOf(Props.Create(() => new WorkerTurns(4)));
-        settings = new WorkerSettings(new WorkerRegistry("here", types), turns, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, static () => 0) { MaxOpenTasks = maxOpen, HealthInterval = TimeSpan.FromMilliseconds(200) };
+        settings = new WorkerSettings(
+            new WorkerRegistry("here", types),
+            turns,
+            new WorkerBus(Sys, TimeProvider.System),
+            () => region,
+            TimeProvider.System,
+            static () => 0) { MaxOpenTasks = maxOpen, HealthInterval = TimeSpan.FromMilliseconds(200) };
         region = Sys.ActorOf(Props.Create(() => new WorkerRegion(id => Props.Create(() => new WorkerActor(id, settings)))));
     }
 
@@ -338,7 +362,8 @@ public sealed class WorkerActorTests : ActorTests
     {
         var (asked, stored) = (0, 0);
         JournalFaults.Of("tasks").Next = () => Interlocked.Increment(ref asked) - 1 is var write && (write == first || write == second)
-            ? accident switch { Accident.Lost => JournalFault.Fail, Accident.Refused => JournalFault.Reject, Accident.StoredAndFailed => JournalFault.StoreAndFail, _ => JournalFault.None }
+            ? accident switch { Accident.Lost => JournalFault.Fail, Accident.Refused =>
+                JournalFault.Reject, Accident.StoredAndFailed => JournalFault.StoreAndFail, _ => JournalFault.None }
             : JournalFault.None;
         JournalFaults.Of("tasks").Stored = _ =>
         {

@@ -30,7 +30,8 @@ public sealed class BusCluster : IAsyncLifetime
         for (var i = 0; i < 3; i++) systems.Add(ActorSystem.Create("vivim", config));
         var seed = Cluster.Get(systems[0]).SelfAddress;
         foreach (var system in systems) await Cluster.Get(system).JoinAsync(seed);
-        await Eventually.Async(() => Task.FromResult(systems.All(system => Cluster.Get(system).State.Members.Count(m => m.Status == MemberStatus.Up) == 3)));
+        await Eventually.Async(() =>
+            Task.FromResult(systems.All(system => Cluster.Get(system).State.Members.Count(m => m.Status == MemberStatus.Up) == 3)));
         foreach (var system in systems) DistributedPubSub.Get(system);
         Buses = [.. systems.Select(system => new WorkerBus(system, TimeProvider.System))];
     }
@@ -53,7 +54,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
     public async Task What_is_published_reaches_every_node_and_no_longer_who_has_gone()
     {
         var received = new ConcurrentBag<int>();
-        var subscriptions = cluster.Buses.Select((bus, node) => bus.Subscribe("news", (_, _) => Nothing(() => received.Add(node)))).ToList();
+        var subscriptions = cluster.Buses.Select((bus, node) => bus.Subscribe("news", (_, _) => Nothing(() => received.Add(node))))
+            .ToList();
 
         await Eventually.Async(() =>
         {
@@ -85,7 +87,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
     {
         using var worker = cluster.Buses[1].Respond("echo-1", "echo", (message, _) => message.Type == "fail"
             ? throw new InvalidOperationException("cannot")
-            : Task.FromResult<ReadOnlyMemory<byte>>(Encoding.UTF8.GetBytes($"{Encoding.UTF8.GetString(message.Payload.Span)} from {message.From}")));
+            : Task.FromResult<ReadOnlyMemory<byte>>(
+                Encoding.UTF8.GetBytes($"{Encoding.UTF8.GetString(message.Payload.Span)} from {message.From}")));
         var question = Message("ask-1", "echo-1") with { Payload = "hello"u8.ToArray() };
         var answer = await RequestWhenUp(cluster.Buses[0], question);
 
@@ -94,7 +97,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         var failed = await FailureOf(cluster.Buses[2], Message("ask-1", "echo-1") with { Type = "fail" });
         Assert.Equal((RequestFailure.Failed, "cannot"), (failed.Failure, failed.Message));
         Assert.Equal(RequestFailure.Absent, (await FailureOf(cluster.Buses[0], Message("ask-1", "nobody-1"))).Failure);
-        await Assert.ThrowsAsync<ArgumentException>(() => cluster.Buses[0].Request(Message("ask-1", "echo-1") with { Payload = new byte[WorkerMessage.MaxPayload + 1] }));
+        await Assert.ThrowsAsync<ArgumentException>(() =>
+            cluster.Buses[0].Request(Message("ask-1", "echo-1") with { Payload = new byte[WorkerMessage.MaxPayload + 1] }));
     }
 
     [Fact]
@@ -119,7 +123,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
     public async Task A_broadcast_reaches_the_types_it_is_for()
     {
         var received = new ConcurrentBag<string>();
-        var workers = new[] { "index-1", "index-2", "feed-1" }.Select((id, i) => cluster.Buses[i].Respond(id, id.Split('-')[0], (_, _) => Nothing(() => received.Add(id)))).ToList();
+        var workers = new[] { "index-1", "index-2", "feed-1" }
+            .Select((id, i) => cluster.Buses[i].Respond(id, id.Split('-')[0], (_, _) => Nothing(() => received.Add(id)))).ToList();
 
         await Eventually.Async(() =>
         {
@@ -152,7 +157,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
             if (message.Priority == MessagePriority.High) place = handled;
             return default;
         };
-        var inbox = cluster.Systems[0].ActorOf(Props.Create(() => new WorkerInbox(Array.Empty<string>(), handler, TimeProvider.System, CancellationToken.None)));
+        var inbox = cluster.Systems[0].ActorOf(
+            Props.Create(() => new WorkerInbox(Array.Empty<string>(), handler, TimeProvider.System, CancellationToken.None)));
         var low = Message("ask-1", "busy-1") with { Priority = MessagePriority.Low, TimeToLive = TimeSpan.FromMinutes(10) };
         inbox.Tell(low);
         await begun.Task.WaitAsync(TimeToLive);
@@ -191,7 +197,11 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
 
         // A question takes another way than a broadcast, and may come before it.
         await Eventually.Async(async () =>
-            (await FailureOf(cluster.Buses[1], Message("ask-1", "full-1") with { Payload = heavy.Payload, TimeToLive = TimeSpan.FromSeconds(1) })).Failure == RequestFailure.InboxFull);
+            (await FailureOf(cluster.Buses[1], Message("ask-1", "full-1") with
+            {
+                Payload = heavy.Payload,
+                TimeToLive = TimeSpan.FromSeconds(1),
+            })).Failure == RequestFailure.InboxFull);
         open.SetResult();
         await first.WaitAsync(TimeToLive);
         await RequestWhenUp(cluster.Buses[0], Message("ask-1", "full-1") with { Priority = MessagePriority.High });
@@ -222,7 +232,8 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
         }
     }
 
-    private static async Task<WorkerRequestException> FailureOf(WorkerBus bus, WorkerMessage message) => await Assert.ThrowsAsync<WorkerRequestException>(() => bus.Request(message));
+    private static async Task<WorkerRequestException> FailureOf(WorkerBus bus, WorkerMessage message) =>
+        await Assert.ThrowsAsync<WorkerRequestException>(() => bus.Request(message));
 
     /// <summary>What the meter counts of low and high messages, while it lives.</summary>
     private sealed class BusCounts : IDisposable

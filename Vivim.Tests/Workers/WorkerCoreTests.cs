@@ -87,18 +87,25 @@ public sealed class WorkerCoreTests
     [Fact]
     public void Partitions_are_numbered_from_where_their_type_says_and_have_the_homes_it_says()
     {
-        var type = new WorkerType(Good with { WorkerId = "v-1", WorkerType = "v" }, 2, _ => throw new InvalidOperationException()) { FirstPartition = 1, HomeOf = number => $"validator-{number}" };
+        var type = new WorkerType(Good with { WorkerId = "v-1", WorkerType = "v" }, 2, _ => throw new InvalidOperationException())
+        {
+            FirstPartition = 1,
+            HomeOf = number => $"validator-{number}",
+        };
         var registry = new WorkerRegistry("here", [new WorkerType(Good, 0, type.Create), type]);
         Assert.Equal(["gc-here", "v-1", "v-2"], registry.Ids(["here"]));
         Assert.All(["v-0", "v-3", "v-01", "v-", "v", "gc-"], id => Assert.Null(registry.ConfigOf(id)));
         Assert.Equal("v-2", registry.ConfigOf("v-2")!.WorkerId);
-        Assert.Equal(["host-here", "validator-2", "", ""], ((string[])["gc-here", "v-2", "v-3", "other-1"]).Select(id => registry.HomeOf(id, host => $"host-{host}")));
+        Assert.Equal(
+            ["host-here", "validator-2", "", ""],
+            ((string[])["gc-here", "v-2", "v-3", "other-1"]).Select(id => registry.HomeOf(id, host => $"host-{host}")));
         var scaled = Assert.Throws<WorkerConfigException>(() => new WorkerRegistry("here", [type with { Scale = new ScaleLimits(1, 2) }]));
         Assert.Equal(nameof(WorkerType.FirstPartition), scaled.Field);
     }
 
     [Property(MaxTest = 500)]
-    public void A_pause_doubles_up_to_the_longest_and_jitter_only_shortens_it(ushort first, ushort more, byte failed, byte jitter, ushort chance)
+    public void A_pause_doubles_up_to_the_longest_and_jitter_only_shortens_it(
+        ushort first, ushort more, byte failed, byte jitter, ushort chance)
     {
         var policy = new RetryPolicy(5, TimeSpan.FromMilliseconds(first + 1), TimeSpan.FromMilliseconds(first + 1 + more), jitter % 101);
         var without = policy.DelayAfter(failed, 0);
@@ -107,7 +114,8 @@ public sealed class WorkerCoreTests
         var next = policy.DelayAfter(failed + 1, 0);
         if (failed > 0) Assert.Equal(Math.Min(2 * without.TotalMilliseconds, policy.Longest.TotalMilliseconds), next.TotalMilliseconds, 3);
         var shortened = policy.DelayAfter(failed, chance / 65_535.0);
-        Assert.InRange(shortened.TotalMilliseconds, without.TotalMilliseconds * (100 - policy.JitterPercent) / 100 - 0.01, without.TotalMilliseconds);
+        Assert.InRange(
+            shortened.TotalMilliseconds, without.TotalMilliseconds * (100 - policy.JitterPercent) / 100 - 0.01, without.TotalMilliseconds);
         Assert.InRange(policy.DelayAfter(int.MaxValue, 0), policy.First, policy.Longest);
     }
 
@@ -119,7 +127,8 @@ public sealed class WorkerCoreTests
             var random = new Random(seed);
             var names = Enumerable.Range(0, 8).Select(i => $"t{i}").ToArray();
             random.Shuffle(names);
-            var needs = names.Select((name, i) => (name, needed: names[..i].Where(_ => random.Next(3) == 0).ToArray())).ToDictionary(t => t.name, t => (IReadOnlyList<string>)t.needed, StringComparer.Ordinal);
+            var needs = names.Select((name, i) => (name, needed: names[..i].Where(_ => random.Next(3) == 0).ToArray()))
+                .ToDictionary(t => t.name, t => (IReadOnlyList<string>)t.needed, StringComparer.Ordinal);
             var order = StartOrder.Of(needs).ToList();
             Assert.Equal(names.Order(), order.Order());
             Assert.All(needs, type => Assert.All(type.Value, needed => Assert.True(order.IndexOf(needed) < order.IndexOf(type.Key))));
@@ -129,11 +138,13 @@ public sealed class WorkerCoreTests
     [Fact]
     public void Types_that_need_each_other_and_types_that_need_one_that_is_not_there_are_named()
     {
-        var cycle = Assert.Throws<DependencyException>(() => StartOrder.Of(new Dictionary<string, IReadOnlyList<string>> { ["a"] = ["b"], ["b"] = ["c"], ["c"] = ["b"], ["d"] = [] }));
+        var cycle = Assert.Throws<DependencyException>(() =>
+            StartOrder.Of(new Dictionary<string, IReadOnlyList<string>> { ["a"] = ["b"], ["b"] = ["c"], ["c"] = ["b"], ["d"] = [] }));
         Assert.Equal("these depend on each other: b -> c -> b", cycle.Message);
         var self = Assert.Throws<DependencyException>(() => StartOrder.Of(new Dictionary<string, IReadOnlyList<string>> { ["a"] = ["a"] }));
         Assert.Equal("these depend on each other: a -> a", self.Message);
-        var missing = Assert.Throws<DependencyException>(() => StartOrder.Of(new Dictionary<string, IReadOnlyList<string>> { ["a"] = ["x"], ["b"] = [] }));
+        var missing = Assert.Throws<DependencyException>(() =>
+            StartOrder.Of(new Dictionary<string, IReadOnlyList<string>> { ["a"] = ["x"], ["b"] = [] }));
         Assert.Equal("a depends on x, which does not exist; there are: a, b", missing.Message);
     }
 

@@ -35,7 +35,8 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
         await region.Ask<WorkerReport>(new ReadWorker(Worker), Patience);
         var second = await Join("second");
         var other = await Host(second, "second", taken, TimeProvider.System);
-        foreach (var (id, kind) in new[] { ("a", "store"), ("b", "charge") }) Assert.Equal(TaskRefusal.None, (await other.Ask<TaskAnswer>(new SubmitTask(Worker, id, kind, "", 0), Patience)).Refusal);
+        foreach (var (id, kind) in new[] { ("a", "store"), ("b", "charge") })
+            Assert.Equal(TaskRefusal.None, (await other.Ask<TaskAnswer>(new SubmitTask(Worker, id, kind, "", 0), Patience)).Refusal);
         await Eventually.Async(() => Task.FromResult(lost.Attempts.Count == 1));
         Assert.Equal("first", (await other.Ask<WorkerReport>(new ReadWorker(Worker), Patience)).Node);
 
@@ -72,10 +73,17 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
     private static Task<IActorRef> Host(ActorSystem system, string name, Effects effects, TimeProvider clock)
     {
         var pause = TimeSpan.FromMilliseconds(10);
-        var template = new WorkerConfig { WorkerId = Worker, WorkerType = "test", RetryPolicy = new RetryPolicy(3, pause, pause, 0), Timeout = Patience };
+        var template = new WorkerConfig
+        {
+            WorkerId = Worker,
+            WorkerType = "test",
+            RetryPolicy = new RetryPolicy(3, pause, pause, 0),
+            Timeout = Patience,
+        };
         var registry = new WorkerRegistry(name, [new WorkerType(template, 1, _ => new ScriptedWorker(effects)) { HomeOf = _ => "first" }]);
         var turns = system.ActorOf(Props.Create(() => new WorkerTurns(1)));
-        var settings = new WorkerSettings(registry, turns, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, clock, () => 0);
+        var settings =
+            new WorkerSettings(registry, turns, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, clock, () => 0);
         return ClusterSharding.Get(system).StartAsync(
             "workers",
             id => Props.Create(() => new WorkerActor(id, settings)),

@@ -48,7 +48,8 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
             else await Task.Delay(Short);
         }
 
-        output.WriteLine($"grown from 1 to 4 workers after {loaded.Elapsed.TotalSeconds:0.0} s, with {effects.Attempts.Count} tasks of {Long.TotalMilliseconds} ms done");
+        output.WriteLine(
+            $"grown from 1 to 4 workers after {loaded.Elapsed.TotalSeconds:0.0} s, with {effects.Attempts.Count} tasks of {Long.TotalMilliseconds} ms done");
         await SubmitMore(submitted, 20);
         var unloaded = Stopwatch.StartNew();
 
@@ -61,7 +62,8 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
 
         output.WriteLine($"shrunk to 1 after {unloaded.Elapsed.TotalSeconds:0.0} s more");
         await Eventually.Async(() => Task.FromResult(effects.Attempts.Count >= submitted.Count));
-        output.WriteLine($"{submitted.Count} tasks submitted, {effects.Attempts.Count} done, {effects.Attempts.Select(attempt => attempt.Key).Distinct().Count()} of them different; up to {concurrent.Max()} at once");
+        output.WriteLine(
+            $"{submitted.Count} tasks submitted, {effects.Attempts.Count} done, {effects.Attempts.Select(attempt => attempt.Key).Distinct().Count()} of them different; up to {concurrent.Max()} at once");
         Assert.Equal(submitted.Order(), effects.Attempts.Select(attempt => attempt.Key.Split('/')[1]).Order());
         Assert.True(concurrent.Max() > 1);
     }
@@ -79,7 +81,9 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         }
 
         Assert.Equal(ids, effects.Attempts.Select(attempt => attempt.Key.Split('/')[1]).Order());
-        Assert.Equal(TaskRefusal.IdTaken, (await region.Ask<TaskAnswer>(new SubmitTask(Type, "t07", "store", "something else", 0), Patience)).Refusal);
+        Assert.Equal(
+            TaskRefusal.IdTaken,
+            (await region.Ask<TaskAnswer>(new SubmitTask(Type, "t07", "store", "something else", 0), Patience)).Refusal);
         Assert.NotEmpty((await Fix(5)).Refusal);
     }
 
@@ -101,7 +105,8 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
             try
             {
                 // What reaches it while it dies is lost.
-                return (await region.Ask<ScaleReport>(new ReadScale(Type), TimeSpan.FromSeconds(1))).State is { Count: 1, IsFixed: true, Draining: [3] };
+                return (await region.Ask<ScaleReport>(
+                    new ReadScale(Type), TimeSpan.FromSeconds(1))).State is { Count: 1, IsFixed: true, Draining: [3] };
             }
             catch (AskTimeoutException)
             {
@@ -118,14 +123,26 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
     {
         var cluster = Cluster.Get(Sys);
         await cluster.JoinAsync(cluster.SelfAddress);
-        var template = new WorkerConfig { WorkerId = "test-0", WorkerType = Type, RetryPolicy = new RetryPolicy(3, Short, Short, 0), Timeout = Patience };
+        var template = new WorkerConfig
+        {
+            WorkerId = "test-0",
+            WorkerType = Type,
+            RetryPolicy = new RetryPolicy(3, Short, Short, 0),
+            Timeout = Patience,
+        };
         var scale = new ScaleLimits(1, 4) { GrowAfterSamples = 2, ShrinkAfterSamples = 3 };
         var registry = new WorkerRegistry("here", [new WorkerType(template, 4, _ => new ScriptedWorker(effects)) { Scale = scale }]);
         var turns = Sys.ActorOf(Props.Create(() => new WorkerTurns(4)));
-        var settings = new WorkerSettings(registry, turns, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, () => 0.5) { ScaleInterval = TimeSpan.FromMilliseconds(200) };
+        var settings = new WorkerSettings(registry, turns, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, () =>
+            0.5)
+        {
+            ScaleInterval = TimeSpan.FromMilliseconds(200),
+        };
         region = await ClusterSharding.Get(Sys).StartAsync(
             "workers",
-            id => registry.ScaleOf(id) is null ? Props.Create(() => new WorkerActor(id, settings)) : Props.Create(() => new WorkerScale(id, settings)),
+            id => registry.ScaleOf(id) is null
+                ? Props.Create(() => new WorkerActor(id, settings))
+                : Props.Create(() => new WorkerScale(id, settings)),
             ClusterShardingSettings.Create(Sys),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
             new HomeAllocation(cluster, _ => ""),
@@ -136,7 +153,8 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
     private async Task SubmitMore(List<string> submitted, int count)
     {
         var ids = Enumerable.Range(submitted.Count, count).Select(i => $"t{i:0000}").ToList();
-        foreach (var answer in await Task.WhenAll(ids.Select(Submit))) Assert.Equal((TaskRefusal.None, ""), (answer.Refusal, answer.Message));
+        foreach (var answer in await Task.WhenAll(ids.Select(Submit)))
+            Assert.Equal((TaskRefusal.None, ""), (answer.Refusal, answer.Message));
         submitted.AddRange(ids);
     }
 

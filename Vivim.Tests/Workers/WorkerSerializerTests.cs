@@ -42,24 +42,29 @@ public sealed class WorkerSerializerTests : SerializerTests
     private static readonly Type[] NoMessages =
     [
         typeof(Job),
-        typeof(MessageForm), typeof(RetryPolicy), typeof(WorkerConfig), typeof(WorkerType), typeof(ScaleLimits), typeof(WorkerSettings), typeof(WorkerHealth), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
-        typeof(WorkerTask), typeof(TaskLease), typeof(Schedule), typeof(ScheduleState), typeof(IntervalTimes), typeof(CronTimes), typeof(TaskBookState), typeof(TaskLimits), typeof(TaskVerdict),
+        typeof(MessageForm), typeof(RetryPolicy), typeof(WorkerConfig), typeof(WorkerType), typeof(ScaleLimits), typeof(WorkerSettings),
+        typeof(WorkerHealth), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
+        typeof(WorkerTask), typeof(TaskLease), typeof(Schedule), typeof(ScheduleState), typeof(IntervalTimes), typeof(CronTimes),
+        typeof(TaskBookState), typeof(TaskLimits), typeof(TaskVerdict),
     ];
 
     [Fact]
     public void Every_message_of_workers_has_a_form_or_never_leaves_its_node()
     {
         var messages = typeof(IWorkerForm).Assembly.GetExportedTypes()
-            .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null && t.Namespace!.StartsWith("Vivim.Actors", StringComparison.Ordinal))
+            .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null
+                && t.Namespace!.StartsWith("Vivim.Actors", StringComparison.Ordinal))
             .Where(t => t.Namespace is "Vivim.Actors.Workers" or "Vivim.Actors.Tasks")
             .Where(t => !t.IsAssignableTo(typeof(INoSerializationVerificationNeeded)))
             .Except(NoMessages).ToList();
         Assert.Equal(messages.Select(t => t.Name).Order(), WorkerSerializer.Forms.Select(f => f.Type.Name).Order());
-        Assert.All(messages, type => Assert.True(type.IsAssignableTo(typeof(IWorkerForm)), $"{type.Name} would be written by another serializer"));
+        Assert.All(messages, type =>
+            Assert.True(type.IsAssignableTo(typeof(IWorkerForm)), $"{type.Name} would be written by another serializer"));
     }
 
     [Fact]
-    public void Manifests_of_workers_never_change() => Assert.Equal(Manifests, WorkerSerializer.Forms.ToDictionary(f => f.Type.Name, f => f.Manifest));
+    public void Manifests_of_workers_never_change() =>
+        Assert.Equal(Manifests, WorkerSerializer.Forms.ToDictionary(f => f.Type.Name, f => f.Manifest));
 
     [Fact]
     public void Every_form_of_workers_gives_back_what_was_written()
@@ -71,7 +76,8 @@ public sealed class WorkerSerializerTests : SerializerTests
             {
                 kinds.Add(message.GetType());
                 var serializer = Assert.IsType<WorkerSerializer>(System.Serialization.FindSerializerFor(message));
-                var again = System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, serializer.Manifest(message));
+                var again =
+                    System.Serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, serializer.Manifest(message));
                 Assert.Equivalent(message, again, strict: true);
             }
         }
@@ -148,7 +154,12 @@ public sealed class WorkerSerializerTests : SerializerTests
             EndedAtMs = I64(),
         };
 
-        private Schedule Schedule() => new(Text(), Text(), Text(), Flag() ? new IntervalTimes(random.Next(1, 1_000_000)) : new CronTimes($"{random.Next(60)} * * * *"), OneOf<MissedRuns>());
+        private Schedule Schedule() => new(
+            Text(),
+            Text(),
+            Text(),
+            Flag() ? new IntervalTimes(random.Next(1, 1_000_000)) : new CronTimes($"{random.Next(60)} * * * *"),
+            OneOf<MissedRuns>());
 
         private ScheduleState State() => new(Schedule(), I64());
 

@@ -9,7 +9,8 @@ public static class Ics23Verifier
 {
     /// <summary>Checks that <paramref name="key"/> has <paramref name="value"/> under <paramref name="root"/>.</summary>
     /// <exception cref="ProofException">The proof does not show it.</exception>
-    public static void VerifyMembership(ProofSpec spec, ReadOnlySpan<byte> root, ExistenceProof proof, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public static void VerifyMembership(
+        ProofSpec spec, ReadOnlySpan<byte> root, ExistenceProof proof, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (!proof.Key.Span.SequenceEqual(key)) throw new ProofException("the proof is about another key");
         if (!proof.Value.Span.SequenceEqual(value)) throw new ProofException("the proof is about another value");
@@ -24,8 +25,10 @@ public static class Ics23Verifier
         if (left is not null) VerifyExistence(spec, root, left);
         if (right is not null) VerifyExistence(spec, root, right);
 
-        if (left is not null && spec.CompareKeys(key, left.Key.Span) <= 0) throw new ProofException("the key is not right of the left neighbour");
-        if (right is not null && spec.CompareKeys(key, right.Key.Span) >= 0) throw new ProofException("the key is not left of the right neighbour");
+        if (left is not null && spec.CompareKeys(key, left.Key.Span) <= 0)
+            throw new ProofException("the key is not right of the left neighbour");
+        if (right is not null && spec.CompareKeys(key, right.Key.Span) >= 0)
+            throw new ProofException("the key is not left of the right neighbour");
 
         switch (left, right)
         {
@@ -46,9 +49,11 @@ public static class Ics23Verifier
         if (!proof.CalculateRoot().AsSpan().SequenceEqual(root)) throw new ProofException("the path does not lead to the root");
     }
 
-    private static bool IsLeftMost(InnerSpec spec, IEnumerable<InnerOp> path) => path.All(step => spec.IsLeft(step) || spec.LeftSiblingIsEmpty(step));
+    private static bool IsLeftMost(InnerSpec spec, IEnumerable<InnerOp> path) =>
+        path.All(step => spec.IsLeft(step) || spec.LeftSiblingIsEmpty(step));
 
-    private static bool IsRightMost(InnerSpec spec, IEnumerable<InnerOp> path) => path.All(step => spec.IsRight(step) || spec.RightSiblingIsEmpty(step));
+    private static bool IsRightMost(InnerSpec spec, IEnumerable<InnerOp> path) =>
+        path.All(step => spec.IsRight(step) || spec.RightSiblingIsEmpty(step));
 
     private static bool AreAdjacent(InnerSpec spec, IReadOnlyList<InnerOp> left, IReadOnlyList<InnerOp> right)
     {

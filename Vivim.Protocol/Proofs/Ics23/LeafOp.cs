@@ -18,10 +18,12 @@ public sealed record LeafOp(HashOp Hash, HashOp PrehashKey, HashOp PrehashValue,
     {
         if (Hash != spec.Hash) throw new ProofException($"a leaf is hashed with {Hash}, not {spec.Hash}");
         if (PrehashKey != spec.PrehashKey) throw new ProofException($"a leaf's key is hashed with {PrehashKey}, not {spec.PrehashKey}");
-        if (PrehashValue != spec.PrehashValue) throw new ProofException($"a leaf's value is hashed with {PrehashValue}, not {spec.PrehashValue}");
+        if (PrehashValue != spec.PrehashValue)
+            throw new ProofException($"a leaf's value is hashed with {PrehashValue}, not {spec.PrehashValue}");
         if (Length != spec.Length) throw new ProofException($"a leaf uses the length operation {Length}, not {spec.Length}");
         if (!Prefix.Span.StartsWith(spec.Prefix.Span)) throw new ProofException("a leaf does not start with the tree's leaf prefix");
     }
 
-    private byte[] Prepare(HashOp prehash, ReadOnlySpan<byte> data) => Length.WithLength(prehash == HashOp.None ? data : prehash.Hash(data));
+    private byte[] Prepare(HashOp prehash, ReadOnlySpan<byte> data) =>
+        Length.WithLength(prehash == HashOp.None ? data : prehash.Hash(data));
 }

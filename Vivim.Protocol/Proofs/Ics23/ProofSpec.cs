@@ -7,7 +7,8 @@ namespace Vivim.Protocol.Proofs.Ics23;
 /// <param name="MinDepth">The fewest inner steps.</param>
 /// <param name="MaxDepth">The most inner steps; 0 stands for <see cref="DefaultMaxDepth"/>, as in the reference.</param>
 /// <param name="PrehashKeyBeforeComparison">Whether keys are ordered by their hash, as in trees addressed by hash.</param>
-public sealed record ProofSpec(LeafOp LeafSpec, InnerSpec InnerSpec, int MinDepth = 0, int MaxDepth = 0, bool PrehashKeyBeforeComparison = false)
+public sealed record ProofSpec(
+    LeafOp LeafSpec, InnerSpec InnerSpec, int MinDepth = 0, int MaxDepth = 0, bool PrehashKeyBeforeComparison = false)
 {
     /// <summary>The depth allowed to a spec that does not say.</summary>
     public const int DefaultMaxDepth = 128;
@@ -29,7 +30,8 @@ public sealed record ProofSpec(LeafOp LeafSpec, InnerSpec InnerSpec, int MinDept
 /// <param name="MinPrefixLength">The fewest bytes before the left child.</param>
 /// <param name="MaxPrefixLength">The most bytes before the left child; below MinPrefixLength + ChildSize, so that left and right cannot be confused.</param>
 /// <param name="EmptyChild">What stands for a child that is not there; empty when the tree has no such thing.</param>
-public sealed record InnerSpec(int ChildSize, int MinPrefixLength, int MaxPrefixLength, HashOp Hash, ReadOnlyMemory<byte> EmptyChild = default)
+public sealed record InnerSpec(
+    int ChildSize, int MinPrefixLength, int MaxPrefixLength, HashOp Hash, ReadOnlyMemory<byte> EmptyChild = default)
 {
     /// <summary>Whether the step is taken from a left child.</summary>
     public bool IsLeft(InnerOp step) => IsPrefixLength(step.Prefix.Length) && step.Suffix.Length == ChildSize;

@@ -10,8 +10,10 @@ public sealed record ApproveValidatorChange(PublicKey Proposer, Hash256 Proposal
     internal static Refusal? Decode(V1.ApproveValidatorChange message, out TransactionAction? action)
     {
         action = null;
-        if (!Did.TryParse(message.Proposer, out var proposer) || proposer.Method != DidMethod.Key) return Refusal.Malformed("the proposer is not a did:key");
-        if (message.ProposalId.Length != Hash256.Size) return Refusal.Malformed($"the proposal id has {message.ProposalId.Length} bytes, not {Hash256.Size}");
+        if (!Did.TryParse(message.Proposer, out var proposer) || proposer.Method != DidMethod.Key)
+            return Refusal.Malformed("the proposer is not a did:key");
+        if (message.ProposalId.Length != Hash256.Size)
+            return Refusal.Malformed($"the proposal id has {message.ProposalId.Length} bytes, not {Hash256.Size}");
         action = new ApproveValidatorChange(proposer.Key, new Hash256(message.ProposalId.Span));
         return null;
     }

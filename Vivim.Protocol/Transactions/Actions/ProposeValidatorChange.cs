@@ -11,7 +11,8 @@ public sealed record ProposeValidatorChange(PublicKey Validator, ulong Power) : 
     internal static Refusal? Decode(V1.ProposeValidatorChange message, out TransactionAction? action)
     {
         action = null;
-        if (!Did.TryParse(message.Validator, out var validator) || validator.Method != DidMethod.Key) return Refusal.Malformed("the validator is not a did:key");
+        if (!Did.TryParse(message.Validator, out var validator) || validator.Method != DidMethod.Key)
+            return Refusal.Malformed("the validator is not a did:key");
         if (!validator.Key.CanVerify) return Refusal.Malformed("the validator is a key that can sign nothing");
         action = new ProposeValidatorChange(validator.Key, message.Power);
         return null;

@@ -12,13 +12,16 @@ public record RegisterIdentity(Did Identity, PublicKey SigningKey, IReadOnlyList
     internal static Refusal? Decode(V1.RegisterIdentity message, Did sender, out TransactionAction? action)
     {
         action = null;
-        if (!Did.TryParse(message.SigningKey, out var signing) || signing.Method != DidMethod.Key) return Refusal.Malformed("the signing key is not a did:key");
+        if (!Did.TryParse(message.SigningKey, out var signing) || signing.Method != DidMethod.Key)
+            return Refusal.Malformed("the signing key is not a did:key");
         if (sender != signing) return Refusal.Malformed("a registration is sent by the did:key of its signing key");
-        if (message.RotationKeys.Count is 0 or > MaxRotationKeys) return Refusal.Malformed($"an identity has 1 to {MaxRotationKeys} rotation keys");
+        if (message.RotationKeys.Count is 0 or > MaxRotationKeys)
+            return Refusal.Malformed($"an identity has 1 to {MaxRotationKeys} rotation keys");
         var rotation = new List<PublicKey>(message.RotationKeys.Count);
         foreach (var text in message.RotationKeys)
         {
-            if (!Did.TryParse(text, out var did) || did.Method != DidMethod.Key) return Refusal.Malformed("a rotation key is not a did:key");
+            if (!Did.TryParse(text, out var did) || did.Method != DidMethod.Key)
+                return Refusal.Malformed("a rotation key is not a did:key");
             if (rotation.Contains(did.Key)) return Refusal.Malformed("a rotation key is named twice");
             rotation.Add(did.Key);
         }

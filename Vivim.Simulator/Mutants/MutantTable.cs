@@ -113,7 +113,7 @@ internal static class MutantTable
             "blocks are taken from peers without looking at the certificate",
             new Edit(Sync, "return certificate.Verify(parent.ChainId, parent.Validators, scheme) ?? ", "return ")),
         new("nonce-used-again", "a used nonce may be included again", new Edit(
-            Inclusion, "if (transaction.Nonce < sender.NextNonce) return", "if (transaction.Nonce + 1_000 < sender.NextNonce) return")),
+            Inclusion, "if (transaction.Nonce < sender.NextNonce)", "if (transaction.Nonce + 1_000 < sender.NextNonce)")),
         new(
             "header-unchecked",
             "a block's header may say anything",

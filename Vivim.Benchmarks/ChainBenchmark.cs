@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Vivim.Cli.Demo;
 using Vivim.Client;
+using Vivim.Faults.Traffic;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Benchmarks;
@@ -25,7 +26,9 @@ internal sealed record ChainReport(
     double StartToReadyMs,
     int Cores);
 
-/// <summary>A single node and a client on one machine, over loopback gRPC: throughput at saturation, latency at half of it, memory, disk, syncs.</summary>
+/// <summary>
+/// Measures a single node over loopback gRPC: throughput at saturation, latency at half that rate, memory, disk and syncs.
+/// </summary>
 internal static class ChainBenchmark
 {
     private const int People = 1_000;
@@ -46,7 +49,7 @@ internal static class ChainBenchmark
             await node.StartAsync(cancellation);
             var startToReady = start.Elapsed.TotalMilliseconds;
             using var client = VivimClient.Connect(node.Node);
-            var crowd = await Crowd.Register(client, People, cancellation);
+            using var crowd = await Crowd.RegisterAsync(client, People, cancellation);
             await using var watch = new CommitWatch(client, (await client.GetStatusAsync(cancellation)).Height + 1);
 
             await Saturate(client, crowd, watch, WarmUpTransactions, 0, cancellation);

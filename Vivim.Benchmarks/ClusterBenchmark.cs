@@ -12,9 +12,9 @@ namespace Vivim.Benchmarks;
 
 /// <summary>What `-- cluster` prints.</summary>
 /// <param name="CommittedPerSecond">At saturation, four nodes, PostgreSQL and client on this machine.</param>
-/// <param name="CommitP50Ms">From first sending a transaction to seeing its block at any node, at half of saturation; the 99th percentile beside it.</param>
+/// <param name="CommitP50Ms">The median time from sending a transaction to seeing its block at any node, at half of saturation.</param>
 /// <param name="PauseAfterKillMs">The longest time without a block after kill -9 of a node.</param>
-/// <param name="FailoverMs">From the kill to a block that the dead node's validator, now elsewhere, has signed; null when there was none within a minute.</param>
+/// <param name="FailoverMs">The time from the kill until the moved validator signs a block. Null if that takes over a minute.</param>
 /// <param name="FormationMs">From starting four processes to all of them being ready.</param>
 /// <param name="RssPerNodeMb">The largest resident set that any node has had.</param>
 internal sealed record ClusterReport(
@@ -80,10 +80,12 @@ internal static class ClusterBenchmark
             Environment.ProcessorCount);
     }
 
-    /// <summary>Submits as fast as the nodes take them, a quarter to each; the rate is counted from the first block of them to the last.</summary>
+    /// <summary>
+    /// Submits a quarter of the load to each node at full speed. The rate counts from the load's first block to its last.
+    /// </summary>
     private static async Task<double> Saturate(IReadOnlyList<VivimClient> nodes, CancellationToken cancellation)
     {
-        var crowd = await Crowd.Register(nodes[0], People, cancellation);
+        using var crowd = await Crowd.RegisterAsync(nodes[0], People, cancellation);
         await using var watch = new CommitWatch(nodes[0], (await nodes[0].GetStatusAsync(cancellation)).Height + 1);
         await Submit(WarmUpTransactions);
         await watch.WaitFor(WarmUpTransactions, Limit);

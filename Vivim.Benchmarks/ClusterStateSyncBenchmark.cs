@@ -9,14 +9,16 @@ using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
+using Vivim.Faults.Traffic;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Benchmarks;
 
 /// <summary>
-/// The real graph goes into a cluster of four processes by gRPC; then one of them loses all its data and comes up again over the network: by a
-/// snapshot, by a snapshot between liars, and by all blocks. Throws where a start is not what it is to be.
+/// Loads the real graph into a cluster of four processes, then erases one node's data.
+/// The node recovers three times: from a snapshot, from a snapshot among lying peers, and from all blocks.
+/// The benchmark throws if a recovery goes wrong.
 /// </summary>
 internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
 {
@@ -106,11 +108,12 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
             poisoned, verify, verified.GetProperty("height").GetUInt64(), proven, status.StateRoot, Environment.ProcessorCount);
     }
 
-    /// <summary>Lets the chain go on until a snapshot of all of a height is due and certified, and waits until every node but one offers it.</summary>
+    /// <summary>Advances the chain until a certified snapshot covers the height, then waits until all nodes but one offer it.</summary>
     private async Task<ulong> AwaitSnapshotAsync(ulong loaded)
     {
         var height = (loaded + Every - 1) / Every * Every;
-        while ((await Peer.Client.GetStatusAsync(cancellation)).Height <= height) await Crowd.Register(Peer.Client, 1, cancellation);
+        while ((await Peer.Client.GetStatusAsync(cancellation)).Height <= height)
+            (await Crowd.RegisterAsync(Peer.Client, 1, cancellation)).Dispose();
         foreach (var node in cluster.Nodes)
             await UntilAsync(
                 async () => (await ReportAsync(node)).Contains($"offers height {height} ", StringComparison.Ordinal),
@@ -245,7 +248,8 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
     }
 
     [GeneratedRegex(
-        @"came up from height (?<height>\d+) in (?<seconds>[\d.]+) s: (?<chunks>\d+) chunks, \d+ of them from before, (?<bytes>\d+) bytes received(, \d+ peers refused: (?<refused>[^;]+))?",
+        @"came up from height (?<height>\d+) in (?<seconds>[\d.]+) s: (?<chunks>\d+) chunks, \d+ of them from before, "
+        + @"(?<bytes>\d+) bytes received(, \d+ peers refused: (?<refused>[^;]+))?",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1_000)]
     private static partial Regex CameUp();

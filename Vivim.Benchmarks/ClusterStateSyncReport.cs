@@ -5,12 +5,18 @@ namespace Vivim.Benchmarks;
 /// <param name="LoadTxPerSecond">As `vivim load graph` says.</param>
 /// <param name="LoadedHeight">The height after which the whole graph is in the state.</param>
 /// <param name="SnapshotHeight">Of the snapshot that all other nodes offer; the next multiple of `state-sync.every-heights`.</param>
-/// <param name="RestartMs">From the process's start to ready for the same node with all its data: what joining the cluster and hosting entities cost alone.</param>
+/// <param name="RestartMs">
+/// The time from start to ready when the node keeps its data. This is the cost of joining and hosting entities.
+/// </param>
 /// <param name="Ratio">How much longer the start by blocks takes than by a snapshot.</param>
 /// <param name="SyncRatio">The same with <paramref name="RestartMs"/> taken off both.</param>
 /// <param name="ChainVerify">What the snapshot's node answers to `vivim chain verify`, which needs every block.</param>
-/// <param name="VerifiedHeight">By `vivim chain verify` against another node: all blocks executed anew give the state root of the fresh node.</param>
-/// <param name="ProvenAccounts">Of the graph's people, read at the fresh node and each proven from the genesis, with as many follows as in the graph.</param>
+/// <param name="VerifiedHeight">
+/// The height up to which `vivim chain verify`, run against another node, reproduces the fresh node's state root.
+/// </param>
+/// <param name="ProvenAccounts">
+/// How many accounts the fresh node proved from the genesis, each with as many follows as the graph has.
+/// </param>
 internal sealed record ClusterStateSyncReport(
     int People,
     long Edges,
@@ -49,7 +55,7 @@ internal sealed record FetchedSnapshot(ulong Height, double Seconds, int Chunks,
 /// <param name="Poisoner">Its address.</param>
 /// <param name="PoisonedChunks">That it sent before it was refused.</param>
 /// <param name="Refusal">What the fresh node logs of it.</param>
-/// <param name="Damaged">What the node with the damaged disk logs; null where it was asked for nothing, because others were quicker.</param>
+/// <param name="Damaged">The log of the node with the damaged disk. Null if quicker peers served all chunks.</param>
 internal sealed record PoisonedStart(FreshNode Node, string Poisoner, int PoisonedChunks, string Refusal, string? Damaged);
 
 /// <summary>What a user sees.</summary>

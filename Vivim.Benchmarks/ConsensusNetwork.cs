@@ -10,8 +10,8 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Benchmarks;
 
 /// <summary>
-/// Validators in one process over a network that loses nothing: real cores and signatures, one ledger for all, time that jumps to the next timer
-/// when nothing is on its way. So what is measured is consensus itself, on one thread.
+/// Runs real validator cores and signatures on one thread, to measure consensus alone.
+/// The validators share one ledger and a lossless network. Time jumps to the next timer when no message is in flight.
 /// </summary>
 internal sealed class ConsensusNetwork : IDisposable
 {

@@ -10,7 +10,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Benchmarks;
 
-/// <summary>The chain of a graph, as a node with one validator would have it: everybody registers, then follows, in blocks of a second's load.</summary>
+/// <summary>Builds a graph's chain with one validator. All people register, then follow. Each block holds one second's load.</summary>
 internal sealed class GraphChain : IDisposable
 {
     /// <summary>About what a node on a small machine commits in a second.</summary>

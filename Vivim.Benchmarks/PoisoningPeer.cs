@@ -9,8 +9,8 @@ using Vivim.Storage.Snapshots;
 namespace Vivim.Benchmarks;
 
 /// <summary>
-/// A member of a cluster of real nodes that runs another program: it offers the snapshots that another member has, sends their manifests as they are,
-/// and changes a byte of every chunk it sends. Its own process, as the node that asks it has its own.
+/// A hostile cluster member in its own process.
+/// It offers another member's snapshots with their true manifests, but changes one byte of every chunk.
 /// </summary>
 internal sealed class PoisoningPeer : IAsyncDisposable
 {
@@ -47,7 +47,13 @@ internal sealed class PoisoningPeer : IAsyncDisposable
                 serializers.peers = "Vivim.Actors.Peers.PeerSerializer, Vivim.Actors"
                 serialization-bindings { "System.Object" = peers }
               }
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = 24 MiB, send-buffer-size = 1 MiB, receive-buffer-size = 1 MiB }
+              remote.dot-netty.tcp {
+                hostname = "127.0.0.1"
+                port = 0
+                maximum-frame-size = 24 MiB
+                send-buffer-size = 1 MiB
+                receive-buffer-size = 1 MiB
+              }
               cluster { roles = ["poisoner"], downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster" }
             }
             """));

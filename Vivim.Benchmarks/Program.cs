@@ -16,7 +16,8 @@ object? report = args switch
 if (report is null)
 {
     await Console.Error.WriteLineAsync(
-        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|"
+        + "state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

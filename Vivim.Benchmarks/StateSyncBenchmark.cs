@@ -18,7 +18,7 @@ namespace Vivim.Benchmarks;
 /// <param name="ChainBytes">Of chain.db, which the node that executes blocks has to get in essence.</param>
 /// <param name="CutMs">Making the snapshot at the peer.</param>
 /// <param name="SnapshotBytes">Of the chunks.</param>
-/// <param name="StateSyncMs">From asking the first peer to the whole chain's tip and root, the choice among peers included (1 to 1.5 s of waiting).</param>
+/// <param name="StateSyncMs">The time from asking the first peer to reaching the tip. It includes 1 to 1.5 s for choosing peers.</param>
 /// <param name="InstallMs">Of that, from the manifest to the installed state.</param>
 /// <param name="BytesReceived">Of chunks that hold.</param>
 /// <param name="Refused">The peers that were refused. One of three poisons every chunk.</param>
@@ -43,8 +43,8 @@ internal sealed record StateSyncReport(
     int Cores);
 
 /// <summary>
-/// A fresh node gets the state of the real graph from three peers, one of which poisons what it sends; another one executes all blocks. Nodes are
-/// ledgers and sync actors on SQLite files, in one process; every message goes as bytes.
+/// Compares state sync with executing all blocks, on the real graph. One of the three peers sends poisoned chunks.
+/// The nodes are ledgers and sync actors on SQLite files in one process. Every message is serialized.
 /// </summary>
 internal static class StateSyncBenchmark
 {

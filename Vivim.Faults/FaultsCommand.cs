@@ -45,7 +45,8 @@ internal sealed class FaultsCommand
     {
         this.output = output;
         this.error = error;
-        root = new RootCommand("Runs clusters of four real nodes under load, breaks them, and shows from outside that nothing acknowledged was lost, doubled or contradicted.")
+        root = new RootCommand(
+            "Breaks clusters of four real nodes under load. Checks that no acknowledged transaction is lost, doubled or contradicted.")
         {
             numbers, list, rate, keep, json,
         };
@@ -113,6 +114,7 @@ internal sealed class FaultsCommand
     {
         var notes =
             $"{(report.Skipped ? "SKIPPED: " : report.Failed ? "FAILED: " : "")}{string.Join("; ", report.Notes)}".Replace('|', '/');
-        return $"| {report.Fault} {report.Name.Replace("|", "\\|", StringComparison.Ordinal)} | {report.Acknowledged} | {report.Lost} | {report.Duplicated} | {report.Conflicting} | {report.PauseMs} | {notes} |";
+        return $"| {report.Fault} {report.Name.Replace("|", "\\|", StringComparison.Ordinal)} | {report.Acknowledged} | "
+            + $"{report.Lost} | {report.Duplicated} | {report.Conflicting} | {report.PauseMs} | {notes} |";
     }
 }

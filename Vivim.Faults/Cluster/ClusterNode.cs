@@ -4,7 +4,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Cluster;
 
-/// <summary>One gateway process of a cluster under a supervisor, which starts it again 1 s after it ended, however that came about.</summary>
+/// <summary>One gateway process of a cluster. A supervisor restarts the process 1 s after any exit.</summary>
 internal sealed class ClusterNode : IAsyncDisposable
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);

@@ -2,7 +2,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Cluster;
 
-/// <summary>A data folder that is a disk of its own, in memory, small enough to be filled. Needs root. Unmounted with its <see cref="WorkFolder"/>.</summary>
+/// <summary>A data folder on a memory disk that is small enough to fill. It needs root. The <see cref="WorkFolder"/> unmounts it.</summary>
 internal static class SmallDisk
 {
     private const int Megabytes = 256;

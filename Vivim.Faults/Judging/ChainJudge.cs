@@ -10,14 +10,16 @@ namespace Vivim.Faults.Judging;
 /// <param name="Lost">Those of them that are not in the chain, and of which no node says why.</param>
 /// <param name="Dropped">Those of them that are not in the chain because a pool has dropped them, as its node says.</param>
 /// <param name="Duplicated">Transactions that are in the chain more than once.</param>
-/// <param name="Conflicting">Heights with two different blocks, chains that do not verify, state roots that differ, and proofs of double votes.</param>
+/// <param name="Conflicting">Counts forked heights, invalid chains, differing state roots and proofs of double votes.</param>
 /// <param name="Findings">A sentence for each kind of thing found.</param>
 internal sealed record Verdict(int Acknowledged, int Lost, int Dropped, int Duplicated, int Conflicting, IReadOnlyList<string> Findings)
 {
     public bool IsClean => Lost == 0 && Duplicated == 0 && Conflicting == 0;
 }
 
-/// <summary>Compares what a client was promised with what the nodes say the chain is. Trusts the genesis alone: every chain is executed anew.</summary>
+/// <summary>
+/// Compares a client's acknowledgements with the nodes' chains. The judge trusts only the genesis and executes every chain again.
+/// </summary>
 internal static class ChainJudge
 {
     /// <param name="dropped">Acknowledged transactions that a node says its pool has dropped, with the reason.</param>

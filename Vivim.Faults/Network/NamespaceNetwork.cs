@@ -3,8 +3,9 @@ using Vivim.Faults.Processes;
 namespace Vivim.Faults.Network;
 
 /// <summary>
-/// A network namespace for each node, with the address 10.253.X.node, on one bridge. The bridge is in a namespace of its own, so that the
-/// host's firewall has no say; the host itself is a machine on it, 10.253.X.254. Nodes, and directions between them, can be cut. Needs root.
+/// Gives each node a network namespace with the address 10.253.X.node, on one bridge. This needs root.
+/// The bridge has its own namespace, so the host's firewall does not apply. The host is 10.253.X.254.
+/// A fault can cut off a node, or one direction between nodes.
 /// </summary>
 internal sealed class NamespaceNetwork : INodeNetwork
 {
@@ -72,7 +73,9 @@ internal sealed class NamespaceNetwork : INodeNetwork
     /// <summary>A node hears and reaches nobody: no node, no database, no client.</summary>
     public Task CutAsync(int node) => Ip("-n", Bridge, "link", "set", $"v{node}", "down");
 
-    /// <summary>No node of <paramref name="side"/> reaches one of the others, nor the other way round. Database and client reach all.</summary>
+    /// <summary>
+    /// Cuts <paramref name="side"/> off from the other nodes in both directions. The database and the client still reach all nodes.
+    /// </summary>
     public async Task PartitionAsync(params IReadOnlyList<int> side)
     {
         foreach (var one in side)
@@ -113,7 +116,7 @@ internal sealed class NamespaceNetwork : INodeNetwork
 
     private string Address(int host) => $"10.253.{network}.{host}";
 
-    /// <summary>A number that nobody uses. The search begins at another one in each process, so that two which start at once do not meet.</summary>
+    /// <summary>Finds an unused number. Each process starts its search elsewhere, so that concurrent runs do not collide.</summary>
     private static async Task<int> FreeNetworkAsync(CancellationToken cancellationToken)
     {
         var taken = await NamespacesAsync(cancellationToken);

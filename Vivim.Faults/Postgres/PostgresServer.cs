@@ -6,7 +6,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Postgres;
 
-/// <summary>A PostgreSQL server of one's own in a temporary folder: started, stopped, killed, frozen, dumped and restored at will.</summary>
+/// <summary>A private PostgreSQL server in a temporary folder. A test can stop, kill, freeze, dump and restore it.</summary>
 internal sealed class PostgresServer : IAsyncDisposable
 {
     public const string User = "vivim";
@@ -39,12 +39,11 @@ internal sealed class PostgresServer : IAsyncDisposable
     /// <summary>Why there can be no server here; null when there can.</summary>
     public static string? Missing { get; } =
         !OperatingSystem.IsLinux() ? "needs Linux"
-        : Program("initdb") is null || Program("postgres") is null
-            || Program(
-                "pg_dump") is null ? "PostgreSQL is not installed: no initdb, postgres and pg_dump on the path or in /usr/lib/postgresql/*/bin (Debian: apt-get install postgresql)"
-        : SystemProgram.IsRoot
-            && SystemProgram.Find(
-                "setpriv") is null ? "PostgreSQL does not run as root, and setpriv, which would run it as somebody else, is not installed"
+        : Program("initdb") is null || Program("postgres") is null || Program("pg_dump") is null
+            ? "PostgreSQL is not installed: no initdb, postgres and pg_dump on the path or in /usr/lib/postgresql/*/bin "
+                + "(Debian: apt-get install postgresql)"
+        : SystemProgram.IsRoot && SystemProgram.Find("setpriv") is null
+            ? "PostgreSQL does not run as root, and setpriv, which would run it as somebody else, is not installed"
         : null;
 
     /// <summary>Makes a server with an empty database and starts it.</summary>

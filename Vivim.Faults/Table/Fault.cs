@@ -21,7 +21,7 @@ internal enum FaultNeeds
 /// <summary>One thing that goes wrong, under load.</summary>
 /// <param name="Number">By which it is chosen on the command line; "1" chooses 1a, 1b and so on.</param>
 /// <param name="Name">What happens, in a few words.</param>
-/// <param name="Make">Makes it happen and undoes it. Throws <see cref="FaultsException"/> when the cluster does not do what it must.</param>
+/// <param name="Make">Causes the fault and undoes it. Throws <see cref="FaultsException"/> if the cluster misbehaves.</param>
 internal sealed record Fault(string Number, string Name, FaultNeeds Needs, Func<FaultRun, Task> Make)
 {
     public ClusterShape Shape { get; init; } = new();

@@ -165,7 +165,7 @@ internal static class FaultTable
         node.Start();
     }
 
-    /// <summary>As docs/operations.md tells operators to: signer rows are not part of the backup, and come to rest before it is needed.</summary>
+    /// <summary>Follows docs/operations.md: the backup omits the signer rows, and the rows stop changing before the restore.</summary>
     private static async Task RestoredAsync(FaultRun run)
     {
         await run.WaitAsync(5);

@@ -5,7 +5,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Faults.Table;
 
 /// <summary>
-/// Tasks of a worker that is bound to a node which is killed: no other node may do them, so they wait in the shared journal and are done when it is back.
+/// Tasks for a worker that is bound to a killed node.
+/// No other node may run them, so they wait in the shared journal until the node returns.
 /// </summary>
 internal static class WorkerTasks
 {
@@ -13,7 +14,7 @@ internal static class WorkerTasks
     private const string Report = "report";
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    /// <exception cref="FaultsException">A task that was acknowledged is not done in the end, or somebody else says that the worker runs.</exception>
+    /// <exception cref="FaultsException">An acknowledged task never finishes, or another node claims to run the worker.</exception>
     public static async Task SurviveAsync(FaultRun run)
     {
         var node = run.Cluster[Killed];
@@ -48,7 +49,8 @@ internal static class WorkerTasks
             $"the {acknowledged.Count} tasks that {worker} has acknowledged are done",
             run.Cancellation);
         run.Note(
-            $"{acknowledged.Count} tasks acknowledged, all done; {acknowledged.Count(id => done[id].Attempts > 1)} of them begun twice; while the node is down: {refusal}");
+            $"{acknowledged.Count} tasks acknowledged, all done; "
+            + $"{acknowledged.Count(id => done[id].Attempts > 1)} of them begun twice; while the node is down: {refusal}");
     }
 
     private static async Task SubmitAsync(WorkerOperator workers, string worker, List<string> acknowledged, CancellationToken cancellation)

@@ -106,7 +106,7 @@ internal sealed class BlockWatch : IAsyncDisposable
             }
             catch (Exception e) when (e is VivimException or OperationCanceledException)
             {
-                // There is no such block yet, or the node is away, which is what this is about: it is asked again in a moment, the others beside it.
+                // The block does not exist yet, or a fault took the node away. The loop asks every node again soon.
             }
 
             await Task.Delay(Poll, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

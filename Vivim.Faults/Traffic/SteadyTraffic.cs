@@ -8,18 +8,21 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Faults.Traffic;
 
 /// <summary>
-/// The client outside: people who submit at a steady rate through several nodes. Whoever gets no answer sends the same bytes to the next node
-/// until there is one, so that nobody ever has two transactions for a nonce. Every acknowledgement is remembered.
+/// Submits a crowd's transactions at a steady rate through several nodes, and records every acknowledgement.
+/// A person who gets no answer sends the same bytes to the next node, so no nonce ever has two transactions.
 /// </summary>
 internal sealed class SteadyTraffic : IAsyncDisposable
 {
+    /// <summary>Close to the longest lifetime that the rules allow.</summary>
+    private const ulong LifetimeHeights = 9_000;
+
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan QuietLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(200);
 
     private readonly IReadOnlyList<VivimClient> nodes;
     private readonly BlockWatch watch;
-    private readonly IReadOnlyList<Follower> people;
+    private readonly Crowd people;
     private readonly double perSecond;
     private readonly ConcurrentQueue<int> idle;
     private readonly ConcurrentDictionary<Hash256, long> submitted = [];
@@ -31,7 +34,7 @@ internal sealed class SteadyTraffic : IAsyncDisposable
     private int unanswered;
     private volatile bool isPaused;
 
-    private SteadyTraffic(IReadOnlyList<VivimClient> nodes, BlockWatch watch, IReadOnlyList<Follower> people, double perSecond)
+    private SteadyTraffic(IReadOnlyList<VivimClient> nodes, BlockWatch watch, Crowd people, double perSecond)
     {
         this.nodes = nodes;
         this.watch = watch;
@@ -64,15 +67,9 @@ internal sealed class SteadyTraffic : IAsyncDisposable
         double perSecond,
         CancellationToken cancellationToken)
     {
-        var crowd = Enumerable.Range(0, count).Select(_ => new Follower(chainId)).ToList();
-        var registrations = crowd.Select(person => person.Registration(watch.Height)).ToList();
-        await foreach (var answer in nodes[0].SubmitManyAsync(registrations.ToAsyncEnumerable(), cancellationToken))
-        {
-            if (answer.Refused is { } refused)
-                throw new FaultsException($"a registration was refused: {refused.Reason}: {refused.Message}");
-        }
-
-        await watch.CommittedAsync([.. registrations.Select(r => r.IdOn(chainId))], TimeSpan.FromMinutes(1), cancellationToken);
+        var crowd = new Crowd(chainId, count, watch.Height + LifetimeHeights);
+        await crowd.SubmitRegistrationsAsync(nodes[0], cancellationToken);
+        await watch.CommittedAsync([.. crowd.Registrations.Select(crowd.IdOf)], TimeSpan.FromMinutes(1), cancellationToken);
         return new SteadyTraffic(nodes, watch, crowd, perSecond);
     }
 
@@ -105,7 +102,7 @@ internal sealed class SteadyTraffic : IAsyncDisposable
     {
         await StopAsync(TimeSpan.Zero);
         while (Unanswered > 0) await Task.Delay(Retry);
-        foreach (var person in people) person.Dispose();
+        people.Dispose();
         stopMaking.Dispose();
         stopSending.Dispose();
     }
@@ -129,8 +126,8 @@ internal sealed class SteadyTraffic : IAsyncDisposable
         {
             // A clock of its own for each: signing takes time, and the maker must keep its rate.
             await Task.Yield();
-            var transaction = people[who].Next(who, people, watch.Height);
-            var id = people[who].IdOf(transaction);
+            var transaction = people.Next(who, watch.Height + LifetimeHeights);
+            var id = people.IdOf(transaction);
             submitted[id] = Stopwatch.GetTimestamp();
             for (var node = who; !stopSending.IsCancellationRequested; node++)
             {

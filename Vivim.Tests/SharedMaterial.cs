@@ -1,13 +1,13 @@
 namespace Vivim.Tests;
 
-/// <summary>Where the public vectors and the sample graph are: a folder <c>shared</c> beside the checkout. It is not part of the project.</summary>
+/// <summary>Finds the public vectors and the sample graph in the optional folder <c>shared</c> beside the checkout.</summary>
 internal static class SharedMaterial
 {
     /// <summary>The folder, or null where there is none.</summary>
     public static string? Root { get; } = Find();
 
     /// <summary>The path of a file or folder below it.</summary>
-    /// <exception cref="FileNotFoundException">The folder is absent; a test that needs it should have been skipped by <see cref="SharedFactAttribute"/>.</exception>
+    /// <exception cref="FileNotFoundException">The folder is absent. Use <see cref="SharedFactAttribute"/> to skip the test.</exception>
     public static string PathOf(string relative) =>
         Path.Combine(Root ?? throw new FileNotFoundException("no shared/ folder beside the checkout"), relative);
 

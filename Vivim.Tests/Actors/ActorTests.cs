@@ -15,13 +15,10 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Actors;
 
-/// <summary>Tests that start an actor system run one after another: a wait of theirs blocks a thread.</summary>
-[CollectionDefinition(ActorTests.Collection)]
-public sealed class ActorCollection;
-
 /// <summary>
-/// A chain of one validator, or as many as asked for, on real files, in an actor system configured as a node's: the same serializers, dispatchers
-/// and journals. The journals can be told to fail. Local messages are not serialized on the way: the runtime's own have no form where its JSON fallback is off.
+/// A chain on real files, in an actor system with a node's serializers, dispatchers and journals.
+/// The chain has one validator by default, and a test can make the journals fail.
+/// Local messages are not serialized, because Akka's own messages need the disabled JSON fallback.
 /// </summary>
 public abstract class ActorTests : TestKit
 {
@@ -83,7 +80,7 @@ public abstract class ActorTests : TestKit
         await ExpectTerminatedAsync(actor, Patience);
     }
 
-    /// <summary>A registration: the only action for which nothing has to be committed before. A later nonce is included and fails.</summary>
+    /// <summary>Signs a registration, the only action that needs no earlier commit. A block includes a later nonce, but it fails.</summary>
     private protected TransactionEnvelope Registration(SigningKey key, ulong nonce)
     {
         var did = Did.OfKey(key.PublicKey).ToString();

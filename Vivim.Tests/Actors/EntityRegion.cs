@@ -8,7 +8,9 @@ namespace Vivim.Tests.Actors;
 /// <summary>Stop the entity of this key as a crash would: whatever it is at.</summary>
 internal sealed record Crash(PublicKey Key) : INoSerializationVerificationNeeded;
 
-/// <summary>Stands for a shard region: one entity per key, started by the first message after it is gone. While it stops, messages are lost.</summary>
+/// <summary>
+/// A fake shard region with one entity per key. A message starts a missing entity. Messages to a stopping entity are lost.
+/// </summary>
 internal sealed class EntityRegion : ReceiveActor
 {
     /// <param name="keyOf">Whom a message of the region's own is for.</param>

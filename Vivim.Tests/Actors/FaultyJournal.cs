@@ -23,7 +23,9 @@ internal enum JournalFault
     StoreAndFail,
 }
 
-/// <summary>What goes wrong in the journal of one group of actors. The runtime makes the journal, so tests find this by the group's name.</summary>
+/// <summary>
+/// The faults in the journal of one group of actors. Akka creates the journal, so tests look the faults up by group name.
+/// </summary>
 internal sealed class JournalFaults
 {
     private static readonly ConcurrentDictionary<string, JournalFaults> Groups = new(StringComparer.Ordinal);

@@ -3,8 +3,8 @@ using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using Vivim.Actors.Remoting;
+using Vivim.Tests.Actors.Remoting;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Remoting;
 
 namespace Vivim.Tests.Actors;
 

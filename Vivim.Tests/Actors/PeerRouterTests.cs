@@ -4,12 +4,12 @@ using Akka.TestKit.Xunit2;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Peers;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Actors;
 
 /// <summary>Two members of a cluster that waits for a third, so that none is up.</summary>
 [Collection(ActorTests.Collection)]
+[Slow]
 public sealed class PeerRouterTests() : TestKit(Settings)
 {
     private const string Settings = """

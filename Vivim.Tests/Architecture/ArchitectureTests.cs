@@ -9,7 +9,7 @@ using static Vivim.Tests.Architecture.CompiledCode;
 
 namespace Vivim.Tests.Architecture;
 
-/// <summary>The layers, and what the deterministic cores may not touch (DESIGN §3, §4), read from the project files and the compiled code.</summary>
+/// <summary>Checks the layers and the purity of the deterministic cores, from project files and compiled code.</summary>
 public sealed class ArchitectureTests
 {
     private static readonly string[] Clocks =
@@ -144,7 +144,7 @@ public sealed class ArchitectureTests
     public void The_host_knows_no_part() =>
         Assert.Empty(Types("Vivim.Gateway").Where(t => t.Namespace == "Vivim.Gateway.Node").SelectMany(t => UsesOf(t, ["Vivim.Chain"])));
 
-    /// <summary>A judge that calls the accused's code finds nothing: the oracle shares the encodings alone, and counts for itself.</summary>
+    /// <summary>An oracle that calls the tested code would share its bugs. So the oracle shares only the encodings.</summary>
     [Fact]
     public void The_oracle_runs_none_of_the_engines_code()
     {

@@ -126,7 +126,8 @@ public sealed class ChainSerializerTests : SerializerTests
         string text => text,
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
-            $"{value.GetType().Name}({string.Join(", ", value.GetType().GetProperties().Where(p => !p.GetMethod!.IsStatic).Select(p => $"{p.Name}={Describe(p.GetValue(value))}"))})",
+            value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties().Where(p => !p.GetMethod!.IsStatic)
+                .Select(p => $"{p.Name}={Describe(p.GetValue(value))}")) + ")",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 

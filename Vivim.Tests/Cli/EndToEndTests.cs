@@ -1,8 +1,4 @@
 using System.Text.Json;
-using Vivim.Cli;
-using Vivim.Cli.Demo;
-using Vivim.Cli.Keys;
-using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -14,55 +10,9 @@ using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Cli;
 
-/// <summary>One real node as its own process, and a folder for a user's keys and files.</summary>
-public sealed class NodeFixture : IAsyncLifetime
-{
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-e2e-");
-
-    public NodeFixture() => Node = new GatewayProcess(GatewayProcess.Find(), folder.CreateSubdirectory("node").FullName);
-
-    internal GatewayProcess Node { get; }
-
-    public string PathOf(string name) => Path.Combine(folder.FullName, name);
-
-    public Task InitializeAsync() => Node.StartAsync(CancellationToken.None);
-
-    /// <summary>Runs a command line as a shell would.</summary>
-    public async Task<(int ExitCode, string Output, string Error)> RunAsync(string command)
-    {
-        using var output = new StringWriter();
-        using var error = new StringWriter();
-        var vivim = new VivimCommand(new KeyStore(PathOf("keys")), output, error);
-        var exitCode = await vivim.RunAsync([.. command.Split(' '), "--json", "--node", Node.Node.OriginalString]);
-        return (exitCode, output.ToString(), error.ToString());
-    }
-
-    /// <summary>Runs a command line that is to succeed, and reads its JSON.</summary>
-    public async Task<JsonElement> DoAsync(string command)
-    {
-        var (exitCode, output, error) = await RunAsync(command);
-        Assert.True(exitCode == ExitCodes.Success, $"{command}: exit code {exitCode}, {error}");
-        return JsonDocument.Parse(output).RootElement;
-    }
-
-    /// <summary>Runs a command line that is to fail, and reads its reason.</summary>
-    public async Task<string?> ReasonOfAsync(string command)
-    {
-        var (exitCode, output, error) = await RunAsync(command);
-        Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
-        return JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString();
-    }
-
-    public Task DisposeAsync()
-    {
-        Node.Dispose();
-        folder.Delete(recursive: true);
-        return Task.CompletedTask;
-    }
-}
-
 /// <summary>The command line against a real node.</summary>
 [Collection(NodeCollection.Name)]
+[Slow]
 public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixture>
 {
     private async Task<(string Ann, string Bob)> TwoPeopleAsync(string suffix)
@@ -190,7 +140,9 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
         }
     }
 
-    /// <summary>A changed byte is refused; and when a forger mends the digest, nothing is proven about the key that was asked for.</summary>
+    /// <summary>
+    /// The verifier refuses a changed byte. If a forger repairs the digest, the file proves nothing about the requested key.
+    /// </summary>
     private static void AssertEveryByteCounts(byte[] proof, GenesisFile genesis, byte[] key)
     {
         for (var i = 0; i < proof.Length - Hash256.Size; i++)
@@ -258,22 +210,5 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
 
         Assert.True(verified.GetProperty("matches").GetBoolean());
         Assert.Equal(verified.GetProperty("nodeStateRoot").GetString(), verified.GetProperty("stateRoot").GetString());
-    }
-}
-
-/// <summary>The demonstration, with its own node.</summary>
-[Collection(NodeCollection.Name)]
-public sealed class DemoTests
-{
-    [Fact]
-    public async Task Every_step_of_the_demonstration_passes()
-    {
-        var steps = new List<DemoStep>();
-        using var demo = new DemoRun(GatewayProcess.Find(), VivimCommand.Open, steps.Add);
-
-        Assert.True(await demo.RunAsync(CancellationToken.None), steps.LastOrDefault()?.Detail);
-
-        Assert.Equal(12, steps.Count);
-        Assert.All(steps, step => Assert.True(step.Passed));
     }
 }

@@ -10,6 +10,7 @@ namespace Vivim.Tests.Cli;
 
 /// <summary>One node that runs four validators, as its own process, killed under load.</summary>
 [Collection(ClusterCollection.Name)]
+[Slow]
 public sealed class FourValidatorsTests : IDisposable
 {
     private const int Validators = 4;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Vivim.Cli.Load;
-using Vivim.Client;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Cli;
@@ -18,7 +17,7 @@ public sealed class GraphPeopleTests
 
         var people = new GraphPeople(Graph);
 
-        Assert.Equal(Person.DidOf(key.PublicKey), people.DidOf(0));
+        Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), people.DidOf(0));
         Assert.Equal(Did.OfKey(key.PublicKey), people.KeyDidOf(0));
     }
 

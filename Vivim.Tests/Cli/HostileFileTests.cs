@@ -196,7 +196,7 @@ public sealed class HostileFileTests : IDisposable
             case "device":
                 return "/dev/zero";
             case "pipe":
-                return RegularFileTests.Pipe(path);
+                return NamedPipe.Create(path);
             case "folder":
                 return Directory.CreateDirectory(path).FullName;
             default:

@@ -44,7 +44,8 @@ internal sealed class HostileNode : IAsyncDisposable
     /// <summary>Begins a line of its own, where a line break gets through.</summary>
     public const string FeignedLine = "FEIGNED";
 
-    public const string Text = "\e]0;PWNED\a\e[31mred\e[2J\u009b31mC1 \u202egnp.exe\u2066\u200f\u200b\ufeff\u2028[red]markup[/]{0}\U000E0041\r\t\n"
+    public const string Text =
+        "\e]0;PWNED\a\e[31mred\e[2J\u009b31mC1 \u202egnp.exe\u2066\u200f\u200b\ufeff\u2028[red]markup[/]{0}\U000E0041\r\t\n"
         + FeignedLine + " line";
 
     private static readonly FileDescriptor[] Files =

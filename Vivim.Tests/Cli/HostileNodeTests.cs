@@ -10,6 +10,7 @@ namespace Vivim.Tests.Cli;
 /// <summary>
 /// Whatever a node answers, no command prints what a terminal obeys, feigns a line or ends by an exception that nobody catches.
 /// </summary>
+[Slow]
 public sealed class HostileNodeTests : IDisposable
 {
     private const string Address = "akka.tcp://vivim@127.0.0.1:4053";

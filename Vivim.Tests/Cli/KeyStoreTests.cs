@@ -1,6 +1,5 @@
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Cli;
@@ -83,9 +82,9 @@ public sealed class KeyStoreTests : IDisposable
         var people = new People(store);
         var keyDid = Did.OfKey(key.PublicKey);
 
-        Assert.Equal(Person.DidOf(key.PublicKey), people.Find("ann"));
+        Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), people.Find("ann"));
         Assert.Equal(keyDid, people.Find(keyDid.ToString()));
-        Assert.Equal(Person.DidOf(key.PublicKey), people.Find(Person.DidOf(key.PublicKey).ToString()));
+        Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), people.Find(Vivim.Client.Person.DidOf(key.PublicKey).ToString()));
     }
 
     [Theory]

@@ -20,7 +20,10 @@ internal abstract class ScriptedChain : ChainBase
         Task.FromResult(new GetStatusResponse());
 }
 
-/// <summary>A gRPC server whose Chain service does what a test scripts: for situations a real node does not produce on demand, such as a connection that breaks.</summary>
+/// <summary>
+/// A gRPC server with a scripted Chain service.
+/// It produces situations that a real node cannot produce on demand, such as a broken connection.
+/// </summary>
 internal sealed class FakeNode : IAsyncDisposable
 {
     private readonly WebApplication application;

@@ -11,6 +11,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Client;
 
 /// <summary>Streams across broken connections.</summary>
+[Slow]
 public sealed class StreamTests
 {
     private static readonly string[] History = ["1:0", "1:1", "3:0", "3:1", "3:2"];
@@ -116,7 +117,9 @@ public sealed class StreamTests
 
     private sealed class NoCluster : V1.Cluster.ClusterBase;
 
-    /// <summary>Ends the first call as a node does whose caller does not read, has no room for the second, and has one event for the third.</summary>
+    /// <summary>
+    /// Resets the first call as if its caller were not reading, refuses the second for lack of room, and sends the third one event.
+    /// </summary>
     private sealed class LimitedChain : ScriptedChain
     {
         private const int EnhanceYourCalm = 0xb;

@@ -8,6 +8,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Client;
 
 /// <summary>Submissions across broken connections: the same bytes again, one outcome each.</summary>
+[Slow]
 public sealed class SubmitTests
 {
     private static readonly Uri Nowhere = new("http://127.0.0.1:1");

@@ -40,7 +40,9 @@ public sealed class ChainJudgeTests
         Assert.Contains(never.IdOn(TestChain.ChainId).ToString(), verdict.Findings[0], StringComparison.Ordinal);
     }
 
-    /// <summary>Nothing was promised of it, but the chain has it twice: no correct validator lets that pass, so that the chain does not verify either.</summary>
+    /// <summary>
+    /// The chain holds an unacknowledged transaction twice. No correct validator accepts that, so the chain also fails to verify.
+    /// </summary>
     [Fact]
     public void A_transaction_in_two_blocks_is_duplicated()
     {

@@ -1,12 +1,14 @@
-using Vivim.Faults.Postgres;
 using Vivim.Faults.Table;
 using Vivim.Tests.Gateway;
 using Xunit.Abstractions;
 
 namespace Vivim.Tests.Faults;
 
-/// <summary>Some of the faults that tests/faults.sh makes, on four real nodes: nothing acknowledged is lost, doubled or contradicted.</summary>
+/// <summary>
+/// Runs some faults of tests/faults.sh on four real nodes. No acknowledged transaction may be lost, doubled or contradicted.
+/// </summary>
 [Collection(ClusterCollection.Name)]
+[Slow]
 public sealed class ClusterFaultTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
@@ -26,11 +28,4 @@ public sealed class ClusterFaultTests(ITestOutputHelper output)
         Assert.Equal((0, 0, 0), (report.Lost, report.Duplicated, report.Conflicting));
         Assert.True(report.Acknowledged > 100, $"only {report.Acknowledged} transactions were acknowledged");
     }
-}
-
-/// <summary>A test with a cluster; skipped, saying so, where PostgreSQL is absent.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class ClusterTheoryAttribute : TheoryAttribute
-{
-    public ClusterTheoryAttribute() => Skip = PostgresServer.Missing;
 }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vivim.Faults.Traffic;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -6,21 +7,19 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>
-/// A load of transactions which must all succeed, in any number of attempts: registered people follow and unfollow their neighbours by turns.
-/// Remembers what was acknowledged.
+/// Sends a crowd's transactions and records the acknowledgements. Each person follows and unfollows one neighbour in turn.
+/// Every transaction must succeed, after any number of attempts.
 /// </summary>
 internal sealed class FollowLoad : IDisposable
 {
-    private readonly IReadOnlyList<TestPerson> people;
+    private readonly Crowd crowd;
     private readonly Dictionary<Hash256, TransactionEnvelope> unacknowledged;
     private (int Count, TaskCompletionSource Reached) goal = (int.MaxValue, new TaskCompletionSource());
 
-    private FollowLoad(string chainId, IReadOnlyList<TestPerson> people, int each)
+    private FollowLoad(Crowd crowd, int each)
     {
-        this.people = people;
-        unacknowledged = Enumerable.Range(0, each)
-            .SelectMany(nonce => people.Select((person, i) => person.Sign(Body(person, people[(i + 1) % people.Count], nonce))))
-            .ToDictionary(envelope => envelope.IdOn(chainId));
+        this.crowd = crowd;
+        unacknowledged = crowd.NextFollows(crowd.Count * each, neighbours: 1).ToDictionary(crowd.IdOf);
         Transactions = [.. unacknowledged];
     }
 
@@ -28,7 +27,7 @@ internal sealed class FollowLoad : IDisposable
     public IReadOnlyList<KeyValuePair<Hash256, TransactionEnvelope>> Transactions { get; }
 
     /// <summary>What was sent before.</summary>
-    public IEnumerable<TransactionEnvelope> Registrations => people.Select(person => person.Sign(person.Registration()));
+    public IEnumerable<TransactionEnvelope> Registrations => crowd.Registrations;
 
     public HashSet<Hash256> Acknowledged { get; } = [];
 
@@ -37,7 +36,7 @@ internal sealed class FollowLoad : IDisposable
     /// <summary>Registers people and signs what they will send.</summary>
     /// <param name="each">Transactions of each person.</param>
     public static async Task<FollowLoad> PrepareAsync(NodeProcess node, int people, int each) =>
-        new((await node.Client.GetStatusAsync()).ChainId, await TestPerson.RegisteredAsync(node, people), each);
+        new(await Crowd.RegisterAsync(node.Client, people, CancellationToken.None), each);
 
     /// <summary>Completes when that many are acknowledged.</summary>
     public Task ReachedAsync(int count)
@@ -46,7 +45,7 @@ internal sealed class FollowLoad : IDisposable
         return goal.Reached.Task;
     }
 
-    /// <summary>Sends, on one stream, what is not acknowledged yet, and reads the answers until all are there or the node is gone.</summary>
+    /// <summary>Sends all unacknowledged transactions on one stream. Reads answers until the last arrives or the node dies.</summary>
     public async Task SendAsync(NodeProcess node)
     {
         using var call = new V1.Chain.ChainClient(node.Channel).SubmitMany();
@@ -82,13 +81,7 @@ internal sealed class FollowLoad : IDisposable
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).PoolPending == 0);
     }
 
-    public void Dispose()
-    {
-        foreach (var person in people) person.Dispose();
-    }
-
-    private static V1.TransactionBody Body(TestPerson person, TestPerson neighbour, int nonce) =>
-        nonce % 2 == 0 ? person.Following(neighbour.Did, (ulong)nonce) : person.Unfollowing(neighbour.Did, (ulong)nonce);
+    public void Dispose() => crowd.Dispose();
 
     private static async Task SendAllAsync(
         IClientStreamWriter<V1.SubmitRequest> requests, List<KeyValuePair<Hash256, TransactionEnvelope>> transactions)

@@ -6,8 +6,9 @@ using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Gateway;
 
-/// <summary>Four operators who do not trust each other, each with a whole node in an actor system of its own, over a network that loses messages.</summary>
+/// <summary>Four independent operators each run a whole node in its own actor system. The network between them loses messages.</summary>
 [Collection(ClusterCollection.Name)]
+[Slow]
 public sealed class FourOperatorsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");
@@ -96,6 +97,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         var at = await Task.WhenAll(nodes.Select(node => node.Tip()));
         var person = new Person("split");
         await nodes[0].Submit(person.Register());
+        // No event marks a commit that never comes. Connected nodes commit a waiting transaction well within 4 s.
         await Task.Delay(TimeSpan.FromSeconds(4));
         var later = await Task.WhenAll(nodes.Select(node => node.Tip()));
         Assert.All(at.Zip(later), pair => Assert.Equal(pair.Item1.Height, pair.Item2.Height));

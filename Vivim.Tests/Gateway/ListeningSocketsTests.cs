@@ -2,15 +2,17 @@ using System.Net;
 using System.Net.Sockets;
 using Vivim.Faults.Postgres;
 using Vivim.Protocol.Keys;
+using Vivim.Tests.Gateway.Clustering;
 using Xunit.Abstractions;
 
 namespace Vivim.Tests.Gateway;
 
 /// <summary>
-/// Everything that a started node listens on, with the reason and who is let in. A socket that is not in this list fails the test: whoever adds one says here
-/// and in docs/operations.md why it is there and how those who connect are known.
+/// Lists every socket that a node listens on. An unlisted socket fails the test.
+/// If you add a socket, state its purpose and its authentication here and in docs/operations.md.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Slow]
 public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputHelper output) : IClassFixture<PreparedNetwork>
 {
     private static readonly Known[] KnownSockets =

@@ -5,6 +5,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>/metrics of a real node, read as Prometheus would.</summary>
 [Collection(NodeCollection.Name)]
+[Slow]
 public sealed partial class MetricsTests
 {
     [Fact]
@@ -14,7 +15,7 @@ public sealed partial class MetricsTests
         await using var node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");
 
         var before = await ScrapeAsync(node);
-        await TestPerson.RegisteredAsync(node, 3);
+        await node.RegisterPeopleAsync(3);
         var height = (await node.Client.GetStatusAsync()).Height;
         // An interval takes two commits, and the answer to a scrape is kept for a moment.
         var after = before;
@@ -57,7 +58,7 @@ public sealed partial class MetricsTests
         await using var node = await NodeProcess.StartAsync(
             files, "consensus.stall-limit = 3600s\n genesis { block-interval = 600s, empty-block-interval = 600s }");
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).Height == 1);
-        using var alice = new TestPerson((await node.Client.GetStatusAsync()).ChainId);
+        var alice = Person.Generate((await node.Client.GetStatusAsync()).ChainId);
         await node.Client.SubmitAsync(alice.Sign(alice.Registration()));
 
         Assert.Equal(1, (await ScrapeAsync(node))["vivim_pool_pending_transactions"]);
@@ -72,7 +73,7 @@ public sealed partial class MetricsTests
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(
             files, $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"");
-        await TestPerson.RegisteredAsync(node, 3);
+        await node.RegisterPeopleAsync(3);
 
         // Some are told when there is something to tell: two commits, a worker that has been probed.
         var missing = named;

@@ -1,54 +1,11 @@
 using System.Diagnostics;
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Grpc.Net.Client;
 using Vivim.Client;
 
 namespace Vivim.Tests.Gateway;
-
-/// <summary>A folder for one node's data and settings, deleted at the end.</summary>
-internal sealed class NodeFiles : IDisposable
-{
-    private readonly DirectoryInfo root = Directory.CreateTempSubdirectory("vivim-node-");
-
-    /// <summary>The data folder. The node makes it.</summary>
-    public string Data => PathOf("data");
-
-    public string Genesis => Path.Combine(Data, "genesis");
-
-    /// <summary>A path beside the data folder.</summary>
-    public string PathOf(string name) => Path.Combine(root.FullName, name);
-
-    /// <summary>A settings file for <c>--config</c>.</summary>
-    /// <param name="vivim">What stands in the section <c>vivim {}</c>.</param>
-    public string Settings(string vivim)
-    {
-        var path = PathOf("settings.conf");
-        File.WriteAllText(path, $"vivim {{\n{vivim}\n}}\n");
-        return path;
-    }
-
-    /// <summary>Another folder with a copy of the data, to spoil.</summary>
-    public NodeFiles Copy()
-    {
-        var copy = new NodeFiles();
-        foreach (var file in Directory.EnumerateFiles(Data, "*", SearchOption.AllDirectories))
-        {
-            var target = Path.Combine(copy.Data, Path.GetRelativePath(Data, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
-        }
-
-        return copy;
-    }
-
-    public void Dispose() => root.Delete(recursive: true);
-}
-
-/// <summary>How a process ended.</summary>
-internal sealed record NodeExit(int Code, string Error);
 
 /// <summary>
 /// The real gateway as a child process on free loopback ports. Killed when disposed, if it still runs.
@@ -176,6 +133,21 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         return new NodeExit(process.ExitCode, Text(error));
     }
 
+    /// <summary>Makes a person and waits until the chain has registered them.</summary>
+    public async Task<Person> RegisterPersonAsync() => (await RegisterPeopleAsync(1))[0];
+
+    /// <summary>Makes people and waits until the chain has registered them.</summary>
+    public async Task<IReadOnlyList<Person>> RegisterPeopleAsync(int count)
+    {
+        var chainId = (await Client.GetStatusAsync()).ChainId;
+        var people = Enumerable.Range(0, count).Select(_ => Person.Generate(chainId)).ToList();
+        var registrations = people.ConvertAll(person => person.Sign(person.Registration()));
+        await Task.WhenAll(registrations.Select(registration => Client.SubmitAsync(registration)));
+        foreach (var registration in registrations)
+            Assert.Equal(Vivim.Client.Person.Succeeded, (await Client.AwaitReceiptAsync(registration.IdOn(chainId))).Code);
+        return people;
+    }
+
     public async ValueTask DisposeAsync()
     {
         client?.Dispose();
@@ -215,51 +187,4 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     [GeneratedRegex(
         @"^( +|\{.*is ready: .* )gRPC +(?<address>http://[^\s""]+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
     private static partial Regex GrpcLine();
-}
-
-/// <summary>How to start a node.</summary>
-internal sealed record NodeStart(NodeFiles Files)
-{
-    /// <summary>What stands in the section <c>vivim {}</c> of its <c>--config</c>; null for none.</summary>
-    public string? Settings { get; init; }
-
-    public string Data { get; init; } = Files.Data;
-
-    public IReadOnlyList<string> Arguments { get; init; } = ["--http-port", "0", "--grpc-port", "0"];
-
-    public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
-
-    /// <summary>A program and its arguments that runs the node, such as a tracer.</summary>
-    public IReadOnlyList<string> Under { get; init; } = [];
-
-    public ProcessStartInfo Info()
-    {
-        string[] settings = Settings is null ? [] : ["--config", Files.Settings(Settings)];
-        string[] command = [.. Under, "dotnet", NodeProcess.Assembly, "--data", Data, .. settings, .. Arguments];
-        var info = new ProcessStartInfo(command[0], command[1..])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var (name, value) in Environment) info.Environment[name] = value;
-        return info;
-    }
-}
-
-/// <summary>Waits for a condition.</summary>
-internal static class Eventually
-{
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
-
-    public static async Task Async(Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
-    {
-        var clock = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            Assert.True(clock.Elapsed < Limit, $"it does not come about that {what}");
-            await Task.Delay(Poll);
-        }
-    }
 }

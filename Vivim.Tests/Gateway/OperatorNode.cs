@@ -75,19 +75,11 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     public Task<ChainTip> Tip() => Node.Actor("ledger").Read(ledger => ledger.Tip);
 
     /// <summary>Waits until a height is committed here.</summary>
-    public async Task<ChainTip> Reaches(ulong height)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            var tip = await Tip();
-            if (tip.Height >= height) return tip;
-            if (limit.IsCancellationRequested)
-                throw new TimeoutException(
-                    $"node {number} is at height {tip.Height}, not at {height}{(Fault is null ? "" : $": {Fault}")}");
-            await Task.Delay(50, CancellationToken.None);
-        }
-    }
+    public Task<ChainTip> Reaches(ulong height) => Eventually.ValueAsync(
+        Tip,
+        tip => tip.Height >= height,
+        tip => $"node {number} is at height {tip.Height}, not at {height}{(Fault is null ? "" : $": {Fault}")}",
+        Patience);
 
     /// <summary>Waits until a transaction is committed here.</summary>
     public async Task Commits(TransactionEnvelope envelope)

@@ -9,8 +9,8 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>
-/// Carries messages between nodes of different operators, as bytes: some get lost, some come twice or late, and links can be cut, each direction
-/// by itself.
+/// Carries serialized messages between the nodes of different operators. It loses, repeats and delays some messages.
+/// A test can cut each direction of a link.
 /// </summary>
 internal sealed class PeerNetwork(int seed)
 {

@@ -5,6 +5,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>The client library at a node whose chain asks a price for registrations.</summary>
 [Collection(NodeCollection.Name)]
+[Slow]
 public sealed class PricedChainTests
 {
     [Fact]
@@ -16,9 +17,9 @@ public sealed class PricedChainTests
         await using var gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [], priced);
         using var client = VivimClient.Connect(gateway.Grpc);
         using var validator = SigningKey.ReadFrom(folder.PathOf("data/keys/validator.key"));
-        var people = Enumerable.Range(0, 6).Select(i => client.As(Ledger.Person.KeyOf($"person {i}"))).ToList();
+        var people = Enumerable.Range(0, 6).Select(i => client.As(Person.KeyOf($"person {i}"))).ToList();
 
-        var free = new Ledger.Person("free").Register(chainId: (await client.GetStatusAsync()).ChainId);
+        var free = new Person("free").Register(chainId: (await client.GetStatusAsync()).ChainId);
         Assert.Equal("REGISTRATION_UNPAID", (await Assert.ThrowsAsync<VivimException>(() => client.SubmitAsync(free))).Reason);
         await Task.WhenAll(people[..5].Select(person => person.RegisterAsync()));
         await client.As(validator).InviteAsync(people[5].KeyDid, asValidator: true);

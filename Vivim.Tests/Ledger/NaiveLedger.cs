@@ -36,7 +36,8 @@ internal sealed class NaiveLedger(ChainParameters parameters)
         (uint)edges.Count(e => e.Follower == did));
 
     /// <summary>Plays one block: takes what may be included, and executes it.</summary>
-    public (List<Transaction> Included, List<Evidence> Proven, List<ReceiptCode> Codes, List<(LedgerEventType Type, Did Actor, Did Subject)> Events) Play(
+    public (List<Transaction> Included, List<Evidence> Proven, List<ReceiptCode> Codes,
+        List<(LedgerEventType Type, Did Actor, Did Subject)> Events) Play(
         IEnumerable<Transaction> candidates, IEnumerable<Evidence> evidence, ulong height)
     {
         var events = new List<(LedgerEventType, Did, Did)>();

@@ -3,7 +3,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Tests.Ledger;
 
-/// <summary>The Jellyfish tree from its definition: recursive over a sorted dictionary, everything hashed anew each time. What the real one is compared with.</summary>
+/// <summary>A reference Jellyfish tree, written from the definition. It recurses over a sorted dictionary and caches no hash.</summary>
 internal sealed class NaiveStateTree
 {
     private readonly SortedDictionary<Hash256, Hash256> leaves;

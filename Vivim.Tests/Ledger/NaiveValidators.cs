@@ -9,7 +9,7 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Tests.Ledger;
 
-/// <summary>The rules of validator changes and evidence written down a second time: every height's validators in full, nothing forgotten.</summary>
+/// <summary>A second implementation of validator changes and evidence. It keeps the full validator set of every height.</summary>
 internal sealed class NaiveValidators(ChainParameters parameters)
 {
     private readonly Dictionary<ulong, Dictionary<Did, ulong>> sets = new() { [1] = First(), [2] = First() };

@@ -110,7 +110,10 @@ public sealed class MerkleTreeTests
         [.. Directory.EnumerateFiles(SharedMaterial.PathOf($"vectors/rfc6962/testdata/{folder}"), "*.json", SearchOption.AllDirectories)
             .Select(file => JsonSerializer.Deserialize<T>(File.ReadAllText(file), CamelCase)!)];
 
-    /// <summary>Our hashes cannot have another length. Words of the vectors ("WrongRoot") become their hash, so that the verifier sees them; an absent hash is refused here.</summary>
+    /// <summary>
+    /// Our hashes have a fixed length. This method hashes the vectors' words ("WrongRoot") so that the verifier sees them.
+    /// It refuses an absent hash.
+    /// </summary>
     private static Hash256? Adapt(byte[] hash) => hash.Length switch
     {
         0 => null,

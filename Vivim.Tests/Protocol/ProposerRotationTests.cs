@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Protocol;
 
-/// <summary>Proposers against the definition, and against what CometBFT's own tests expect (cometbft/cometbft, types/validator_set_test.go).</summary>
+/// <summary>Compares proposers with the definition and with CometBFT's tests (cometbft/cometbft, types/validator_set_test.go).</summary>
 public sealed class ProposerRotationTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Vivim.Tests.Protocol;
 /// <summary>
 /// Of files from elsewhere only regular ones are read, no further than the limit, and secrets only where nobody else can read them.
 /// </summary>
+[Slow]
 public sealed class RegularFileTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -14,15 +15,6 @@ public sealed class RegularFileTests : IDisposable
     private readonly TemporaryFolder folder = new();
 
     public void Dispose() => folder.Dispose();
-
-    /// <summary>Makes a pipe that nobody writes to.</summary>
-    internal static string Pipe(string path)
-    {
-        using var made = Process.Start("mkfifo", ["-m", "600", path]);
-        made.WaitForExit();
-        Assert.Equal(0, made.ExitCode);
-        return path;
-    }
 
     [Theory]
     [InlineData(0)]
@@ -68,7 +60,7 @@ public sealed class RegularFileTests : IDisposable
     [LinuxFact]
     public async Task A_pipe_is_refused_at_once_though_nobody_writes_to_it()
     {
-        var pipe = Pipe(folder.PathOf("pipe"));
+        var pipe = NamedPipe.Create(folder.PathOf("pipe"));
         var refused = await Assert.ThrowsAsync<IOException>(() =>
             Task.Run(() => RegularFile.Read(pipe, 100)).WaitAsync(TimeSpan.FromSeconds(60)));
         Assert.Equal($"{pipe} is a pipe, not a regular file", refused.Message);
@@ -93,7 +85,8 @@ public sealed class RegularFileTests : IDisposable
             PrivateFile.SetMode(path, OwnerOnly | others);
             var message = Assert.Throws<IOException>(() => SigningKey.ReadFrom(path)).Message;
             Assert.Equal(
-                $"{path} has mode 0{Convert.ToString((int)(OwnerOnly | others), 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}",
+                $"{path} has mode 0{Convert.ToString((int)(OwnerOnly | others), 8)}, "
+                + $"so that others can use it too: make it yours alone with: chmod 600 {path}",
                 message);
         }
 

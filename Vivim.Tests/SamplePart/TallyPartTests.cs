@@ -9,6 +9,7 @@ namespace Vivim.Tests.SamplePart;
 
 /// <summary>A wing is a folder, and one line in a list.</summary>
 [Collection(NodeCollection.Name)]
+[Slow]
 public sealed class TallyPartTests
 {
     private static readonly Wing Line = new(new TallyPart(), app => app.MapGrpcService<TallyService>());

@@ -4,6 +4,7 @@ using Vivim.Simulator.Runs;
 namespace Vivim.Tests.Simulator;
 
 /// <summary>Fixed seeds of the simulator; random ones are for its command line.</summary>
+[Slow]
 public sealed class SimulationTests
 {
     private const ulong Heights = 20;
@@ -40,7 +41,7 @@ public sealed class SimulationTests
         Assert.True(result.Heights >= 20);
     }
 
-    /// <summary>An hour ahead, with one clock that is set right later than the others, and a liar that proposes blocks with times to come.</summary>
+    /// <summary>Clocks run an hour ahead, and one is corrected later than the others. A liar proposes blocks with future times.</summary>
     [Theory]
     [InlineData("n4,h20,t8000,b0,ClocksAhead@500+3000:0:3600000")]
     [InlineData("n4,h20,t8000,b1,ClocksAhead@500+3000:0:3600000,InvalidBlock@100+8000:2:0")]

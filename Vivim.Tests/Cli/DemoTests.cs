@@ -1,0 +1,23 @@
+using Vivim.Cli;
+using Vivim.Cli.Demo;
+using Vivim.Tests.Gateway;
+
+namespace Vivim.Tests.Cli;
+
+/// <summary>The demonstration, with its own node.</summary>
+[Collection(NodeCollection.Name)]
+[Slow]
+public sealed class DemoTests
+{
+    [Fact]
+    public async Task Every_step_of_the_demonstration_passes()
+    {
+        var steps = new List<DemoStep>();
+        using var demo = new DemoRun(GatewayProcess.Find(), VivimCommand.Open, steps.Add);
+
+        Assert.True(await demo.RunAsync(CancellationToken.None), steps.LastOrDefault()?.Detail);
+
+        Assert.Equal(12, steps.Count);
+        Assert.All(steps, step => Assert.True(step.Passed));
+    }
+}

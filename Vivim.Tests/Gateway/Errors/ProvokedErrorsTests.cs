@@ -1,0 +1,227 @@
+using System.Reflection;
+using System.Text;
+using System.Text.Json;
+using Grpc.Core;
+using Microsoft.Data.Sqlite;
+using Vivim.Gateway.Errors;
+using Vivim.Protocol.Errors;
+using Vivim.Tests.Gateway.Rpc;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Gateway.Errors;
+
+/// <summary>Every reason that docs/spec/errors.md lists is provoked, here or by another test.</summary>
+[Collection(NodeCollection.Name)]
+[Slow]
+public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
+{
+    /// <summary>Which test provokes what this one does not.</summary>
+    private static readonly Dictionary<string, string> Elsewhere = new()
+    {
+        ["MALFORMED"] = nameof(BadInputTests.A_transaction_that_is_none),
+        ["TOO_LARGE"] = nameof(BadInputTests.A_body_above_4096_bytes),
+        ["WRONG_CHAIN"] = nameof(BadInputTests.A_transaction_for_another_chain),
+        ["UNKNOWN_ACTION"] = nameof(BadInputTests.An_action_this_version_does_not_know),
+        ["BAD_SIGNATURE"] = nameof(BadInputTests.A_signature_that_does_not_verify),
+        ["FEE_NOT_ZERO"] = nameof(BadInputTests.A_fee),
+        ["EXPIRY_TOO_FAR"] = nameof(BadInputTests.An_expiry_in_the_past_or_too_far_ahead),
+        ["EXPIRED"] = nameof(BadInputTests.An_expiry_in_the_past_or_too_far_ahead),
+        ["SENDER_UNKNOWN"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
+        ["SIGNER_NOT_AUTHORIZED"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
+        ["DROPPED_BY_OPERATOR"] = "PoolOperatorTests",
+        ["REGISTRATION_UNPAID"] = nameof(PricedChainTests),
+        ["NOT_A_PERSON"] = "CallerTests",
+        ["RATE_LIMITED"] = "CallerTests",
+        ["NOT_AN_AUTHORITY"] = "EndToEndTests",
+        ["NONCE_STALE"] = nameof(BadInputTests.A_nonce_that_is_used_with_other_bytes),
+        ["NONCE_CONFLICT"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
+        ["NONCE_TOO_FAR"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
+        ["QUOTA_EXCEEDED"] = nameof(BadInputTests.More_actions_than_the_quota),
+        ["REGISTRATIONS_EXCEEDED"] = nameof(BadInputTests.More_registrations_than_the_chain_takes),
+        ["REGISTRATIONS_LIMITED"] = nameof(BadInputTests.More_registrations_than_the_chain_takes),
+        ["NONCE_GAP"] = "PoolFloodTests",
+        ["POOL_FULL"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
+        ["BLOCK_PRUNED"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
+        ["CURSOR_TOO_OLD"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
+        ["NOT_READY"] = "RestartTests",
+        ["CONNECTIONS_LIMITED"] = "LimitsTests",
+        ["CALLS_LIMITED"] = "LimitsTests",
+        ["ANSWERS_LIMITED"] = "LimitsTests",
+        ["TOKEN_WRONG_CHAIN"] = "TokenGateTests",
+        ["TOKEN_BAD_SIGNATURE"] = "TokenGateTests",
+        ["TOKEN_WRONG_NODE"] = "TokenGateTests",
+        ["TOKEN_NOT_YET_VALID"] = "TokenGateTests",
+        ["MEMBER_IS_UP"] = "ClusterTests",
+        ["TASK_NOT_IN_DOUBT"] = "WorkersTests",
+    };
+
+    /// <summary>
+    /// Reasons of moments that no test can bring about on a whole node. <see cref="Faults"/> has those of the node's own faults.
+    /// </summary>
+    private static readonly HashSet<string> OfAMoment =
+    [
+        "OUTCOME_UNKNOWN", "POOL_SILENT", "NOT_YET_CERTIFIED", "WORKER_AWAY", "WORKER_BUSY", "CALL_CANCELLED", "DEADLINE_EXCEEDED",
+    ];
+
+    private static readonly Dictionary<string, Exception> Faults = new()
+    {
+        ["DATA_DAMAGED"] = new SqliteException("database disk image is malformed", 11),
+        ["DISK_FULL"] = new SqliteException("database or disk is full", 13),
+        ["DATABASE_UNAVAILABLE"] = new AggregateException(new Npgsql.NpgsqlException("connection refused")),
+        ["OUT_OF_MEMORY"] = new InsufficientMemoryException(),
+        ["NOT_ANSWERED"] = new TimeoutException(),
+        ["INTERNAL"] = new InvalidOperationException(),
+    };
+
+    [Fact]
+    public async Task Every_reason_of_the_table_is_provoked()
+    {
+        var provoked = Provocations();
+        foreach (var row in ErrorReason.All.Values)
+        {
+            if (provoked.TryGetValue(row.Name, out var provoke))
+            {
+                var seen = await provoke();
+                Assert.True(seen.Reason == row.Name && row.Code == seen.Code, $"{row.Name} was to be provoked, not {seen}");
+            }
+            else if (Faults.TryGetValue(row.Name, out var fault))
+            {
+                var failure = CallFailure.Of(fault);
+                Assert.True(failure.Reason == row, $"{fault.GetType().Name} is {failure}");
+            }
+            else if (!OfAMoment.Contains(row.Name))
+            {
+                Assert.True(Elsewhere.TryGetValue(row.Name, out var test) && IsTest(test), $"no test provokes {row.Name}");
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("GET", "v1/nothing", "", 404, "ROUTE_UNKNOWN", 5)]
+    [InlineData("POST", "healthz", "", 405, "METHOD_UNKNOWN", 12)]
+    [InlineData("POST", "v1/transactions", "{", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("POST", "v1/transactions", "{\"body\":7}", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("GET", "v1/blocks/many", "", 400, "REQUEST_MALFORMED", 3)]
+    public async Task An_error_that_is_made_before_any_service_has_a_reason_in_JSON(
+        string method, string path, string body, int status, string reason, int code)
+    {
+        var (answered, error) = await AskAsync(method, path, body);
+
+        Assert.Equal(status, answered);
+        Assert.Equal(code, error.GetProperty("code").GetInt32());
+        Assert.Contains(' ', error.GetProperty("message").GetString()!);
+        Assert.Equal(reason, error.GetProperty("details")[0].GetProperty("reason").GetString());
+        Assert.Equal("vivim", error.GetProperty("details")[0].GetProperty("domain").GetString());
+    }
+
+    [Theory]
+    [InlineData(131_072, "REQUEST_MALFORMED")]
+    [InlineData(131_073, "MESSAGE_TOO_LARGE")]
+    public async Task Only_its_own_length_makes_a_message_too_large(int bytes, string reason)
+    {
+        var seen = await SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", new byte[bytes]));
+
+        Assert.Equal(reason, seen.Reason);
+    }
+
+    [Fact]
+    public async Task A_stream_that_its_caller_breaks_off_writes_no_stack_trace()
+    {
+        var person = Person.Generate(fixture.ChainId);
+        for (var nonce = 0UL; nonce < 20; nonce++)
+        {
+            using var call = new V1.Chain.ChainClient(fixture.Node.Channel).SubmitMany();
+            await call.RequestStream.WriteAsync(new V1.SubmitRequest { Transaction = person.Sign(person.Registration(nonce)).ToMessage() });
+            if (nonce % 2 == 0) await call.ResponseStream.MoveNext(CancellationToken.None);
+        }
+
+        // Whatever the node had to say of these calls is said before it has answered the next ones.
+        for (var i = 0; i < 20; i++) await fixture.Node.Client.GetStatusAsync();
+        Assert.DoesNotContain(fixture.Node.Output, line => line.Contains("Exception", StringComparison.Ordinal));
+    }
+
+    private Dictionary<string, Func<Task<SeenRefusal>>> Provocations()
+    {
+        var channel = fixture.Node.Channel;
+        var chain = new V1.Chain.ChainClient(channel);
+        var workers = new V1.Workers.WorkersClient(channel);
+        var supervision = new V1.Supervision.SupervisionClient(channel);
+        var cluster = new V1.Cluster.ClusterClient(channel);
+        var own = Headers(fixture.TokenOf(fixture.Own));
+        return new()
+        {
+            ["REQUEST_MALFORMED"] = () => SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", [0xff, 0xff, 0xff])),
+            ["METHOD_UNKNOWN"] = () => SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/Nothing", [])),
+            ["MESSAGE_TOO_LARGE"] = () => SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", new byte[200_000])),
+            ["ROUTE_UNKNOWN"] = async () => Seen(await AskAsync("GET", "v1/nothing", "")),
+            ["INVALID_ARGUMENT"] = () =>
+                SeenRefusal.OfAsync(async () => await chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = "x" })),
+            ["HEIGHT_IN_FUTURE"] = () =>
+                SeenRefusal.OfAsync(async () => await chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue })),
+            ["CURSOR_IN_FUTURE"] = () =>
+                SeenRefusal.OfAsync(() =>
+                    chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = "1000000:0" }).ResponseStream.MoveNext(
+                        CancellationToken.None)),
+            ["TOKEN_MISSING"] = () => SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest())),
+            ["TOKEN_MALFORMED"] = () => SeenRefusal.OfAsync(async () => await workers.ListAsync(new V1.ListWorkersRequest(), Headers("x"))),
+            ["TOKEN_EXPIRED"] = () => SeenRefusal.OfAsync(async () =>
+                await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(fixture.Own, TimeSpan.FromHours(1))))),
+            ["NOT_AN_OPERATOR"] = async () =>
+            {
+                using var stranger = Vivim.Protocol.Keys.SigningKey.Generate();
+                return await SeenRefusal.OfAsync(async () =>
+                    await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(stranger))));
+            },
+            ["MEMBER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
+                await cluster.DownAsync(new V1.ClusterDownRequest { Address = "akka.tcp://vivim@nowhere:1" }, own)),
+            ["ACTOR_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
+                await supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Start = "/user/nobody" }, own)),
+            ["REGION_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await supervision.RegionStatsAsync(new V1.RegionStatsRequest { Type = "nothing" }, own)),
+            ["WORKER_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ShowAsync(new V1.ShowWorkerRequest { WorkerId = "nobody-1" }, own)),
+            ["WORKERS_NOT_SCALABLE"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ScaleAsync(new V1.ScaleWorkersRequest { Type = "gc", Count = 2 }, own)),
+            ["TASK_UNKNOWN"] = () =>
+                SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(
+                    new V1.ResolveTaskRequest { WorkerId = "gc-local", TaskId = "none", Decision = V1.TaskDecision.Done }, own)),
+            ["TASK_ID_TAKEN"] = () => SeenRefusal.OfAsync(async () =>
+            {
+                await workers.SubmitTaskAsync(
+                    new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space" }, own);
+                await workers.SubmitTaskAsync(
+                    new V1.SubmitTaskRequest { WorkerId = "gc-local", TaskId = "twice", Job = "free-space", Argument = "x" }, own);
+            }),
+        };
+    }
+
+    private static Metadata Headers(string token) => new() { { "authorization", $"Bearer {token}" } };
+
+    private async Task RawAsync(string path, byte[] message)
+    {
+        var bytes = Marshallers.Create(static (byte[] sent) => sent, static received => received);
+        var names = path.Trim('/').Split('/');
+        using var call = fixture.Node.Channel.CreateCallInvoker()
+            .AsyncUnaryCall(new Method<byte[], byte[]>(MethodType.Unary, names[0], names[1], bytes, bytes), null, default, message);
+        await call;
+    }
+
+    private async Task<(int Status, JsonElement Error)> AskAsync(string method, string path, string body)
+    {
+        using var http = new HttpClient { BaseAddress = fixture.Node.Http };
+        using var request = new HttpRequestMessage(new HttpMethod(method), path);
+        if (body.Length > 0) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+        using var answer = await http.SendAsync(request);
+        return ((int)answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
+    }
+
+    private static SeenRefusal Seen((int Status, JsonElement Error) answer) =>
+        new(
+            (StatusCode)answer.Error.GetProperty("code").GetInt32(),
+            answer.Error.GetProperty("details")[0].GetProperty("reason").GetString()!,
+            answer.Error.GetProperty("message").GetString()!);
+
+    private static bool IsTest(string name) => typeof(ProvokedErrorsTests).Assembly.GetTypes()
+        .Any(type => type.Name == name
+            || type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Any(method => method.Name == name));
+}

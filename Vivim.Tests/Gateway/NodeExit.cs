@@ -1,0 +1,4 @@
+namespace Vivim.Tests.Gateway;
+
+/// <summary>How a process ended.</summary>
+internal sealed record NodeExit(int Code, string Error);

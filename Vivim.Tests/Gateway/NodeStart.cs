@@ -1,0 +1,33 @@
+using System.Diagnostics;
+
+namespace Vivim.Tests.Gateway;
+
+/// <summary>How to start a node.</summary>
+internal sealed record NodeStart(NodeFiles Files)
+{
+    /// <summary>What stands in the section <c>vivim {}</c> of its <c>--config</c>; null for none.</summary>
+    public string? Settings { get; init; }
+
+    public string Data { get; init; } = Files.Data;
+
+    public IReadOnlyList<string> Arguments { get; init; } = ["--http-port", "0", "--grpc-port", "0"];
+
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>A program and its arguments that runs the node, such as a tracer.</summary>
+    public IReadOnlyList<string> Under { get; init; } = [];
+
+    public ProcessStartInfo Info()
+    {
+        string[] settings = Settings is null ? [] : ["--config", Files.Settings(Settings)];
+        string[] command = [.. Under, "dotnet", NodeProcess.Assembly, "--data", Data, .. settings, .. Arguments];
+        var info = new ProcessStartInfo(command[0], command[1..])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (var (name, value) in Environment) info.Environment[name] = value;
+        return info;
+    }
+}

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Installs what the tests need (as root on Debian; elsewhere it says what is missing) and runs them all.
-# Ends with a line "N passed, N failed, N skipped"; exits 0 only if none failed.
+# ./test.sh        runs every check. As root on Debian it installs missing programs. Elsewhere it names them.
+# ./test.sh fast   runs the tests without [Slow]. They need no process and no server.
+# ./test.sh NAME   runs a folder of Vivim.Tests (Chain, Chain/Pool), or else the tests whose name contains NAME (RetryPolicy).
+# The last line is "N passed, N failed, N skipped". The exit code is 0 only if nothing failed.
 set -u
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -60,24 +62,54 @@ outcome_of() {
   return "$(cat "$outcomes/$1.status")"
 }
 
+# filter_for NAME: prints the test filter for the script's argument.
+filter_for() {
+  local name=${1#Vivim.Tests/}
+  name=${name%/}
+  if [ "$name" = fast ]; then
+    echo 'Speed!=Slow'
+  elif [ -d "Vivim.Tests/$name" ]; then
+    echo "FullyQualifiedName~Vivim.Tests.${name//\//.}."
+  else
+    echo "FullyQualifiedName~$name"
+  fi
+}
+
+# run_tests [OPTION...]: passes the options to dotnet test.
 run_tests() {
   local log
   log=$(mktemp)
-  dotnet test Vivim.Tests -c Release --no-build --nologo --logger trx --results-directory artifacts/tests 2>&1 | tee "$log"
+  dotnet test Vivim.Tests -c Release --no-build --nologo --logger trx --results-directory artifacts/tests "$@" 2>&1 | tee "$log"
   local status=${PIPESTATUS[0]}
   # "Passed!  - Failed: 0, Passed: 60, Skipped: 2, Total: 62, ..."
   read -r f p s < <(sed -nE 's/.*Failed: *([0-9]+), Passed: *([0-9]+), Skipped: *([0-9]+).*/\1 \2 \3/p' "$log" | tail -1)
-  rm -f "$log"
-  if [ -z "${p:-}" ] || { [ "$status" -ne 0 ] && [ "${f:-0}" -eq 0 ]; }; then
+  if grep -q '^No test matches' "$log"; then
+    echo "FAILED: no folder of Vivim.Tests and no test has that name"
+    failed=$((failed + 1))
+  elif [ -z "${p:-}" ] || { [ "$status" -ne 0 ] && [ "${f:-0}" -eq 0 ]; }; then
     echo "FAILED: the test run broke off"
     failed=$((failed + 1))
   fi
+  rm -f "$log"
   passed=$((passed + ${p:-0})) failed=$((failed + ${f:-0})) skipped=$((skipped + ${s:-0}))
 }
 
 if ! dotnet --version > /dev/null 2>&1; then
   echo "The .NET 10 SDK is missing."
   failed=1
+  finish
+fi
+if [ $# -gt 1 ]; then
+  echo "usage: ./test.sh [fast | FOLDER | NAME]"
+  failed=1
+  finish
+elif [ $# -eq 1 ]; then
+  if dotnet build Vivim.Tests -c Release --nologo -v quiet; then
+    run_tests --filter "$(filter_for "$1")"
+  else
+    echo "FAILED: build without warnings"
+    failed=1
+  fi
   finish
 fi
 install_programs

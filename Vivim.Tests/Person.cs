@@ -73,8 +73,11 @@ internal sealed class Person
     /// <summary>Approves, as an authority, what another has proposed in a transaction.</summary>
     public TransactionEnvelope Approve(Person proposer, TransactionEnvelope proposal, ulong nonce, ulong expiry = 100) =>
         Sign(
-            new TransactionBody { ApproveValidatorChange =
-                new() { Proposer = proposer.KeyDid.ToString(), ProposalId = ByteString.CopyFrom(proposal.IdOn(TestChain.ChainId).Bytes) } },
+            new TransactionBody
+            {
+                ApproveValidatorChange =
+                new() { Proposer = proposer.KeyDid.ToString(), ProposalId = ByteString.CopyFrom(proposal.IdOn(TestChain.ChainId).Bytes) }
+            },
             KeyDid,
             nonce,
             expiry: expiry);

@@ -157,8 +157,11 @@ public sealed class DecoderTests
     {
         // A path of 256 placeholders takes 32 bytes, and 8 KiB once decoded: the worst there is.
         var leaf = new ProvenLeaf("k"u8.ToArray(), "v"u8.ToArray(), [.. Enumerable.Repeat(Jellyfish.Placeholder, 256)]);
-        var file = Examples.ProofFile with { Entries =
-            [.. Enumerable.Repeat(new ProofEntry.State(new StateProof.Absence("a"u8.ToArray(), leaf, leaf)), ProofFile.MaxEntries)] };
+        var file = Examples.ProofFile with
+        {
+            Entries =
+            [.. Enumerable.Repeat(new ProofEntry.State(new StateProof.Absence("a"u8.ToArray(), leaf, leaf)), ProofFile.MaxEntries)]
+        };
         var bytes = file.ToBytes();
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal(ProofFile.MaxEntries, ProofFile.FromBytes(bytes).Entries.Count);

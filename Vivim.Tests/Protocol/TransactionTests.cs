@@ -142,8 +142,14 @@ public sealed class TransactionTests
     }
 
     private static byte[] HeadOf(ulong nonce) =>
-        new TransactionBody { ChainId =
-            TestChain.ChainId, Sender = Examples.Alice.Did.ToString(), Nonce = nonce, ExpiryHeight = 300 }.ToByteArray();
+        new TransactionBody
+        {
+            ChainId =
+            TestChain.ChainId,
+            Sender = Examples.Alice.Did.ToString(),
+            Nonce = nonce,
+            ExpiryHeight = 300
+        }.ToByteArray();
 
     private static TransactionBody Body(System.Action<TransactionBody> change)
     {

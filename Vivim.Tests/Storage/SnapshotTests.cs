@@ -169,8 +169,11 @@ public sealed class SnapshotTests
         Refused(
             manifest with
             {
-                Certified = manifest.Certified with { Certificate =
-                    manifest.Certified.Certificate with { Signatures = [.. manifest.Certified.Certificate.Signatures.Take(1)] } },
+                Certified = manifest.Certified with
+                {
+                    Certificate =
+                    manifest.Certified.Certificate with { Signatures = [.. manifest.Certified.Certificate.Signatures.Take(1)] }
+                },
             },
             source.Genesis);
         manifest.Verify(source.Genesis);

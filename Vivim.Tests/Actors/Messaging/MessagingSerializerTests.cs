@@ -46,8 +46,17 @@ public sealed class MessagingSerializerTests : SerializerTests
     public void Bytes_of_any_kind_are_a_possible_message_or_refused(
         byte[] tail, byte priority, long ttl, long timestamp, NonNull<string> name)
     {
-        var bytes = new Vivim.Actors.V1.WorkerMessage { Id = name.Get, From = "a", To =
-            "b", Type = "c", Priority = (Vivim.Actors.V1.MessagePriority)priority, TtlMs = ttl, TimestampMs = timestamp }.ToByteArray();
+        var bytes = new Vivim.Actors.V1.WorkerMessage
+        {
+            Id = name.Get,
+            From = "a",
+            To =
+            "b",
+            Type = "c",
+            Priority = (Vivim.Actors.V1.MessagePriority)priority,
+            TtlMs = ttl,
+            TimestampMs = timestamp
+        }.ToByteArray();
         var read = Record.Exception(() => Assert.Null(
             Assert.IsType<WorkerMessage>(System.Serialization.Deserialize([.. bytes, .. tail], 7420, "worker-message/1")).Problem()));
         Assert.True(read is null or SerializationException or InvalidProtocolBufferException, $"{read}");

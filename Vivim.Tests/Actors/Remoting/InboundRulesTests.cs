@@ -175,11 +175,11 @@ public sealed class InboundRulesTests
 
     private static ByteString To(
         string recipient, int serializer = Ours, string manifest = "sync/1", string? sender = null) => Frame(new RemotingEnvelope
-    {
-        Recipient = new RemotingActor { Path = recipient },
-        Message = new RemotingForm { SerializerId = serializer, Manifest = manifest },
-        Sender = sender is null ? null : new RemotingActor { Path = sender },
-    });
+        {
+            Recipient = new RemotingActor { Path = recipient },
+            Message = new RemotingForm { SerializerId = serializer, Manifest = manifest },
+            Sender = sender is null ? null : new RemotingActor { Path = sender },
+        });
 
     private static ByteString Select(
         string from, string[] names, RemotingStepKind last = RemotingStepKind.Child, int serializer = Ours, string manifest = "sync/1")

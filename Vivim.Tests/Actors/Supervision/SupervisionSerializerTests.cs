@@ -13,7 +13,8 @@ public sealed class SupervisionSerializerTests : SerializerTests
         var events = Enum.GetValues<SupervisionKind>().Select((kind, i) =>
             new SupervisionEvent(
                 (ulong)i + 7, kind, 1_000 + i, $"/system/sharding/pool/{i}/e", "pool", "e", i % 2 == 0 ? cause : FailureCause.None,
-                "words") { IsRoutine = i % 3 == 0 });
+                "words")
+            { IsRoutine = i % 3 == 0 });
         var forms = new Dictionary<string, object>
         {
             ["read-supervision/1"] = new ReadSupervision(-5, ulong.MaxValue, filter),

@@ -357,7 +357,8 @@ public sealed class WorkerActorTests : ActorTests
             new WorkerBus(Sys, TimeProvider.System),
             () => region,
             TimeProvider.System,
-            static () => 0) { MaxOpenTasks = maxOpen, HealthInterval = TimeSpan.FromMilliseconds(200) };
+            static () => 0)
+        { MaxOpenTasks = maxOpen, HealthInterval = TimeSpan.FromMilliseconds(200) };
         region = Sys.ActorOf(Props.Create(() => new WorkerRegion(id => Props.Create(() => new WorkerActor(id, settings)))));
     }
 
@@ -365,8 +366,14 @@ public sealed class WorkerActorTests : ActorTests
     {
         var (asked, stored) = (0, 0);
         JournalFaults.Of("tasks").Next = () => Interlocked.Increment(ref asked) - 1 is var write && (write == first || write == second)
-            ? accident switch { Accident.Lost => JournalFault.Fail, Accident.Refused =>
-                JournalFault.Reject, Accident.StoredAndFailed => JournalFault.StoreAndFail, _ => JournalFault.None }
+            ? accident switch
+            {
+                Accident.Lost => JournalFault.Fail,
+                Accident.Refused =>
+                JournalFault.Reject,
+                Accident.StoredAndFailed => JournalFault.StoreAndFail,
+                _ => JournalFault.None
+            }
             : JournalFault.None;
         JournalFaults.Of("tasks").Stored = _ =>
         {

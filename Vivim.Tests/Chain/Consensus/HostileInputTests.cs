@@ -161,8 +161,14 @@ public sealed class HostileInputTests
         // The liar signs anything; what is said in the name of others has no good signature.
         var key = Keys[liar];
         var height = Near(random, core.Height);
-        var round = (uint)(random.Next(4) switch { 0 =>
-            core.Round, 1 => core.Round + 1, 2 => core.Round + random.Next(5_000), _ => random.NextInt64(uint.MaxValue) });
+        var round = (uint)(random.Next(4) switch
+        {
+            0 =>
+            core.Round,
+            1 => core.Round + 1,
+            2 => core.Round + random.Next(5_000),
+            _ => random.NextInt64(uint.MaxValue)
+        });
         var block = random.Next(3) == 0 ? NewBlock(round, key.PublicKey) : null;
         var id = block?.Id ?? AnyHash(random);
         var vote = Vote.Sign((VoteType)random.Next(1, 3), height, round, random.Next(4) == 0 ? null : id, TestChain.ChainId, key);

@@ -34,11 +34,19 @@ public sealed class SignerTests : IDisposable
             var round = Gen.OneOf(Gen.Choose(0, 5).Select(n => (uint)n), Gen.Constant(uint.MaxValue));
             var roundValue =
                 Gen.OneOf(Gen.Constant(RoundValue.None), from r in Gen.Choose(0, 5) from v in hash select new RoundValue(r, v));
-            var proposal = from h in number from v in hash from r in Gen.Choose(0, 5) from vr in Gen.Choose(-1, r - 1) select new Proposal(
+            var proposal = from h in number
+                           from v in hash
+                           from r in Gen.Choose(0, 5)
+                           from vr in Gen.Choose(-1, r - 1)
+                           select new Proposal(
                 h, (uint)r, vr, v, TestValidator.Key(r), default);
-            var vote = from h in number from v in Gen.OneOf(
+            var vote = from h in number
+                       from v in Gen.OneOf(
                 hash.Select(x => (Hash256?)x),
-                Gen.Constant<Hash256?>(null)) from r in round from t in Gen.Elements(Enum.GetValues<VoteType>()) select new Vote(
+                Gen.Constant<Hash256?>(null))
+                       from r in round
+                       from t in Gen.Elements(Enum.GetValues<VoteType>())
+                       select new Vote(
                 t, h, r, v, TestValidator.Key(1), default);
             return (from version in number
                     from height in number

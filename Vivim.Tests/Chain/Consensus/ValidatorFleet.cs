@@ -84,8 +84,15 @@ internal sealed class ValidatorFleet
         JournalFaults.Of("consensus").Next = () =>
         {
             // On the journal's own thread, one write at a time.
-            var fault = fates.Next(100) switch { < 6 => JournalFault.Fail, < 12 =>
-                JournalFault.StoreAndFail, < 16 => JournalFault.Reject, < 22 => JournalFault.Hold, _ => JournalFault.None };
+            var fault = fates.Next(100) switch
+            {
+                < 6 => JournalFault.Fail,
+                < 12 =>
+                JournalFault.StoreAndFail,
+                < 16 => JournalFault.Reject,
+                < 22 => JournalFault.Hold,
+                _ => JournalFault.None
+            };
             if (fault != JournalFault.None) Interlocked.Increment(ref journalFaults);
             return fault;
         };

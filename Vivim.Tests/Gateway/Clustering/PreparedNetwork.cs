@@ -50,12 +50,12 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
     /// <summary>How to start a node of the cluster.</summary>
     internal NodeStart Node(
         NodeFiles own, string name, int port, string? database = null, string? network = null, string more = "") => new(own)
-    {
-        Settings = $$"""
+        {
+            Settings = $$"""
             network = "{{network ?? Network}}"
             cluster { name = {{name}}, port = {{port}}, seed-nodes = "127.0.0.1:{{port}}", home-of = "1, 2" }
             {{database ?? Database()}}
             {{more}}
             """,
-    };
+        };
 }

@@ -5,36 +5,37 @@ using Akka.Cluster;
 
 namespace Vivim.Actors;
 
-/// <summary>A node's answer to a reader of one of its numbered logs.</summary>
+/// <summary>One page of a node's numbered log.</summary>
 public interface INodePage
 {
-    /// <summary>The node's name; its address where it has none.</summary>
+    /// <summary>The node's name, or its address if it has no name.</summary>
     string Node { get; }
 
-    /// <summary>Differs between two lives of a node at one address.</summary>
+    /// <summary>Distinguishes two runs of a node at the same address.</summary>
     int Incarnation { get; }
 
-    /// <summary>Where to read on.</summary>
+    /// <summary>The sequence number after which the next read continues.</summary>
     ulong Next { get; }
 
     /// <summary>Whether there is nothing new.</summary>
     bool IsEmpty { get; }
 
-    /// <summary>Whether there may be more at once.</summary>
+    /// <summary>Whether the page is full, so that more entries may be available immediately.</summary>
     bool IsFull { get; }
 }
 
-/// <summary>How the nodes are asked for one of their logs.</summary>
-/// <param name="Actor">The name under /user of who keeps it on each node.</param>
-/// <param name="Tail">Asks for so many of the newest entries.</param>
-/// <param name="After">Asks for what is above a number of a life of the node.</param>
+/// <summary>Describes how to query one kind of log on each node.</summary>
+/// <param name="Actor">The name under /user of the actor that keeps the log.</param>
+/// <param name="Tail">Builds a request for a given number of the newest entries.</param>
+/// <param name="After">Builds a request for the entries after a sequence number of a node incarnation.</param>
 public sealed record NodeQuestions(string Actor, Func<int, object> Tail, Func<int, ulong, object> After);
 
 /// <summary>
-/// Reads a log that every node of the cluster keeps: asks each for what is new, twice a second, and at the pace at which the reader takes it. Nothing
-/// is kept for a slow reader but a few pages: what the nodes drop meanwhile it is told as lost. The pages of one node come in their order.
+/// Reads a log that every node of the cluster keeps. The feed polls each node twice a second, but no faster than the reader consumes pages.
+/// It buffers only a few pages for a slow reader, and reports entries that the nodes drop meanwhile as lost.
+/// Each node's pages arrive in order.
 /// </summary>
-/// <typeparam name="TPage">What a node answers.</typeparam>
+/// <typeparam name="TPage">The type of a node's reply.</typeparam>
 public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     where TPage : class, INodePage
 {
@@ -53,10 +54,10 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
     }
 
     /// <summary>
-    /// First the newest entries of all nodes, a page of each, then a page at a time of what follows, until cancelled. A node that does not answer is
-    /// read from its first answer on; one that joins meanwhile from its start on.
+    /// Returns one page of the newest entries from each node, then streams new pages one at a time until cancelled.
+    /// An unresponsive node is read from the time it first answers. A node that joins later is read from its first entry.
     /// </summary>
-    /// <param name="last">Entries of each node to begin with.</param>
+    /// <param name="last">The number of past entries to return per node.</param>
     public async IAsyncEnumerable<IReadOnlyList<TPage>> Watch(int last, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var members = Members();
@@ -87,7 +88,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
         .Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Leaving or MemberStatus.Exiting)
         .Select(member => member.UniqueAddress)];
 
-    /// <summary>Follows whoever joins, until cancelled; returns when nobody is followed any more.</summary>
+    /// <summary>Watches each member that joins, until cancelled. Returns once all readers have stopped.</summary>
     private async Task WatchJoining(Dictionary<UniqueAddress, Task> readers, ChannelWriter<TPage> pages, CancellationToken cancellation)
     {
         try
@@ -115,8 +116,8 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
         }
     }
 
-    /// <summary>Passes on what is new on a member, until it is gone or the reader has left.</summary>
-    /// <param name="known">How far it has been read; null where it has not answered yet.</param>
+    /// <summary>Forwards a member's new entries until the member leaves or the reader cancels.</summary>
+    /// <param name="known">The position read so far, or null if the member has not answered yet.</param>
     private async Task Watch(
         UniqueAddress member, (int Incarnation, ulong Next)? known, ChannelWriter<TPage> pages, CancellationToken cancellation)
     {
@@ -136,7 +137,7 @@ public sealed class NodeFeed<TPage>(ActorSystem system, NodeQuestions questions)
         }
     }
 
-    /// <returns>Null when it does not answer in time.</returns>
+    /// <returns>Null if the member does not answer in time.</returns>
     private async Task<TPage?> Ask(UniqueAddress member, object question, CancellationToken cancellation)
     {
         try

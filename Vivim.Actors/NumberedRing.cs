@@ -1,15 +1,15 @@
 namespace Vivim.Actors;
 
-/// <summary>What a reader of a <see cref="NumberedRing{T}"/> gets at once.</summary>
-/// <param name="Next">The last entry looked at: where to read on.</param>
-/// <param name="Lost">Entries, wanted or not, that were dropped before the reader came for them.</param>
+/// <summary>One page of entries from a <see cref="NumberedRing{T}"/>.</summary>
+/// <param name="Next">The last sequence number examined. The next read continues after it.</param>
+/// <param name="Lost">The number of entries, matching or not, that were dropped before they could be read.</param>
 public sealed record RingPage<T>(IReadOnlyList<T> Entries, ulong Next, ulong Lost);
 
 /// <summary>
-/// The newest entries of something, numbered from 1 on without a gap. When it is full each new entry drops the oldest; a reader that comes too late
-/// is told how many it has missed. Not safe for concurrent use.
+/// A ring buffer whose entries are numbered from 1 without gaps. When the ring is full, each new entry replaces the oldest.
+/// A reader that falls behind learns how many entries it missed. Not thread-safe.
 /// </summary>
-/// <param name="capacity">Entries kept; at least 1.</param>
+/// <param name="capacity">The number of entries to keep, at least 1.</param>
 public sealed class NumberedRing<T>(int capacity)
 {
     private readonly T[] ring = new T[capacity >= 1
@@ -22,7 +22,7 @@ public sealed class NumberedRing<T>(int capacity)
     /// <summary>The number of the oldest entry that is kept; one above <see cref="Last"/> when there is none.</summary>
     public ulong Oldest => Last - Math.Min(Last, (ulong)ring.Length) + 1;
 
-    /// <param name="make">Makes the entry of its number.</param>
+    /// <param name="make">Creates the entry from its sequence number.</param>
     public T Append(Func<ulong, T> make)
     {
         var entry = make(Last + 1);
@@ -30,9 +30,9 @@ public sealed class NumberedRing<T>(int capacity)
         return entry;
     }
 
-    /// <summary>The wanted entries above a number, oldest first.</summary>
-    /// <param name="after">The last one the reader knows; a number that is still to come counts as <see cref="Last"/>.</param>
-    /// <param name="max">Entries at once.</param>
+    /// <summary>Returns the matching entries after a sequence number, oldest first.</summary>
+    /// <param name="after">The last sequence number that the reader has seen, capped at <see cref="Last"/>.</param>
+    /// <param name="max">The maximum number of entries to return.</param>
     public RingPage<T> Read(ulong after, int max, Func<T, bool> wants)
     {
         var known = Math.Min(after, Last);
@@ -48,8 +48,8 @@ public sealed class NumberedRing<T>(int capacity)
         return new RingPage<T>(entries, next, lost);
     }
 
-    /// <summary>The newest wanted entries, oldest first; the reader goes on at <see cref="Last"/>.</summary>
-    /// <param name="count">Entries at most.</param>
+    /// <summary>Returns the newest matching entries, oldest first. The next read continues after <see cref="Last"/>.</summary>
+    /// <param name="count">The maximum number of entries to return.</param>
     public RingPage<T> Tail(int count, Func<T, bool> wants)
     {
         var entries = new List<T>();

@@ -1,17 +1,16 @@
 namespace Vivim.Actors;
 
-/// <summary>Answers of many who are asked at once, without waiting for the slowest or the dead.</summary>
+/// <summary>Collects the answers to parallel requests without waiting for slow or dead responders.</summary>
 public static class PromptAnswers
 {
-    /// <summary>What the others have at least, once half have answered.</summary>
+    /// <summary>The minimum wait for the remaining answers once half have arrived.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The answers, in the order of the questions. When half have come, the others have as long again as those took, and half a second at
-    /// least.
+    /// Returns the answers in request order. Once half have arrived, it waits as long again for the rest, but at least half a second.
     /// </summary>
-    /// <param name="asked">Each ends by a limit of its own, and none fails.</param>
-    /// <returns>Null where there was no answer in time.</returns>
+    /// <param name="asked">The requests. Each must have its own timeout and must not throw.</param>
+    /// <returns>The answers, with null for each one that did not arrive in time.</returns>
     public static async Task<IReadOnlyList<T?>> Gather<T>(IReadOnlyList<Task<T?>> asked, TimeProvider clock, CancellationToken cancellation)
         where T : class
     {

@@ -15,10 +15,13 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain;
 
-/// <summary>The forms of every chain message that leaves a node or enters a journal. A manifest is for ever: a changed message gets a new one.</summary>
+/// <summary>
+/// Serializes every chain message that leaves a node or enters a journal. A manifest is permanent, so a changed message gets a new
+/// manifest.
+/// </summary>
 public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Chain, Forms)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>The serialized forms of all chain messages.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
         Form<SubmitTransactions, V1.Envelopes>(

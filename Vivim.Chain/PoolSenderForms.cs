@@ -7,7 +7,10 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain;
 
-/// <summary>The forms of what is said of the pool's senders, and of what is dropped; a part of <see cref="ChainSerializer.Forms"/>.</summary>
+/// <summary>
+/// The serialized forms of messages about the pool's senders and dropped transactions. They are part of
+/// <see cref="ChainSerializer.Forms"/>.
+/// </summary>
 internal static class PoolSenderForms
 {
     public static readonly IReadOnlyList<MessageForm> All =

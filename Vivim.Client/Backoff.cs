@@ -3,11 +3,12 @@ using System.Security.Cryptography;
 namespace Vivim.Client;
 
 /// <summary>
-/// Waits between attempts: 100 ms, doubling up to 5 s, each shortened by up to half at random; gives up after a time of failures alone.
+/// Waits between attempts. The delay starts at 100 ms and doubles up to 5 s, and jitter shortens each delay by up to half. Gives up when
+/// attempts have failed without progress for the whole time limit.
 /// </summary>
 public sealed class Backoff
 {
-    /// <summary>How long the library goes on asking a node that does not answer.</summary>
+    /// <summary>How long the library retries a node that does not answer.</summary>
     public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(100);
@@ -24,16 +25,16 @@ public sealed class Backoff
         this.limit = limit ?? DefaultLimit;
     }
 
-    /// <summary>Something was achieved: the waits and the limit start over.</summary>
+    /// <summary>Resets the delay and the time limit after an attempt has made progress.</summary>
     public void Progress()
     {
         next = First;
         failingSince = null;
     }
 
-    /// <summary>An attempt failed: waits before the next.</summary>
-    /// <param name="least">How long the node has asked to wait; null where it has said nothing.</param>
-    /// <returns>False, at once, when attempts have failed for as long as the limit.</returns>
+    /// <summary>Waits before the next attempt, after one has failed.</summary>
+    /// <param name="least">The delay that the node asked for, or null if it asked for none.</param>
+    /// <returns>False, without waiting, if attempts have been failing for the whole time limit.</returns>
     public async Task<bool> TryWaitAsync(CancellationToken cancellationToken, TimeSpan? least = null)
     {
         failingSince ??= time.GetTimestamp();

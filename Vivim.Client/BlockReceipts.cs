@@ -8,6 +8,6 @@ namespace Vivim.Client;
 public static class BlockReceipts
 {
     /// <summary>The receipts of the block's transactions, in their order.</summary>
-    /// <exception cref="Protocol.Encoding.MalformedException">The node has sent something else.</exception>
+    /// <exception cref="Protocol.Encoding.MalformedException">The node sent bytes that are not valid receipts.</exception>
     public static IReadOnlyList<Receipt> DecodeReceipts(this V1.GetBlockResponse block) => StoredReceipts.Decode(block.Receipts.Span);
 }

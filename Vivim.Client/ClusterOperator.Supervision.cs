@@ -4,29 +4,29 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
 
-/// <summary>What happens to the actors of the cluster, and where they are.</summary>
+/// <summary>The calls that report what happens to the cluster's actors and where they run.</summary>
 public sealed partial class ClusterOperator
 {
     /// <summary>
-    /// The supervision events of all nodes of the cluster, until cancelled. When the node or the connection to it breaks the stream ends
-    /// with an exception: who watches decides whether, and from when on, to watch again.
+    /// Streams the supervision events of all nodes in the cluster until cancelled. The stream throws if the node or the connection fails.
+    /// The caller decides whether to watch again, and from which point.
     /// </summary>
-    /// <exception cref="VivimException">Also INVALID_ARGUMENT, NODE_UNREACHABLE.</exception>
+    /// <exception cref="VivimException">An access error, INVALID_ARGUMENT or NODE_UNREACHABLE.</exception>
     public IAsyncEnumerable<V1.WatchSupervisionResponse> WatchSupervisionAsync(
         V1.WatchSupervisionRequest request, CancellationToken cancellationToken = default) =>
         StreamAsync(o => supervision.Watch(request, o), cancellationToken);
 
-    /// <summary>The paths of the node's actors as they are now.</summary>
-    /// <param name="depth">Levels below the start; 0: all.</param>
-    /// <param name="start">The path to start at; empty: the root.</param>
-    /// <exception cref="VivimException">Also ACTOR_UNKNOWN.</exception>
+    /// <summary>Lists the paths of the node's current actors.</summary>
+    /// <param name="depth">How many levels to list below the start, or 0 for all.</param>
+    /// <param name="start">The path to start at, or empty for the root.</param>
+    /// <exception cref="VivimException">An access error, or ACTOR_UNKNOWN.</exception>
     public Task<V1.ActorHierarchyResponse> GetActorHierarchyAsync(
         uint depth = 0, string start = "", CancellationToken cancellationToken = default) =>
         calls.CallAsync(
             o => supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Depth = depth, Start = start }, o), cancellationToken);
 
-    /// <summary>Where the shards of a type are.</summary>
-    /// <exception cref="VivimException">Also REGION_UNKNOWN.</exception>
+    /// <summary>Reports which nodes host the shards of a type.</summary>
+    /// <exception cref="VivimException">An access error, or REGION_UNKNOWN.</exception>
     public Task<V1.RegionStatsResponse> GetRegionStatsAsync(string type, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => supervision.RegionStatsAsync(new V1.RegionStatsRequest { Type = type }, o), cancellationToken);
 

@@ -3,9 +3,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Client;
 
 /// <summary>
-/// An operator's key, administering a cluster through one of its nodes. Each call carries a token that the key has signed for the node's
-/// chain; one token serves for a minute. Every method throws <see cref="VivimException"/> with TOKEN_… or NOT_AN_OPERATOR when the
-/// node does not let this key administer. Safe for concurrent use. Does not own the key.
+/// Administers a cluster through one of its nodes, using an operator's key. Each call carries a token that the key has signed for the
+/// node's chain. A token is reused for a minute. Every method throws <see cref="VivimException"/> with TOKEN_… or NOT_AN_OPERATOR if the
+/// node denies access. Safe for concurrent use. Does not own the key.
 /// </summary>
 public sealed partial class ClusterOperator
 {
@@ -27,32 +27,32 @@ public sealed partial class ClusterOperator
     public Task<V1.ClusterShowResponse> ShowAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.ShowAsync(new V1.ClusterShowRequest(), o), cancellationToken);
 
-    /// <summary>How the node sees itself.</summary>
+    /// <summary>Gets the node's view of its own status in the cluster.</summary>
     public Task<V1.ClusterStatusResponse> GetStatusAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.StatusAsync(new V1.ClusterStatusRequest(), o), cancellationToken);
 
-    /// <summary>Who leads.</summary>
+    /// <summary>Gets the cluster's leader.</summary>
     public Task<V1.ClusterLeaderResponse> GetLeaderAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.LeaderAsync(new V1.ClusterLeaderRequest(), o), cancellationToken);
 
-    /// <summary>Asks a member to leave in order, and does not wait for it.</summary>
-    /// <param name="address">As <see cref="ShowAsync"/> has it.</param>
-    /// <exception cref="VivimException">Also MEMBER_UNKNOWN.</exception>
+    /// <summary>Asks a member to leave gracefully. Does not wait until it has left.</summary>
+    /// <param name="address">The member's address, as <see cref="ShowAsync"/> returns it.</param>
+    /// <exception cref="VivimException">An access error, or MEMBER_UNKNOWN.</exception>
     public Task<V1.ClusterLeaveResponse> LeaveAsync(string address, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.LeaveAsync(new V1.ClusterLeaveRequest { Address = address }, o), cancellationToken);
 
     /// <summary>Declares a member dead.</summary>
-    /// <param name="address">As <see cref="ShowAsync"/> has it.</param>
-    /// <param name="force">Even one that is up and can be reached.</param>
-    /// <exception cref="VivimException">Also MEMBER_UNKNOWN, MEMBER_IS_UP.</exception>
+    /// <param name="address">The member's address, as <see cref="ShowAsync"/> returns it.</param>
+    /// <param name="force">Whether to declare the member dead even if it is up and reachable.</param>
+    /// <exception cref="VivimException">An access error, MEMBER_UNKNOWN or MEMBER_IS_UP.</exception>
     public Task<V1.ClusterDownResponse> DownAsync(string address, bool force = false, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.DownAsync(new V1.ClusterDownRequest { Address = address, Force = force }, o), cancellationToken);
 
-    /// <summary>Declares dead whoever the node cannot reach.</summary>
+    /// <summary>Declares dead every member that the node cannot reach.</summary>
     public Task<V1.ClusterDownUnreachableResponse> DownUnreachableAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.DownUnreachableAsync(new V1.ClusterDownUnreachableRequest(), o), cancellationToken);
 
-    /// <summary>The nodes with what runs on them.</summary>
+    /// <summary>Lists the nodes and what runs on each.</summary>
     public Task<V1.ListNodesResponse> ListNodesAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.ListNodesAsync(new V1.ListNodesRequest(), o), cancellationToken);
 }

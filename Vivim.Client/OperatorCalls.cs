@@ -5,7 +5,7 @@ using Vivim.Protocol.Tokens;
 namespace Vivim.Client;
 
 /// <summary>
-/// An operator's calls: each carries a token that the key has signed for this node; one token serves for a minute. Safe for
+/// Makes an operator's calls. Each call carries a token that the key has signed for this node. A token is reused for a minute. Safe for
 /// concurrent use.
 /// </summary>
 internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProvider time)
@@ -13,7 +13,7 @@ internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProv
     /// <summary>How long a token is valid.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(2);
 
-    /// <summary>What must be left of a token's time for another call: calls and clocks take a part of it.</summary>
+    /// <summary>The lifetime that a token must have left to be reused. It allows for call duration and clock skew.</summary>
     private static readonly TimeSpan Reserve = TimeSpan.FromMinutes(1);
 
     private volatile CallerToken? token;
@@ -44,7 +44,10 @@ internal sealed class OperatorCalls(VivimClient client, SigningKey key, TimeProv
         return current.ToText();
     }
 
-    /// <summary>A full node serves only calls with a token. Its refusal names the chain, for which the token must be signed.</summary>
+    /// <summary>
+    /// Gets the chain id that a token must be signed for.
+    /// A node at capacity serves only calls with a token, but its refusal names the chain.
+    /// </summary>
     private async Task<string> ChainIdAsync(CancellationToken cancellationToken)
     {
         try

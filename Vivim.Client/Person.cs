@@ -8,23 +8,25 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Client;
 
 /// <summary>
-/// A key and the DID it registers, acting through one client: builds, signs, submits and waits for the receipt. One action at a time;
-/// for many at once build them with <see cref="Sign"/>. Does not own the key.
+/// Acts for a key and its DID through one client. Each action builds, signs and submits a transaction, then waits for the receipt. Run one
+/// action at a time. To send many at once, build them with <see cref="Sign"/>. Does not own the key.
 /// </summary>
 public sealed class Person
 {
-    /// <summary>Heights from now until a transaction expires unless the caller says otherwise.</summary>
+    /// <summary>The default number of heights until a transaction expires.</summary>
     public const ulong DefaultExpiry = 1_000;
 
     /// <summary>The code of a receipt whose action was carried out.</summary>
     public const string Succeeded = "OK";
 
-    /// <summary>About an hour of one processor. A node may ask for anything.</summary>
+    /// <summary>Caps the work at about an hour on one processor, because a node could ask for any amount.</summary>
     private const uint MaxWorkBits = 32;
 
     private const int MaxPayments = 3;
 
-    /// <summary>An anchor lasts 50 blocks at least. A search has no memory, so to begin anew loses nothing.</summary>
+    /// <summary>
+    /// How long to search with one anchor, which stays valid for at least 50 blocks. The search is memoryless, so restarting loses nothing.
+    /// </summary>
     private static readonly TimeSpan WorkSlice = TimeSpan.FromSeconds(10);
 
     private readonly VivimClient client;
@@ -44,7 +46,7 @@ public sealed class Person
     /// <summary>The did:key of the signing key.</summary>
     public Did KeyDid { get; }
 
-    /// <summary>The registration of a key that is its own and only rotation key.</summary>
+    /// <summary>Builds a registration in which the signing key is also the only rotation key.</summary>
     public static V1.RegisterIdentity Registration(PublicKey key)
     {
         var did = Did.OfKey(key).ToString();
@@ -55,11 +57,10 @@ public sealed class Person
     public static Did DidOf(PublicKey key) => Did.OfRegistration(Registration(key).ToByteArray());
 
     /// <summary>
-    /// Registers <see cref="Did"/> and waits for the receipt.
-    /// Where the chain asks a price, it pays by the key's invitation or else by work.
-    /// It works again where the price has risen meanwhile.
+    /// Registers <see cref="Did"/> and waits for the receipt. If the chain charges for registration, pays with the key's invitation or else
+    /// with a proof of work. Repeats the work if the price has risen in the meantime.
     /// </summary>
-    /// <exception cref="VivimException">Refused, or failed with e.g. IDENTITY_EXISTS.</exception>
+    /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as IDENTITY_EXISTS.</exception>
     public async Task<V1.Receipt> RegisterAsync(CancellationToken cancellationToken = default)
     {
         for (var attempt = 1; ; attempt++)
@@ -72,29 +73,35 @@ public sealed class Person
             }
             catch (VivimException e) when (e.Reason == ErrorReason.RegistrationUnpaid.Name && attempt < MaxPayments)
             {
-                // Others were faster.
+                // Other registrations got in first, so pay again.
             }
         }
     }
 
     /// <summary>Lets a new did:key register without work, and waits for the receipt.</summary>
-    /// <param name="asValidator">Spends an invitation of this key as a validator's, not one of its identity.</param>
-    /// <exception cref="VivimException">Refused, or failed with NO_INVITATION_LEFT or KEY_NOT_NEW.</exception>
+    /// <param name="asValidator">
+    /// Whether to spend an invitation that this key holds as a validator, instead of one that its identity holds.
+    /// </param>
+    /// <exception cref="VivimException">The node refused the transaction, or it failed with NO_INVITATION_LEFT or KEY_NOT_NEW.</exception>
     public Task<V1.Receipt> InviteAsync(Did invited, bool asValidator = false, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(asValidator ? KeyDid : Did, new() { Invite = new() { Key = invited.ToString() } }, cancellationToken);
 
-    /// <summary>As an authority, agrees that the next rules-version is in force from a height on, and waits for the receipt.</summary>
-    /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with ACTIVATION_IMPOSSIBLE.</exception>
+    /// <summary>As an authority, agrees to activate the next rules-version at a height, and waits for the receipt.</summary>
+    /// <exception cref="VivimException">
+    /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with ACTIVATION_IMPOSSIBLE.
+    /// </exception>
     public Task<V1.Receipt> ActivateRulesAsync(uint version, ulong height, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(KeyDid, new() { ActivateRules = new() { Version = version, Height = height } }, cancellationToken);
 
     /// <summary>
-    /// As an authority, asks for another power of a validator, and waits for the receipt; its transaction id is the proposal's. Counts as
-    /// an approval.
+    /// As an authority, proposes a new voting power for a validator, and waits for the receipt. The receipt's transaction id identifies the
+    /// proposal. Proposing counts as an approval.
     /// </summary>
-    /// <param name="validator">Its did:key.</param>
-    /// <param name="power">0 removes it.</param>
-    /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with CHANGE_IMPOSSIBLE.</exception>
+    /// <param name="validator">The validator's did:key.</param>
+    /// <param name="power">The new voting power. 0 removes the validator.</param>
+    /// <exception cref="VivimException">
+    /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with CHANGE_IMPOSSIBLE.
+    /// </exception>
     public Task<V1.Receipt> ProposeValidatorChangeAsync(Did validator, ulong power, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             KeyDid,
@@ -104,8 +111,10 @@ public sealed class Person
             },
             cancellationToken);
 
-    /// <summary>As an authority, approves what another one, a did:key, has proposed, and waits for the receipt.</summary>
-    /// <exception cref="VivimException">Refused with e.g. NOT_AN_AUTHORITY, or failed with e.g. PROPOSAL_UNKNOWN.</exception>
+    /// <summary>As an authority, approves the proposal of another authority, named by its did:key, and waits for the receipt.</summary>
+    /// <exception cref="VivimException">
+    /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with e.g. PROPOSAL_UNKNOWN.
+    /// </exception>
     public Task<V1.Receipt> ApproveValidatorChangeAsync(Did proposer, Hash256 proposalId, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             KeyDid,
@@ -114,19 +123,19 @@ public sealed class Person
             cancellationToken);
 
     /// <summary>Follows a did:vivim and waits for the receipt.</summary>
-    /// <exception cref="VivimException">Refused, or failed with e.g. ALREADY_FOLLOWING.</exception>
+    /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as ALREADY_FOLLOWING.</exception>
     public Task<V1.Receipt> FollowAsync(Did followee, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new V1.TransactionBody { Follow = new V1.Follow { Followee = followee.ToString() } }, cancellationToken);
 
-    /// <summary>No longer follows a did:vivim; waits for the receipt.</summary>
-    /// <exception cref="VivimException">Refused, or failed with e.g. NOT_FOLLOWING.</exception>
+    /// <summary>Unfollows a did:vivim and waits for the receipt.</summary>
+    /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as NOT_FOLLOWING.</exception>
     public Task<V1.Receipt> UnfollowAsync(Did followee, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new V1.TransactionBody { Unfollow = new V1.Unfollow { Followee = followee.ToString() } }, cancellationToken);
 
-    /// <summary>Signs a body as it is. Chain id, sender, nonce and expiry are the caller's.</summary>
+    /// <summary>Signs a body unchanged. The caller must set the chain id, sender, nonce and expiry.</summary>
     public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
 
-    /// <returns>Null where a slice of work has found nothing.</returns>
+    /// <returns>Null if the search found no proof of work within one time slice.</returns>
     private async Task<V1.TransactionBody?> PayAsync(CancellationToken cancellationToken)
     {
         var account = await client.GetAccountAsync(KeyDid, cancellationToken);

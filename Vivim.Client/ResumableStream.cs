@@ -3,20 +3,20 @@ using Grpc.Core;
 
 namespace Vivim.Client;
 
-/// <summary>Reads a server stream that is opened again where it stopped when the connection breaks.</summary>
+/// <summary>Reads a server stream, and reopens it where it stopped if the connection breaks.</summary>
 internal static class ResumableStream
 {
-    /// <summary>
-    /// How long a stream that has an end may bring nothing. A real node looks through millions of blocks in that time.
-    /// </summary>
+    /// <summary>How long a finite stream may deliver nothing. A real node scans millions of blocks in that time.</summary>
     public static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Yields the items of one call after the other. <paramref name="open"/> starts a call at the reader's current position;
-    /// items near the break can come twice.
+    /// Yields the items of successive calls. <paramref name="open"/> starts a call at the reader's current position. Items near a reconnect
+    /// can arrive twice.
     /// </summary>
-    /// <param name="endless">The stream follows the chain: an end is a break.</param>
-    /// <exception cref="VivimException">The node refused, has been away for 5 minutes, or has sent nothing for <see cref="StallLimit"/>.</exception>
+    /// <param name="endless">Whether the caller watches the chain. If so, the end of a stream counts as a broken connection.</param>
+    /// <exception cref="VivimException">
+    /// The node refused the call, was unreachable for 5 minutes, or sent nothing for <see cref="StallLimit"/>.
+    /// </exception>
     public static async IAsyncEnumerable<T> ReadAsync<T>(
         Func<CancellationToken, AsyncServerStreamingCall<T>> open,
         bool endless,
@@ -63,8 +63,9 @@ internal static class ResumableStream
         }
     }
 
-    /// <summary>What is thrown after <see cref="StallLimit"/>.</summary>
+    /// <summary>Creates the exception to throw after <see cref="StallLimit"/>.</summary>
     public static VivimException Stalled(Uri node) => new(
         "STREAM_STALLED",
-        $"the node at {node.OriginalString} has found nothing for {StallLimit.TotalMinutes:0} minutes and does not come to an end: ask another one");
+        $"the node at {node.OriginalString} has found nothing for {StallLimit.TotalMinutes:0} minutes "
+        + "and does not come to an end: ask another one");
 }

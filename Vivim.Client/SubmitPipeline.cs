@@ -6,16 +6,16 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
 
-/// <summary>The node's answer to one transaction: taken, which is durable, or refused for a reason. Exactly one is set.</summary>
+/// <summary>The node's answer to one transaction: durably accepted, or refused with a reason. Exactly one of the two is set.</summary>
 public readonly record struct Submission(TransactionEnvelope Transaction, V1.SubmitResponse? Accepted, V1.Refused? Refused);
 
 /// <summary>
-/// Streams transactions to a node across broken connections. A transaction is kept until it is answered, so that after a break
-/// the same bytes go out again, in the same order.
+/// Streams transactions to a node and survives broken connections.
+/// Keeps each transaction until the node answers it, so that a reconnect resends identical bytes in the original order.
 /// </summary>
 public sealed class SubmitPipeline : IDisposable
 {
-    /// <summary>Transactions sent, or about to be, that have no answer yet.</summary>
+    /// <summary>The maximum number of unanswered transactions, whether sent or about to be sent.</summary>
     public const int MaxUnanswered = 4_096;
 
     private readonly Func<CancellationToken, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open;
@@ -62,7 +62,7 @@ public sealed class SubmitPipeline : IDisposable
 
     public void Dispose() => places.Dispose();
 
-    /// <summary>True when the source has ended, or failed, and every transaction of it is answered.</summary>
+    /// <summary>True when the source has completed or failed, and the node has answered all its transactions.</summary>
     private bool IsFinished()
     {
         lock (gate) return input.Reader.Completion.IsCompleted && unanswered.Count == 0;
@@ -84,7 +84,7 @@ public sealed class SubmitPipeline : IDisposable
         }
     }
 
-    /// <summary>One connection's worth: yields answers until everything is answered or the connection breaks.</summary>
+    /// <summary>Yields the answers from one connection, until every transaction is answered or the connection breaks.</summary>
     private async IAsyncEnumerable<Submission> StreamOnceAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -7,28 +7,30 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
 
-/// <summary>Whether one follows another at a height, proven.</summary>
-/// <param name="Since">The event of the follow; null when there is no such follow.</param>
-/// <param name="Proof">The file that proves it to others.</param>
+/// <summary>A proven answer to whether one person follows another at a height.</summary>
+/// <param name="Since">The cursor of the follow event, or null if the edge does not exist.</param>
+/// <param name="Proof">The proof file, which third parties can verify too.</param>
 public sealed record ProvenEdge(Did Follower, Did Followee, EventCursor? Since, ulong Height, ReadOnlyMemory<byte> Proof)
 {
     public bool Exists => Since is not null;
 }
 
-/// <summary>All followers of somebody at a height: each proven, and proven to be all.</summary>
+/// <summary>All followers of a person at a height. Each follower is proven, and the list is proven to be complete.</summary>
 public sealed record ProvenFollowers(Did Followee, IReadOnlyList<Did> Followers, ulong Height);
 
-/// <summary>An account at a height, proven; <see cref="AccountRecord.Empty"/> when proven absent.</summary>
+/// <summary>A proven account at a height. The account is <see cref="AccountRecord.Empty"/> if it is proven absent.</summary>
 public sealed record ProvenAccount(Did Did, AccountRecord Account, ulong Height);
 
-/// <summary>Reads that trust only a genesis. Each throws <see cref="ProofException"/> when the node's proof does not hold.</summary>
+/// <summary>The queries that trust only a genesis. Each throws <see cref="ProofException"/> if the node's proof is invalid.</summary>
 public sealed partial class VivimClient
 {
     private const uint ProvenPageSize = 100;
 
     private static readonly TimeSpan CertificationPoll = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Waits until all that is committed now can be proven: one block more, unless the last one changed nothing.</summary>
+    /// <summary>
+    /// Waits until everything committed so far can be proven. That takes one more block, unless the last block changed nothing.
+    /// </summary>
     public async Task<V1.GetStatusResponse> AwaitCertifiedAsync(CancellationToken cancellationToken = default)
     {
         var status = await GetStatusAsync(cancellationToken);
@@ -53,7 +55,7 @@ public sealed partial class VivimClient
         return new ProvenEdge(follower, followee, since, state.Height, answer.Proof.Memory);
     }
 
-    /// <summary>Somebody's account in the last certified state.</summary>
+    /// <summary>Gets an account from the last certified state and verifies its proof.</summary>
     public async Task<ProvenAccount> ProveAccountAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var answer = await CallAsync(
@@ -63,8 +65,8 @@ public sealed partial class VivimClient
     }
 
     /// <summary>
-    /// All of somebody's followers in one certified state. That none is left out follows from the account's follower count.
-    /// Starts over while the chain moves on between pages; wait for a quiet moment when somebody has many.
+    /// Gets and verifies all followers of a person in one certified state. The account's follower count proves that the list is complete.
+    /// Starts over whenever the chain advances between pages, so choose a quiet moment if the person has many followers.
     /// </summary>
     public async Task<ProvenFollowers> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
@@ -74,7 +76,7 @@ public sealed partial class VivimClient
         }
     }
 
-    /// <summary>Null when the pages were of different heights.</summary>
+    /// <summary>Returns null if the pages came from different heights.</summary>
     private async Task<ProvenFollowers?> TryProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken)
     {
         var followers = new HashSet<Did>();

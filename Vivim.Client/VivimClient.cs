@@ -12,25 +12,25 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Client;
 
 /// <summary>
-/// A connection to one node. What it returns as <c>V1</c> messages is what the node says; what was verified comes as types of
-/// <c>Vivim.Protocol</c>. Safe for concurrent use. Every method throws <see cref="VivimException"/> when the node refuses or does not
-/// answer.
+/// A connection to one node. Results that are <c>V1</c> messages are the node's unverified claims. Verified results use the types of
+/// <c>Vivim.Protocol</c>. Safe for concurrent use. Every method throws <see cref="VivimException"/> if the node refuses the call or does
+/// not answer.
 /// </summary>
 public sealed partial class VivimClient : IDisposable
 {
     /// <summary>Where a node listens by default.</summary>
     public static readonly Uri DefaultNode = new("http://127.0.0.1:8081");
 
-    /// <summary>How long one call may take; longer waits are made of several calls.</summary>
+    /// <summary>The timeout of one call. Longer waits use several calls.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How often a call is made again that the node had no room for, by a client without patience: each time after the delay that the
-    /// node asks for, at most 5 s.
+    /// How many times a client without patience retries a call that the node had no capacity for.
+    /// Each retry waits for the delay that the node asks for, at most 5 s.
     /// </summary>
     internal const int RoomRetries = 5;
 
-    /// <summary>Bytes of the largest message taken: the largest block with its receipts.</summary>
+    /// <summary>The largest message that the client accepts, in bytes. It fits the largest block with its receipts.</summary>
     private const int MaxMessageSize = 64 << 20;
 
     private readonly GrpcChannel channel;
@@ -54,13 +54,13 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>The address given to <see cref="Connect"/>.</summary>
     public Uri Node { get; }
 
-    /// <summary>Makes a client; the connection itself is made with the first call.</summary>
-    /// <param name="node"><c>http://</c> is HTTP/2 without TLS; <see cref="DefaultNode"/> when null.</param>
+    /// <summary>Creates a client. The first call opens the connection.</summary>
+    /// <param name="node">The node's address, or null for <see cref="DefaultNode"/>. <c>http://</c> means HTTP/2 without TLS.</param>
     /// <param name="patience">
-    /// How long reads go on asking a node that does not answer; null means not at all. A node that has no room for a call is asked a few
-    /// times more in any case.
+    /// How long reads retry a node that does not answer. Null disables these retries. The client always retries a few times if the node has
+    /// no capacity for a call.
     /// </param>
-    /// <param name="source">The address of this machine to call from; null lets the system choose.</param>
+    /// <param name="source">The local address to call from, or null to let the system choose.</param>
     public static VivimClient Connect(Uri? node = null, TimeSpan? patience = null, TimeProvider? time = null, IPAddress? source = null)
     {
         node ??= DefaultNode;
@@ -94,17 +94,19 @@ public sealed partial class VivimClient : IDisposable
         new V1.Supervision.SupervisionClient(channel),
         new V1.Logs.LogsClient(channel));
 
-    /// <summary>Looks after the cluster's workers with an operator's key.</summary>
+    /// <summary>Administers the cluster's workers with an operator's key.</summary>
     public WorkerOperator OperateWorkers(SigningKey key) => new(new OperatorCalls(this, key, time), new V1.Workers.WorkersClient(channel));
 
-    /// <summary>Looks after the cluster's pool with an operator's key.</summary>
+    /// <summary>Administers the cluster's pool with an operator's key.</summary>
     public PoolOperator OperatePool(SigningKey key) => new(new OperatorCalls(this, key, time), new V1.Pool.PoolClient(channel));
 
     public Task<V1.GetStatusResponse> GetStatusAsync(CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.GetStatusAsync(new V1.GetStatusRequest(), o), cancellationToken);
 
-    /// <summary>The node's genesis. Trusting it is trusting the node: compare its hash with one from elsewhere, or keep the file.</summary>
-    /// <exception cref="InvalidDataException">The node sent something else.</exception>
+    /// <summary>
+    /// Gets the node's genesis, which is only as trustworthy as the node. Compare its hash with one from another source, or keep the file.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The node sent an invalid genesis.</exception>
     public async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken = default)
     {
         var response = await CallAsync(o => chain.GetGenesisAsync(new V1.GetGenesisRequest(), o), cancellationToken);
@@ -115,23 +117,23 @@ public sealed partial class VivimClient : IDisposable
     public Task<V1.GetIdentityResponse> GetIdentityAsync(Did did, CancellationToken cancellationToken = default) =>
         CallAsync(o => identity.GetIdentityAsync(new V1.GetIdentityRequest { Did = did.ToString() }, o), cancellationToken);
 
-    /// <summary>Nonce, quota and follow counts; empty for a DID that has sent nothing.</summary>
+    /// <summary>Gets a DID's nonce, quota and follow counts. A DID that has sent nothing has an empty account.</summary>
     public Task<V1.GetAccountResponse> GetAccountAsync(Did did, CancellationToken cancellationToken = default) =>
         CallAsync(o => identity.GetAccountAsync(new V1.GetAccountRequest { Did = did.ToString() }, o), cancellationToken);
 
-    /// <summary>The validators of the next heights and the authorities' open proposals, as the node says.</summary>
+    /// <summary>Lists the validators of the next heights and the authorities' open proposals, without a proof.</summary>
     public Task<V1.ListValidatorsResponse> ListValidatorsAsync(CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.ListValidatorsAsync(new V1.ListValidatorsRequest(), o), cancellationToken);
 
-    /// <summary>Whether one did:vivim follows another, as the node says.</summary>
+    /// <summary>Asks whether one did:vivim follows another, without a proof.</summary>
     public Task<V1.GetEdgeResponse> GetEdgeAsync(Did follower, Did followee, CancellationToken cancellationToken = default) =>
         CallAsync(
             o => graph.GetEdgeAsync(new V1.GetEdgeRequest { Follower = follower.ToString(), Followee = followee.ToString() }, o),
             cancellationToken);
 
     /// <summary>One page of a person's followers.</summary>
-    /// <param name="pageSize">At most 1,000; 0 leaves it to the node.</param>
-    /// <param name="pageToken">From the last page; empty for the first.</param>
+    /// <param name="pageSize">At most 1,000, or 0 for the node's default.</param>
+    /// <param name="pageToken">The token from the previous page, or empty for the first page.</param>
     public Task<V1.ListFollowersResponse> ListFollowersAsync(
         Did did, uint pageSize = 0, string pageToken = "", CancellationToken cancellationToken = default) =>
         CallAsync(
@@ -153,24 +155,26 @@ public sealed partial class VivimClient : IDisposable
         while (token.Length > 0);
     }
 
-    /// <summary>A block with certificate and receipts.</summary>
-    /// <param name="height">0 means the last one.</param>
+    /// <summary>Gets a block with its certificate and receipts.</summary>
+    /// <param name="height">The block's height, or 0 for the latest block.</param>
     public Task<V1.GetBlockResponse> GetBlockAsync(ulong height, CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.GetBlockAsync(new V1.GetBlockRequest { Height = height }, o), cancellationToken);
 
-    /// <summary>What the node knows of a transaction now.</summary>
+    /// <summary>Gets the current state of a transaction, as far as the node knows it.</summary>
     public Task<V1.GetTransactionResponse> GetTransactionAsync(Hash256 id, CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = id.ToString() }, o), cancellationToken);
 
     /// <summary>
-    /// Hands in a transaction; when this returns the node has made it durable. No answer means unknown, so the same bytes are
-    /// sent again for up to 5 minutes.
+    /// Submits a transaction, and returns once the node has made it durable.
+    /// Without an answer the outcome is unknown, so the client resends the same bytes for up to 5 minutes.
     /// </summary>
     public Task<V1.SubmitResponse> SubmitAsync(TransactionEnvelope transaction, CancellationToken cancellationToken = default) =>
         SubmitAsync(transaction, Backoff.DefaultLimit, cancellationToken);
 
-    /// <summary>As the other one, for a caller who has several nodes and goes on at the next with the same bytes.</summary>
-    /// <param name="patience">How long to go on asking when there is no answer; zero asks once.</param>
+    /// <summary>
+    /// Submits a transaction with a chosen retry period. Use this overload to fail over to another node with the same bytes.
+    /// </summary>
+    /// <param name="patience">How long to retry if the node does not answer. Zero makes a single attempt.</param>
     public Task<V1.SubmitResponse> SubmitAsync(
         TransactionEnvelope transaction, TimeSpan patience, CancellationToken cancellationToken = default)
     {
@@ -179,8 +183,8 @@ public sealed partial class VivimClient : IDisposable
     }
 
     /// <summary>
-    /// Hands in many transactions and yields one outcome each, in order. When the connection breaks, those without an answer are sent
-    /// again, for up to 5 minutes. At most <see cref="SubmitPipeline.MaxUnanswered"/> are under way at a time.
+    /// Submits many transactions and yields one outcome for each, in order. If the connection breaks, resends the unanswered transactions
+    /// for up to 5 minutes. At most <see cref="SubmitPipeline.MaxUnanswered"/> transactions are in flight at a time.
     /// </summary>
     public async IAsyncEnumerable<Submission> SubmitManyAsync(
         IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -191,8 +195,8 @@ public sealed partial class VivimClient : IDisposable
 
     /// <summary>Waits until an acknowledged transaction is in a block.</summary>
     /// <exception cref="VivimException">
-    /// EXPIRED: no block took it before its expiry height. UNKNOWN: the node never saw it. The reason for which the pool has dropped it,
-    /// such as POOL_FULL or DROPPED_BY_OPERATOR: the same bytes may be sent again.
+    /// EXPIRED if no block included the transaction by its expiry height. UNKNOWN if the node never saw it. If the pool dropped it, the
+    /// reason says why, such as POOL_FULL or DROPPED_BY_OPERATOR. You may resend a dropped transaction unchanged.
     /// </exception>
     public async Task<V1.Receipt> AwaitReceiptAsync(Hash256 id, CancellationToken cancellationToken = default)
     {
@@ -212,10 +216,11 @@ public sealed partial class VivimClient : IDisposable
     }
 
     /// <summary>
-    /// Blocks in order, each once. A node that is away at first is an error, later one that is waited for, up to 5 minutes.
+    /// Streams blocks in order, each once. Fails if the node is unreachable at the start. If the node becomes unreachable later, retries
+    /// for up to 5 minutes.
     /// </summary>
-    /// <param name="from">The first height wanted; 0 and 1 mean the first block.</param>
-    /// <param name="watch">Go on with new blocks instead of ending at the last one.</param>
+    /// <param name="from">The height to start at. Both 0 and 1 mean the first block.</param>
+    /// <param name="watch">Whether to keep streaming new blocks instead of stopping at the latest one.</param>
     public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(
         ulong from, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -234,15 +239,16 @@ public sealed partial class VivimClient : IDisposable
     }
 
     /// <summary>
-    /// Events in order, each once. A node that is away at first is an error, later one that is waited for, up to 5 minutes.
+    /// Streams events in order, each once. Fails if the node is unreachable at the start. If the node becomes unreachable later, retries
+    /// for up to 5 minutes.
     /// </summary>
-    /// <param name="from">The first cursor wanted, inclusive.</param>
-    /// <param name="authors">Only events whose actor is one of these, at most 1,024; all when null.</param>
-    /// <param name="types">Only these types, e.g. FOLLOWED; all when null.</param>
-    /// <param name="watch">Go on with new events instead of ending at the last one.</param>
+    /// <param name="from">The cursor to start at, inclusive.</param>
+    /// <param name="authors">Selects events whose actor is one of these DIDs (at most 1,024). Null selects all.</param>
+    /// <param name="types">Selects events of these types, e.g. FOLLOWED. Null selects all.</param>
+    /// <param name="watch">Whether to keep streaming new events instead of stopping at the latest one.</param>
     /// <exception cref="VivimException">
-    /// Also when the node no longer has, or does not have yet, the cursor; STREAM_STALLED when it does not follow and no event has come for
-    /// 5 minutes.
+    /// Also thrown if the node no longer has the cursor or has not reached it yet.
+    /// STREAM_STALLED if the caller is not watching and no event has arrived for 5 minutes.
     /// </exception>
     public async IAsyncEnumerable<V1.Event> EventsAsync(
         EventCursor from = default,
@@ -262,7 +268,7 @@ public sealed partial class VivimClient : IDisposable
         await foreach (var item in stream)
         {
             if (item.ItemCase == V1.SubscribeEventsResponse.ItemOneofCase.Progress) request.From = item.Progress;
-            // A node could go on with marks of progress for ever.
+            // A node could keep sending progress markers forever.
             if (!watch && time.GetElapsedTime(waitingSince) >= ResumableStream.StallLimit) throw ResumableStream.Stalled(Node);
             if (item.ItemCase != V1.SubscribeEventsResponse.ItemOneofCase.Event) continue;
             var cursor = EventCursor.Parse(item.Event.Cursor);
@@ -276,13 +282,13 @@ public sealed partial class VivimClient : IDisposable
 
     public void Dispose() => channel.Dispose();
 
-    /// <summary>Calls once, or for as long as the client has patience.</summary>
+    /// <summary>Makes a call, and retries it for as long as the client's patience allows.</summary>
     internal Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) =>
         CallAsync(call, patience, cancellationToken);
 
     /// <summary>
-    /// Calls until there is an answer, at most for <paramref name="limit"/> and then once more. Where the node has no room it is asked
-    /// again after the delay that it says, <see cref="RoomRetries"/> times even without patience.
+    /// Retries a call until the node answers, for at most <paramref name="limit"/> plus one last attempt.
+    /// If the node has no capacity, retries after the delay that it asks for, <see cref="RoomRetries"/> times even without patience.
     /// </summary>
     private async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, TimeSpan limit, CancellationToken cancellationToken)
     {

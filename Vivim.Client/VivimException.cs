@@ -9,34 +9,32 @@ public sealed class VivimException : Exception
     /// <summary>The reason when no node answered at all.</summary>
     public const string Unreachable = "NODE_UNREACHABLE";
 
-    /// <summary>What a node says that has no room for a call now (docs/spec/errors.md).</summary>
+    /// <summary>The reasons that a node gives when it has no capacity for a call (docs/spec/errors.md).</summary>
     private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED", "RATE_LIMITED"];
 
     public VivimException(string reason, string message, Exception? inner = null)
         : base(message, inner) => Reason = reason;
 
-    /// <summary>Upper snake case, e.g. NONCE_STALE: the ErrorInfo's reason, else the gRPC status.</summary>
+    /// <summary>The reason in upper snake case, e.g. NONCE_STALE. It comes from the ErrorInfo, or else from the gRPC status.</summary>
     public string Reason { get; }
 
-    /// <summary>True when there was no answer: what was asked may have happened or not. Ask again with the same bytes.</summary>
+    /// <summary>True if no answer arrived, so the request may or may not have taken effect. Retry with the same bytes.</summary>
     public bool OutcomeUnknown { get; private init; }
 
-    /// <summary>After how long the node, which had no room for the call, wants to be asked again; null for every other failure.</summary>
+    /// <summary>The retry delay that the node asked for when it had no capacity for the call. Null for every other failure.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
-    /// <summary>
-    /// True when the outcome is unknown, or the node had no room for the call: the same bytes again may well be answered.
-    /// </summary>
+    /// <summary>True if the outcome is unknown or the node had no capacity for the call. A retry with the same bytes may succeed.</summary>
     public bool IsTransient => OutcomeUnknown || IsNoRoom;
 
-    /// <summary>True when the node had no room for the call, and has done nothing of it.</summary>
+    /// <summary>True if the node had no capacity for the call and executed none of it.</summary>
     internal bool IsNoRoom => NoRoom.Contains(Reason);
 
-    /// <summary>The node's chain, where a limit has refused the call; else null.</summary>
+    /// <summary>The node's chain id if a limit caused the refusal, otherwise null.</summary>
     internal string? ChainId { get; private init; }
 
     /// <summary>Reads a failed call's status and its google.rpc.ErrorInfo.</summary>
-    /// <param name="node">Whom the call went to.</param>
+    /// <param name="node">The node that was called.</param>
     internal static VivimException From(RpcException e, Uri node)
     {
         var status = e.GetRpcStatus();
@@ -62,13 +60,14 @@ public sealed class VivimException : Exception
             };
     }
 
-    /// <summary>What the node says, if it says something: a call that took too long has no words.</summary>
+    /// <summary>The node's error message, or a fallback if there is none, as after a timeout.</summary>
     private static string MessageOf(Status status, Uri node) =>
         status.Detail.Length > 0 ? status.Detail
-        : status.StatusCode == StatusCode.DeadlineExceeded ? $"the node at {node.OriginalString} did not answer in time: it may be busy, try again"
+        : status.StatusCode == StatusCode.DeadlineExceeded
+            ? $"the node at {node.OriginalString} did not answer in time: it may be busy, try again"
         : $"the node at {node.OriginalString} has ended the call with {status.StatusCode}";
 
-    /// <summary>A timeout, a node that is away, or a connection that broke, however the stack below reports it.</summary>
+    /// <summary>Detects a timeout, an unreachable node or a broken connection, however the network stack reports it.</summary>
     private static bool IsUnknown(RpcException e)
     {
         if (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded) return true;

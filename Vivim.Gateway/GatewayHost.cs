@@ -51,7 +51,8 @@ internal static class GatewayHost
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            return $"a port cannot be bound: {e.Message.TrimEnd('.')}: stop what is using it, or start with other --http-port and --grpc-port";
+            return $"a port cannot be bound: {e.Message.TrimEnd('.')}: "
+                + "stop what is using it, or start with other --http-port and --grpc-port";
         }
 
         var host = app.Services.GetRequiredService<NodeHost>();
@@ -157,10 +158,11 @@ internal static class GatewayHost
             return;
         }
 
+        var validators = genesis.Validators.Count == 1 ? "one validator" : $"{genesis.Validators.Count} validators";
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
         NodeConsole.Write($"""
 
-            VIVIM node of the chain {genesis.ChainId} with {(genesis.Validators.Count == 1 ? "one validator" : $"{genesis.Validators.Count} validators")} is ready.
+            VIVIM node of the chain {genesis.ChainId} with {validators} is ready.
               HTTP  {addresses[0]}   a status page; health at /readyz, the API as JSON at /v1/status
               gRPC  {addresses[1]}
               data  {Path.GetFullPath(settings.Data)}

@@ -35,7 +35,10 @@ var command = new RootCommand("Runs a VIVIM node. With no options: a whole netwo
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
 var addValidator = new Option<bool>("--add-validator") { Description = "make the key of one more validator, with its signer row" };
-var init = new Command("init", "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. A second run adds only certificates that are missing or near their end.")
+var init = new Command(
+    "init",
+    "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. "
+    + "A second run adds only certificates that are missing or near their end.")
 {
     addValidator,
 };

@@ -12,8 +12,8 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Ledger;
 
 /// <summary>
-/// Re-executes a chain from its genesis, trusting nobody: every certificate, header, signature and rule is checked, and every state computed.
-/// Holds the whole state in memory.
+/// Re-executes a chain from its genesis without trusting any node. It checks every certificate, header, signature and rule, and computes
+/// every state. It holds the whole state in memory.
 /// </summary>
 public sealed class ChainVerifier
 {
@@ -38,9 +38,13 @@ public sealed class ChainVerifier
     /// <summary>Keys in the state.</summary>
     public long KeyCount => state.KeyCount;
 
-    /// <summary>Verifies and executes the next block, and compares the receipts and events that a node keeps of it with those of the execution.</summary>
+    /// <summary>
+    /// Verifies and executes the next block, and compares the resulting receipts and events with the ones a node has stored.
+    /// </summary>
     /// <returns>What executing it made.</returns>
-    /// <exception cref="InvalidBlockException">It does not follow, its certificate does not hold, or its receipts or events are others; nothing has changed.</exception>
+    /// <exception cref="InvalidBlockException">
+    /// The block does not extend the chain, its certificate is invalid, or its receipts or events differ. Nothing has changed.
+    /// </exception>
     /// <exception cref="MalformedException">The record does not hold a block and a certificate.</exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
     public ExecutionResult Add(
@@ -54,7 +58,9 @@ public sealed class ChainVerifier
 
     /// <summary>Verifies and executes the next block.</summary>
     /// <returns>What executing it made.</returns>
-    /// <exception cref="InvalidBlockException">It does not follow, or its certificate does not hold; nothing has changed.</exception>
+    /// <exception cref="InvalidBlockException">
+    /// The block does not extend the chain, or its certificate is invalid. Nothing has changed.
+    /// </exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
     public ExecutionResult Add(Block block, CommitCertificate certificate) => Add(block, certificate, static _ => { });
 

@@ -5,8 +5,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Ledger;
 
 /// <summary>
-/// Blocks found valid on the tip, so that judging one again, and committing it, repeats no decoding, inclusion and signatures. Only valid ones: an id says nothing
-/// about a body that may be another's. Holds a few; the oldest goes.
+/// Caches blocks judged valid on the tip, so that judging again or committing repeats no decoding, inclusion or signature checks. Invalid
+/// blocks are not cached, because an id may arrive with another block's body. The cache holds a few blocks and evicts the oldest.
 /// </summary>
 internal sealed class JudgedBlocks
 {

@@ -59,11 +59,13 @@ public sealed class NodeLedger
         if (chain.Genesis is null) chain.Initialize(genesis.Hash);
         if (chain.Genesis != genesis.Hash)
             throw new LedgerMismatchException(
-                $"the chain database belongs to the genesis {chain.Genesis}, the genesis file is {genesis.Hash}: put back the file it was made with, or start in an empty data folder");
+                $"the chain database belongs to the genesis {chain.Genesis}, the genesis file is {genesis.Hash}: "
+                + "put back the file it was made with, or start in an empty data folder");
         var (_, newest) = chain.Heights();
         if (values.Height > newest)
             throw new LedgerMismatchException(
-                $"the state database is at height {values.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
+                $"the state database is at height {values.Height}, the chain database ends at {newest}: "
+                + "remove the state and chain databases and let the node catch up from its peers");
         var last = newest == 0
             ? null
             : chain.Read(newest) ?? throw new LedgerMismatchException($"the chain database lacks its last block {newest}");
@@ -76,13 +78,15 @@ public sealed class NodeLedger
             if (height != state.Height + 1) break;
             if (height == newest && state.Root != head!.StateRoot)
                 throw new LedgerMismatchException(
-                    "the state database does not belong to the chain database: remove it and the chain database and let the node catch up from its peers");
+                    "the state database does not belong to the chain database: "
+                    + "remove it and the chain database and let the node catch up from its peers");
             state.Apply(height, WriteSet.Decode(changes));
         }
 
         if (state.Height != newest)
             throw new LedgerMismatchException(
-                $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: remove the state and chain databases and let the node catch up from its peers");
+                $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: "
+                + "remove the state and chain databases and let the node catch up from its peers");
         Tip = last is null ? ChainTip.Of(genesis, state.Root, state) : RestoreTip(last);
         RequireRules();
     }
@@ -123,7 +127,10 @@ public sealed class NodeLedger
         return Tip;
     }
 
-    /// <summary>Makes the next block from candidates, whose signatures have been verified, and evidence: those that may be included, in order, up to the chain's limits.</summary>
+    /// <summary>
+    /// Builds the next block from the candidates and evidence that may be included, in order, up to the chain's limits. The candidates'
+    /// signatures must already be verified.
+    /// </summary>
     /// <param name="proposer">To be valid, the one whose turn it is in <paramref name="round"/>.</param>
     public Block Assemble(IEnumerable<Transaction> candidates, IReadOnlyList<Evidence> evidence, uint round, long time, PublicKey proposer)
     {
@@ -146,7 +153,10 @@ public sealed class NodeLedger
     /// <summary>Null when the next block may carry the evidence, else a sentence saying why not.</summary>
     public string? EvidenceProblem(Evidence evidence) => EvidenceRules.Problem(evidence, Tip, state, scheme);
 
-    /// <summary>Null when the block may follow the tip, else a sentence saying why not. A block found valid is remembered until the next commit.</summary>
+    /// <summary>
+    /// Returns null if the block is valid on the tip, or else a sentence with the reason. A valid block is remembered until the next
+    /// commit.
+    /// </summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of the block's height, so it cannot tell.</exception>
     public string? Judge(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {
@@ -162,7 +172,7 @@ public sealed class NodeLedger
     }
 
     /// <summary>Executes and stores a decided block; durable when it returns.</summary>
-    /// <exception cref="InvalidBlockException">The certificate does not hold, or the block does not follow the tip.</exception>
+    /// <exception cref="InvalidBlockException">The certificate is invalid, or the block does not extend the tip.</exception>
     public ExecutionResult Commit(Block block, CommitCertificate certificate, Func<TransactionEnvelope, bool> isKnownValid)
     {
         if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
@@ -189,7 +199,9 @@ public sealed class NodeLedger
     }
 
     /// <summary>A proof file for keys of the certified state; null before the first block.</summary>
-    /// <exception cref="ProofPrunedException">The node has just started on a state that no header certifies yet; the next block does.</exception>
+    /// <exception cref="ProofPrunedException">
+    /// The node has just started on a state that no header certifies yet. The next block will certify it.
+    /// </exception>
     public ProofFile? Prove(IEnumerable<byte[]> keys) => head is null
         ? null
         : new ProofFile(
@@ -221,8 +233,8 @@ public sealed class NodeLedger
     }
 
     /// <summary>
-    /// Puts a snapshot in the place of this chain, which then begins with the snapshot's block; durable when it returns. Cut short at any point, the
-    /// next start finds an empty chain.
+    /// Replaces this chain with a snapshot, so that the chain begins at the snapshot's block. The result is durable on return. If the
+    /// installation is interrupted at any point, the next start finds an empty chain.
     /// </summary>
     /// <param name="manifest">Verified under this chain's genesis, and above the tip.</param>
     /// <param name="rows">Keys and values of the verified chunks; read one by one.</param>

@@ -1,12 +1,12 @@
 namespace Vivim.Protocol;
 
 /// <summary>
-/// A name that a caller chooses for something, such as a task or a key: letters, digits, '-', '.' and '_', ASCII only, so that it is
-/// the same everywhere and can be printed.
+/// A name that a caller chooses, such as for a task or a key.
+/// Only ASCII letters, digits, '-', '.' and '_' are allowed, so that the name is portable and printable.
 /// </summary>
 public static class ChosenName
 {
-    /// <summary>What such a name looks like, in words.</summary>
+    /// <summary>Describes a valid name, for use in messages.</summary>
     public static string FormOf(int maxLength) => $"1 to {maxLength} letters, digits, '-', '.' or '_'";
 
     public static bool IsValid(string text, int maxLength) =>

@@ -3,15 +3,21 @@ using System.Runtime.InteropServices;
 
 namespace Vivim.Protocol;
 
-/// <summary>Makes files durable: what must survive a power loss from the moment the call returns, such as keys, the genesis, a backup.</summary>
+/// <summary>
+/// Makes files such as keys, the genesis and backups durable. They survive a power loss from the moment the call returns.
+/// </summary>
 public static partial class DurableFile
 {
-    /// <summary>Writes a new file with its final content: to a temporary name, synced, renamed, and the folder synced. Never writes over what is there.</summary>
-    /// <exception cref="IOException">The file exists already, or cannot be written.</exception>
+    /// <summary>
+    /// Creates a file with its final content. Writes a temporary file, syncs it, renames it, and syncs the folder. Never overwrites an
+    /// existing file.
+    /// </summary>
+    /// <exception cref="IOException">The file already exists, or cannot be written.</exception>
     public static void Create(string path, ReadOnlySpan<byte> content, UnixFileMode mode)
     {
         if (File.Exists(path)) throw new IOException($"{path} exists already");
-        // A name that nothing else has: what is there, perhaps a key with such a name, stays. A power loss may leave this file, which does no harm.
+        // A unique name avoids overwriting an existing file, which could be a key.
+        // A power loss may leave this temporary file behind, which is harmless.
         var temporary = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, $".{Path.GetFileName(path)}.{Guid.NewGuid():n}");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
@@ -27,7 +33,7 @@ public static partial class DurableFile
         }
         catch
         {
-            // Such as on a full disk: what is half written would stay there with each attempt.
+            // Otherwise every failed attempt, such as on a full disk, would leave a partial file behind.
             File.Delete(temporary);
             throw;
         }
@@ -43,7 +49,10 @@ public static partial class DurableFile
         file.Flush(flushToDisk: true);
     }
 
-    /// <summary>Makes the folder's entries durable. .NET cannot open a folder, so this asks the C library; Windows keeps entries in its own journal.</summary>
+    /// <summary>
+    /// Makes the folder's entries durable. Calls the C library, because .NET cannot open a folder. Does nothing on Windows, which journals
+    /// the entries itself.
+    /// </summary>
     /// <exception cref="IOException">The folder cannot be synced.</exception>
     public static void SyncFolder(string folder)
     {

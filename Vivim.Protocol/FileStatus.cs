@@ -3,11 +3,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Vivim.Protocol;
 
-/// <summary>What is used of Linux' <c>struct statx</c>, which is the same on every processor (statx(2)).</summary>
+/// <summary>The fields that we use of Linux's <c>struct statx</c>, whose layout is identical on every architecture (statx(2)).</summary>
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 internal readonly partial struct FileStatus
 {
-    /// <summary>A <see cref="Kind"/>.</summary>
+    /// <summary>The <see cref="Kind"/> of a regular file.</summary>
     public const int Regular = 0x8000;
 
     private const uint BasicFields = 0x7FF;
@@ -21,7 +21,7 @@ internal readonly partial struct FileStatus
     [FieldOffset(32)]
     private readonly ulong number;
 
-    /// <summary>In bytes.</summary>
+    /// <summary>The file's length in bytes.</summary>
     [FieldOffset(40)]
     public readonly ulong Length;
 
@@ -30,17 +30,17 @@ internal readonly partial struct FileStatus
 
     public int Kind => mode & 0xF000;
 
-    /// <summary>Which file it is, whatever its names are.</summary>
+    /// <summary>Identifies the file independently of its names.</summary>
     public (ulong Device, ulong Number) Identity => (device, number);
 
-    /// <summary>Of an open file; null where it cannot be looked at, for the reason that the last P/Invoke error tells.</summary>
+    /// <summary>The status of an open file, or null on failure. The last P/Invoke error gives the reason.</summary>
     public static FileStatus? Of(SafeFileHandle file)
     {
         const int ofHandle = 0x1000;
         return Read(file, "", ofHandle, BasicFields, out var status) == 0 ? status : null;
     }
 
-    /// <summary>Of the file to which a path leads; null where there is none. The file is not opened.</summary>
+    /// <summary>The status of the file at a path, or null if there is no such file. Does not open the file.</summary>
     public static FileStatus? Of(string path)
     {
         const int fromWorkingDirectory = -100, resolveLinks = 0;

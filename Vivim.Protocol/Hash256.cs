@@ -22,7 +22,7 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
     }
 
     /// <summary>Takes exactly 32 bytes.</summary>
-    /// <exception cref="ArgumentException">Another length.</exception>
+    /// <exception cref="ArgumentException">The input is not 32 bytes long.</exception>
     public Hash256(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Size) throw new ArgumentException($"a hash has {Size} bytes, not {bytes.Length}", nameof(bytes));
@@ -48,7 +48,7 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
     }
 
     /// <summary>Reads 64 lower- or upper-case hexadecimal digits.</summary>
-    /// <exception cref="FormatException">Not hexadecimal, or another length.</exception>
+    /// <exception cref="FormatException">The text is not hexadecimal, or has the wrong length.</exception>
     public static Hash256 FromHex(string hex)
     {
         var bytes = Convert.FromHexString(hex);
@@ -60,7 +60,7 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
     /// <summary>The bit at <paramref name="index"/>, counted from the most significant (0) to the least (255).</summary>
     public bool Bit(int index) => (Bytes[index >> 3] >> (7 - (index & 7)) & 1) != 0;
 
-    /// <summary>How many leading bits the two have in common: 0 to 256.</summary>
+    /// <summary>How many leading bits the two hashes share: 0 to 256.</summary>
     public int CommonPrefixLength(in Hash256 other)
     {
         for (var i = 0; i < 4; i++)

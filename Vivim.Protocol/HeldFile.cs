@@ -1,12 +1,12 @@
 namespace Vivim.Protocol;
 
-/// <summary>Somebody has deleted, replaced or emptied a file that this process has open. The message names it.</summary>
+/// <summary>A file that this process has open was deleted, replaced or emptied. The message names the file.</summary>
 public sealed class FileLostException(string message) : IOException(message);
 
 /// <summary>
-/// A file that this process has open and writes to, such as a database. Where somebody deletes or replaces it, the process goes on writing
-/// to what nobody finds again. This looks at the path and opens no database: to close one would release the locks that SQLite holds on it.
-/// A look takes microseconds. Thread-safe.
+/// Detects the loss of a file that this process has open for writing, such as a database. If the file is deleted or replaced, the process
+/// would keep writing data that nobody can find again. The check inspects the path and never opens a database, because closing it would
+/// release SQLite's locks. A check takes microseconds. Thread-safe.
 /// </summary>
 public sealed class HeldFile
 {
@@ -14,10 +14,10 @@ public sealed class HeldFile
     private readonly HeldFile? log;
     private readonly bool isLog;
 
-    // A power failure may leave a log without its header, and SQLite begins it anew.
+    // A power failure may leave a log without its header. SQLite then starts the log afresh.
     private readonly bool beganWithHole;
 
-    /// <param name="path">Of the file, which is there and open.</param>
+    /// <param name="path">The path of the file, which must exist and be open.</param>
     public HeldFile(string path)
         : this(path, log: null, isLog: false)
     {
@@ -35,14 +35,14 @@ public sealed class HeldFile
     public string Path { get; }
 
     /// <summary>A SQLite database with its write-ahead log, which holds the newest commits.</summary>
-    /// <param name="path">Of the database. A connection to it must stay open: the last one deletes the log.</param>
+    /// <param name="path">The database's path. A connection must stay open, because closing the last one deletes the log.</param>
     public static HeldFile OfDatabase(string path)
     {
         var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
         return new HeldFile(path, new HeldFile(target + "-wal", log: null, isLog: true), isLog: false);
     }
 
-    /// <summary>What has become of the file, in a sentence without the path; null while the path leads to it.</summary>
+    /// <summary>Describes how the file was lost, without its path. Returns null while the path still leads to the file.</summary>
     public string? Loss()
     {
         var name = System.IO.Path.GetFileName(Path);
@@ -53,7 +53,7 @@ public sealed class HeldFile
         return isEmptied ? $"{name} was emptied while the node runs" : log?.Loss();
     }
 
-    /// <summary>To be called after a write, before anybody is told that it is durable.</summary>
+    /// <summary>Call this after a write, before reporting the write as durable.</summary>
     /// <exception cref="FileLostException">The path no longer leads to the file.</exception>
     public void Require()
     {
@@ -61,7 +61,10 @@ public sealed class HeldFile
         throw new FileLostException($"{loss} ({Path}): move it back if you can, and start the node again; it names what it lacks");
     }
 
-    /// <summary>SQLite gives a log that it has emptied a new header. Where somebody else has, it writes on behind a hole.</summary>
+    /// <summary>
+    /// SQLite writes a new header when it empties a log.
+    /// If another program empties the log, SQLite keeps writing at its old offset and leaves a hole.
+    /// </summary>
     private bool BeginsWithHole()
     {
         using var file = RegularFile.Open(Path);

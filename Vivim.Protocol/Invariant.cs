@@ -1,13 +1,15 @@
 namespace Vivim.Protocol;
 
-/// <summary>The program has a bug: something that it relies on is not so. An actor that meets one restarts from what is durable.</summary>
+/// <summary>
+/// The program has a bug: one of its assumptions is false. An actor that hits this exception restarts from its durable state.
+/// </summary>
 public sealed class BrokenInvariantException(string invariant) : Exception($"an invariant is broken: {invariant}");
 
 /// <summary>Named assertions. They stay on in the simulator, the tests and the node.</summary>
 public static class Invariant
 {
-    /// <summary>A value that must be there.</summary>
-    /// <param name="invariant">Why it must be there, as a sentence.</param>
+    /// <summary>Asserts that a value is not null, and returns it.</summary>
+    /// <param name="invariant">A sentence that explains why the value cannot be null.</param>
     /// <exception cref="BrokenInvariantException">The value is null.</exception>
     public static T Present<T>(T? value, string invariant)
         where T : class => value ?? throw new BrokenInvariantException(invariant);

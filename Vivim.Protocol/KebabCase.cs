@@ -1,6 +1,8 @@
 namespace Vivim.Protocol;
 
-/// <summary>Spells enumeration members as the command line's values, labels of metrics and the status page have them: <c>BackedOff</c> is <c>backed-off</c>.</summary>
+/// <summary>
+/// Spells enum members for command-line values, metric labels and the status page: <c>BackedOff</c> becomes <c>backed-off</c>.
+/// </summary>
 public static class KebabCase
 {
     public static string Of(string pascalCase) => UpperSnakeCase.Of(pascalCase).ToLowerInvariant().Replace('_', '-');

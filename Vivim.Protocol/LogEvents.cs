@@ -1,6 +1,6 @@
 namespace Vivim.Protocol;
 
-/// <summary>Names of log lines that programs look for. The sentence after a name may change, the name does not.</summary>
+/// <summary>The names of log lines that programs search for. The names are stable, but the text after a name may change.</summary>
 public static class LogEvents
 {
     /// <summary>A node has proof that a validator has signed two different votes for one step.</summary>

@@ -4,30 +4,28 @@ using System.Text;
 namespace Vivim.Protocol;
 
 /// <summary>
-/// Makes text from elsewhere safe to print. A terminal obeys some characters instead of showing them: they move the cursor, change the
-/// window's title or the order of the letters. Such a character is shown by its number, e.g. <c>\u{1B}</c>; names in any script and
-/// emoji stay as they are.
+/// Makes untrusted text safe to print. A terminal interprets some characters as commands that move the cursor, change the window title or
+/// reorder letters. This class escapes such characters by code point, e.g. <c>\u{1B}</c>. Names in any script and emoji stay unchanged.
 /// </summary>
 /// <remarks>
-/// Shown by number are: controls (C0 with line breaks and tabs, DEL, C1), format characters (bidi, zero-width, tags), line and
-/// paragraph separators, private-use and unassigned code points, lone surrogates, letters and marks that are invisible.
-/// Zero-width joiners and variation selectors stay where scripts and emoji need them: once, after a visible character that is
-/// not an ASCII letter.
-/// A text that spells out <c>\u{1B}</c> looks like an escape, and harms nobody; whoever must tell them apart reads the JSON form.
+/// Escapes controls (C0 including line breaks and tabs, DEL, C1), format characters (bidi, zero-width, tags), and line and paragraph
+/// separators. Also escapes private-use and unassigned code points, lone surrogates, and invisible letters and marks. Zero-width joiners
+/// and variation selectors stay where scripts and emoji need them: once, after a visible character that is not an ASCII letter. The literal
+/// text <c>\u{1B}</c> looks like an escape but is harmless. Read the JSON form if you need to distinguish the two.
 /// </remarks>
 public static class PrintableText
 {
-    /// <summary>The longest field of a line that is printed, in UTF-16 characters.</summary>
+    /// <summary>The maximum length of one field in a printed line, in UTF-16 characters.</summary>
     public const int MaxFieldLength = 4_096;
 
     private const char Ellipsis = '…';
 
     private enum Kind
     {
-        /// <summary>Shown by its number.</summary>
+        /// <summary>A character that is printed as its code point.</summary>
         Escaped,
 
-        /// <summary>An ASCII character to which nothing invisible belongs.</summary>
+        /// <summary>An ASCII character that no invisible character may attach to.</summary>
         Plain,
 
         /// <summary>A character that a variation selector or a joiner may follow.</summary>
@@ -38,7 +36,9 @@ public static class PrintableText
     }
 
     /// <summary>The text on one line, for a terminal or a log.</summary>
-    /// <param name="maxLength">UTF-16 characters of the result, at least 1; a longer one is cut and ends with an ellipsis.</param>
+    /// <param name="maxLength">
+    /// The maximum length of the result in UTF-16 characters, at least 1. A longer result is truncated with an ellipsis.
+    /// </param>
     public static string Of(string text, int maxLength = int.MaxValue)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxLength, 1);
@@ -46,8 +46,8 @@ public static class PrintableText
     }
 
     /// <summary>
-    /// A text that is JSON, with the same characters spelled as JSON spells them: the same JSON value. Outside of strings JSON has
-    /// nothing but ASCII characters, and may have line breaks there, which stay.
+    /// Escapes the unsafe characters in a JSON text with JSON escapes, which preserves its value.
+    /// Outside strings, JSON contains only ASCII characters, and line breaks there are kept.
     /// </summary>
     public static string OfJson(string json) => string.Join('\n', json.Split('\n').Select(static line =>
         Escape(line, int.MaxValue, static codePoint => string.Concat(UnitsOf(codePoint).Select(static unit => $"\\u{(int)unit:X4}")))));
@@ -73,14 +73,14 @@ public static class PrintableText
         return printable.ToString();
     }
 
-    /// <param name="previous">The character before it; what is invisible is bound to what it follows.</param>
+    /// <param name="previous">The kind of the preceding character, to which an invisible character attaches.</param>
     private static Kind KindOf(Rune rune, Kind previous) => rune.Value switch
     {
         >= '0' and <= '9' => Kind.Visible,
         >= ' ' and <= '~' => Kind.Plain,
         0x200C or 0x200D => previous is Kind.Visible or Kind.VariationSelector ? Kind.Joiner : Kind.Escaped,
         >= 0xFE00 and <= 0xFE0F => previous == Kind.Visible ? Kind.VariationSelector : Kind.Escaped,
-        // Letters and marks that Unicode calls ignorable: fillers of Hangul, the grapheme joiner, Khmer and Mongolian ones, selectors of plane 14.
+        // Unicode's ignorable letters and marks: Hangul fillers, the grapheme joiner, Khmer and Mongolian marks, plane 14 selectors.
         0x034F or 0x115F or 0x1160 or 0x17B4 or 0x17B5 or (>= 0x180B and <= 0x180F) or 0x3164 or 0xFFA0 or >= 0xE0000 => Kind.Escaped,
         _ => Rune.GetUnicodeCategory(rune) switch
         {

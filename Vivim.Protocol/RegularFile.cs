@@ -5,42 +5,44 @@ using Microsoft.Win32.SafeHandles;
 namespace Vivim.Protocol;
 
 /// <summary>
-/// Reads files that come from elsewhere. Only a regular file is read, and no more of it than a limit: a device, a pipe or a file that grows
-/// can neither hang the reader nor fill its memory. On Linux what is open is judged, not its path, so that nobody can change the path
-/// in between.
+/// Reads untrusted files. It reads only regular files, and only up to a limit. A device, a pipe or a growing file can therefore neither
+/// hang the reader nor fill its memory. On Linux it checks the open handle rather than the path, so nobody can swap the file after the
+/// check.
 /// </summary>
 public static partial class RegularFile
 {
-    /// <summary>No key, password or the like is longer, in bytes.</summary>
+    /// <summary>The maximum size of a secret such as a key or password, in bytes.</summary>
     public const int MaxSecretBytes = 16 << 10;
 
     private const int BufferBytes = 16 << 10;
 
-    /// <summary>Opens a file to be read. Its length is for the caller to bound.</summary>
+    /// <summary>Opens a file for reading. The caller must limit how much it reads.</summary>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
-    /// <exception cref="IOException">It is no regular file, or cannot be opened.</exception>
+    /// <exception cref="UnauthorizedAccessException">The process has no permission to read the file.</exception>
+    /// <exception cref="IOException">The file is not a regular file, or cannot be opened.</exception>
     public static FileStream Open(string path) => Open(path, isSecret: false);
 
-    /// <summary>Reads a whole file. A symbolic link to a regular file is one.</summary>
+    /// <summary>Reads a whole file. A symbolic link to a regular file counts as a regular file.</summary>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
-    /// <exception cref="IOException">It is no regular file, has more than the limit, or cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">The process has no permission to read the file.</exception>
+    /// <exception cref="IOException">The file is not a regular file, exceeds the limit, or cannot be read.</exception>
     public static byte[] Read(string path, int maxBytes)
     {
         using var file = Open(path);
         return Read(file, path, maxBytes);
     }
 
-    /// <summary>Reads a text in UTF-8, or another encoding that its first bytes name.</summary>
-    /// <exception cref="IOException">As <see cref="Read(string, int)"/>.</exception>
+    /// <summary>Reads text as UTF-8, unless a byte order mark names another encoding.</summary>
+    /// <exception cref="IOException"><see cref="Read(string, int)"/> failed.</exception>
     public static string ReadText(string path, int maxBytes) => TextOf(Read(path, maxBytes));
 
     /// <summary>
-    /// Reads a text that is a secret. As ssh does, it refuses a file that belongs to this user and that others can read. A file of another
-    /// user is that user's to protect, such as one that a container engine mounts.
+    /// Reads a secret as text. Like ssh, refuses a file that this user owns and other users can read. If another user owns the file, as
+    /// when a container engine mounts it, that user is responsible for protecting it.
     /// </summary>
-    /// <exception cref="IOException">As <see cref="Read(string, int)"/>, and where others can read it.</exception>
+    /// <exception cref="IOException">
+    /// Other users can read the file, or an error listed for <see cref="Read(string, int)"/> occurred.
+    /// </exception>
     public static string ReadSecret(string path)
     {
         using var file = Open(path, isSecret: true);
@@ -76,7 +78,7 @@ public static partial class RegularFile
             if (status is { Kind: var kind and not FileStatus.Regular })
                 throw new IOException($"{path} is {FileStatus.NameOf(kind)}, not a regular file");
             if (isSecret) RequirePrivate(handle, path, status);
-            // Without a buffer: the readers have their own.
+            // The stream is unbuffered, because the readers have their own buffers.
             var file = new FileStream(handle, FileAccess.Read, bufferSize: 0);
             return file.CanSeek ? file : throw new IOException($"{path} is not a regular file");
         }
@@ -96,10 +98,11 @@ public static partial class RegularFile
         var mode = File.GetUnixFileMode(handle);
         if ((mode & ofOthers) != UnixFileMode.None)
             throw new IOException(
-                $"{path} has mode 0{Convert.ToString((int)mode, 8)}, so that others can use it too: make it yours alone with: chmod 600 {path}");
+                $"{path} has mode 0{Convert.ToString((int)mode, 8)}, so that others can use it too: "
+                + $"make it yours alone with: chmod 600 {path}");
     }
 
-    /// <summary>Does not wait for a writer, where the file is a pipe.</summary>
+    /// <summary>Opens the file without waiting for a writer if it is a pipe.</summary>
     private static SafeFileHandle OpenOnLinux(string path)
     {
         const int readOnly = 0, noTerminal = 0x100, nonBlocking = 0x800, closeOnExec = 0x80000;

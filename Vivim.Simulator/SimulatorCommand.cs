@@ -68,7 +68,8 @@ internal sealed class SimulatorCommand
     {
         this.output = output;
         this.error = error;
-        root = new RootCommand("Runs the chain's validators on virtual time, network and disks, with everything going wrong that a seed draws.")
+        root = new RootCommand(
+            "Runs the chain's validators on virtual time, network and disks, with everything going wrong that a seed draws.")
         {
             validators, seeds, seed, heights, byzantine, setChanges, realSignatures, plan, mutants, mutant, untilViolation, trace,
             shrinkSeconds, json,
@@ -116,7 +117,8 @@ internal sealed class SimulatorCommand
         var result = new SeedRunner(SettingsOf(parsed)).RunFirst(keepsText: true);
         foreach (var line in result.Trace) await output.WriteLineAsync(line);
         await output.WriteLineAsync(
-            $"{result.Heights} heights, {result.Faults} faults, trace {result.TraceHash}{(result.Violation is { } violation ? $", {violation.Check}: {violation.Message}" : "")}");
+            $"{result.Heights} heights, {result.Faults} faults, "
+            + $"trace {result.TraceHash}{(result.Violation is { } violation ? $", {violation.Check}: {violation.Message}" : "")}");
         return result.Violation is null ? Success : Failure;
     }
 
@@ -142,7 +144,8 @@ internal sealed class SimulatorCommand
     private async Task ShowAsync(SeedReport report)
     {
         await output.WriteLineAsync(
-            $"{report.Seeds} seeds, {report.Heights} heights, {report.Faults} faults, {report.Violations} violations in {report.Seconds} s");
+            $"{report.Seeds} seeds, {report.Heights} heights, {report.Faults} faults, "
+            + $"{report.Violations} violations in {report.Seconds} s");
         if (report.Disagreements > 0)
             await output.WriteLineAsync($"{report.Disagreements} forks by too many liars, {report.Culprits} culprits named");
         if (report.Violation is not { } violation) return;
@@ -167,7 +170,8 @@ internal sealed class SimulatorCommand
             report =>
             {
                 error.WriteLine(
-                    $"{(report.Caught ? "caught" : "MISSED"),-7} {report.Name,-24} {report.Check,-16} within {report.Seeds} seeds, {report.Seconds} s {(report.Caught ? "" : report.Message)}");
+                    $"{(report.Caught ? "caught" : "MISSED"),-7} {report.Name,-24} {report.Check,-16} within {report.Seeds} seeds, "
+                    + $"{report.Seconds} s {(report.Caught ? "" : report.Message)}");
                 progress(++done);
             },
             cancellation));

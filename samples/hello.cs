@@ -20,4 +20,5 @@ await foreach (var happened in client.EventsAsync(new EventCursor(receipt.Height
 await client.AwaitCertifiedAsync();
 var edge = await client.ProveEdgeAsync(ann.Did, bob.Did, await client.GetGenesisAsync());
 Console.WriteLine(
-    $"Proven at height {edge.Height}, in {edge.Proof.Length} bytes: ann {(edge.Exists ? "follows" : "does not follow")} bob since {edge.Since}");
+    $"Proven at height {edge.Height}, in {edge.Proof.Length} bytes: "
+    + $"ann {(edge.Exists ? "follows" : "does not follow")} bob since {edge.Since}");

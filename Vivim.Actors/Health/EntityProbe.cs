@@ -7,9 +7,11 @@ namespace Vivim.Actors.Health;
 /// <summary>The health of sharded entities.</summary>
 public static class EntityProbe
 {
-    /// <summary>Those entities of a region answer that this node hosts; each has a shard of its own.</summary>
+    /// <summary>
+    /// Creates a probe that checks whether the region's entities on this node answer. Each entity must have its own shard.
+    /// </summary>
     /// <param name="region">The type of the shard region.</param>
-    /// <param name="kind">What people call an entity.</param>
+    /// <param name="kind">The name that messages use for an entity.</param>
     public static Probe For(ActorSystem system, string region, string kind) =>
         new(region, $"a {kind} here does not answer", async cancellation =>
     {

@@ -3,8 +3,9 @@ using Akka.Actor;
 namespace Vivim.Actors.Health;
 
 /// <summary>
-/// Ends the node when one of these actors has ended, whatever the reason: nobody starts them again, and without one the node would take
-/// what it cannot do. A failure that their supervisor answers by a restart is no end.
+/// Stops the node when an essential actor terminates for any reason.
+/// Nothing starts these actors again, so the node would accept work that it cannot do.
+/// A restart by the actor's supervisor does not count as termination.
 /// </summary>
 public sealed class EssentialActors : ReceiveActor
 {

@@ -1,19 +1,19 @@
 namespace Vivim.Actors.Health;
 
 /// <summary>
-/// The last answer of each probe. An answer counts for a time only: what does not answer any more is not well. Time is told by the caller,
-/// from any moment on. Used by one thread at a time.
+/// Holds the last answer of each probe. Answers expire, so a probe that stops answering becomes unhealthy.
+/// The caller supplies the time, measured from any fixed moment. Not thread-safe.
 /// </summary>
-/// <param name="lifetime">How long an answer counts.</param>
+/// <param name="lifetime">How long an answer stays valid.</param>
 internal sealed class HealthBook(TimeSpan lifetime)
 {
     private readonly List<(Probe Probe, string? Problem, TimeSpan? At)> entries = [];
 
-    /// <summary>From now on the probe counts; not well until it has answered.</summary>
+    /// <summary>Adds a probe, which counts as unhealthy until it answers.</summary>
     public void Add(Probe probe) => entries.Add((probe, null, null));
 
-    /// <summary>Takes an answer.</summary>
-    /// <returns>Whether all was well by the answer before and is not any more, or the other way round.</returns>
+    /// <summary>Records an answer.</summary>
+    /// <returns>Whether the answer changed from healthy to unhealthy, or the reverse.</returns>
     public bool Answer(Probe probe, string? problem, TimeSpan now)
     {
         var index = entries.FindIndex(entry => entry.Probe == probe);
@@ -22,7 +22,7 @@ internal sealed class HealthBook(TimeSpan lifetime)
         return problem is null != before.Problem is null;
     }
 
-    /// <summary>How everything is.</summary>
+    /// <summary>Returns the current result of every probe.</summary>
     public ProbeReport Read(TimeSpan now) => new([.. entries.Select(entry => new ProbeResult(entry.Probe.Name, entry.At switch
     {
         null => $"{entry.Probe.Trouble}: it has not answered yet",

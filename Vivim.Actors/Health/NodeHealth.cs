@@ -4,19 +4,17 @@ using Microsoft.Extensions.Logging;
 namespace Vivim.Actors.Health;
 
 /// <summary>
-/// How the node is, for all who want to know: readiness, gRPC health, status, figures. Each probe is asked every two seconds, one question
-/// of it at a time, on its own: one that hangs delays no other. To read costs nothing but reading. Thread-safe.
+/// Tracks the node's health for readiness, gRPC health, status and metrics. Each probe runs every two seconds and never overlaps itself.
+/// Probes run independently, so a hanging probe delays no other. Reading the results runs no probe. Thread-safe.
 /// </summary>
 public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// How long a question waits. One that cannot be given up, as to a disk that hangs, leaves its last answer to grow old.
-    /// </summary>
+    /// <summary>The timeout of a probe. If a probe cannot be cancelled, as on a hanging disk, its last answer expires instead.</summary>
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(8);
 
-    /// <summary>The longest that a probe takes from one answer to the next, and a little more.</summary>
+    /// <summary>Slightly more than the longest time between two answers of a probe.</summary>
     private static readonly TimeSpan Lifetime = AnswerLimit + (2 * Interval);
 
     private readonly Lock gate = new();
@@ -26,15 +24,15 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
     private readonly long begun = clock.GetTimestamp();
     private volatile string? waitingFor = "the node is starting";
 
-    /// <summary>What the node waits for before it serves, in a sentence; null when it serves.</summary>
+    /// <summary>A sentence that says what the node is waiting for, or null once the node serves.</summary>
     public string? WaitingFor
     {
         get => waitingFor;
         set => waitingFor = value;
     }
 
-    /// <summary>Asks these too from now on.</summary>
-    /// <returns>Done when each has answered once, or failed to.</returns>
+    /// <summary>Starts running these probes too.</summary>
+    /// <returns>A task that completes when each probe has answered or failed once.</returns>
     public Task Watch(params IReadOnlyList<Probe> probes)
     {
         var first = new List<Task>();
@@ -52,7 +50,7 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         return Task.WhenAll(first);
     }
 
-    /// <summary>The last answers.</summary>
+    /// <summary>Returns the latest results.</summary>
     public ProbeReport Read()
     {
         var waiting = waitingFor;
@@ -63,11 +61,11 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         }
     }
 
-    /// <summary>Asks nothing more.</summary>
+    /// <summary>Stops all probes.</summary>
     public async ValueTask DisposeAsync()
     {
         await stopping.CancelAsync();
-        // A question that cannot be given up must not hold up the stop.
+        // A probe that cannot be cancelled must not delay the shutdown.
         await Task.WhenAny(Task.WhenAll(watching), Task.Delay(Interval, CancellationToken.None));
     }
 
@@ -88,12 +86,14 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         }
         catch (Exception) when (stopping.IsCancellationRequested)
         {
-            // The node stops, and with it what was asked.
+            // The node is stopping, and so is the probed component.
             answered.TrySetResult();
         }
     }
 
-    /// <returns>The problem for everybody, and what the log alone is told of it: it may name paths and addresses.</returns>
+    /// <returns>
+    /// The public description of the problem, and details that go only to the log because they may contain paths and addresses.
+    /// </returns>
     private async Task<(string? Problem, string Detail)> Ask(Probe probe)
     {
         using var limit = new CancellationTokenSource(AnswerLimit, clock);

@@ -1,25 +1,26 @@
 namespace Vivim.Actors.Health;
 
-/// <summary>A question about one thing that the node needs.</summary>
-/// <param name="Name">For figures and the log, e.g. <c>ledger</c>.</param>
-/// <param name="Trouble">What is told where the question fails or gets no answer. Everybody can read it, so it names no path and no
-/// address.</param>
-/// <param name="Ask">Null where all is well, else a sentence that everybody can read. It is asked again only when it has answered.</param>
+/// <summary>A health check of one thing that the node needs.</summary>
+/// <param name="Name">The name in metrics and the log, e.g. <c>ledger</c>.</param>
+/// <param name="Trouble">
+/// The problem to report if the check fails or times out. The text is public, so it contains no path or address.
+/// </param>
+/// <param name="Ask">Returns null if healthy, or else a public description of the problem. Calls never overlap.</param>
 public sealed record Probe(string Name, string Trouble, Func<CancellationToken, Task<string?>> Ask);
 
-/// <summary>How one thing is that the node needs.</summary>
-/// <param name="Problem">A sentence; null where all is well.</param>
+/// <summary>The result of one probe.</summary>
+/// <param name="Problem">A sentence that describes the problem, or null if healthy.</param>
 public sealed record ProbeResult(string Name, string? Problem);
 
-/// <summary>How a node is: whether it can do what a ready node promises, and what keeps it from that.</summary>
+/// <summary>A node's health: whether the node is ready, and if not, why.</summary>
 public sealed record ProbeReport(IReadOnlyList<ProbeResult> Results)
 {
-    /// <summary>A sentence for each thing that is not well.</summary>
+    /// <summary>One sentence for each problem.</summary>
     public IReadOnlyList<string> Problems { get; } =
         [.. Results.Select(result => result.Problem).OfType<string>().Distinct(StringComparer.Ordinal)];
 
     public bool IsHealthy => Problems.Count == 0;
 
-    /// <summary>A node that cannot be asked, for one reason.</summary>
+    /// <summary>Creates a report with a single problem, for a node that cannot be probed.</summary>
     public static ProbeReport Of(string name, string problem) => new([new ProbeResult(name, problem)]);
 }

@@ -1,7 +1,7 @@
 namespace Vivim.Actors.Logging;
 
-/// <summary>The newest records of a node's log. Safe for concurrent use: whoever logs writes to it directly.</summary>
-/// <param name="capacity">Records kept, each of at most about 7 kB.</param>
+/// <summary>The newest records of a node's log. Thread-safe, because loggers write to it directly.</summary>
+/// <param name="capacity">The number of records to keep. Each takes at most about 7 kB.</param>
 public sealed class LogBook(int capacity)
 {
     private readonly Lock gate = new();

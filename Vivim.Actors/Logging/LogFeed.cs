@@ -3,15 +3,20 @@ using Akka.Actor;
 
 namespace Vivim.Actors.Logging;
 
-/// <summary>One thing for a reader: a record of a node, or how many records of that node it has lost.</summary>
-/// <param name="Record">Null where records were lost.</param>
+/// <summary>One item of a log feed: a node's record, or the number of that node's records that the reader missed.</summary>
+/// <param name="Record">Null if records were lost.</param>
 public sealed record LogItem(string Node, LogRecord? Record, ulong Lost) : INoSerializationVerificationNeeded;
 
-/// <summary>Reads the logs of all nodes of the cluster, as <see cref="NodeFeed{TPage}"/> does. Records of one node come in their order.</summary>
+/// <summary>
+/// Reads the logs of all nodes of the cluster, as <see cref="NodeFeed{TPage}"/> does. Each node's records arrive in order.
+/// </summary>
 public sealed class LogFeed(ActorSystem system)
 {
-    /// <summary>The newest records of all nodes in the order of their clocks; with <paramref name="watch"/> then what comes, until cancelled.</summary>
-    /// <param name="last">Records from before, over all nodes.</param>
+    /// <summary>
+    /// Returns the newest records of all nodes, ordered by timestamp.
+    /// With <paramref name="watch"/>, it then streams new records until cancelled.
+    /// </summary>
+    /// <param name="last">The number of past records to return, across all nodes.</param>
     /// <param name="node">The name of the only node to read; null for all.</param>
     public async IAsyncEnumerable<LogItem> Tail(
         LogFilter filter, int last, string? node, bool watch, [EnumeratorCancellation] CancellationToken cancellation)

@@ -3,7 +3,7 @@ using Akka.Cluster;
 
 namespace Vivim.Actors.Logging;
 
-/// <summary>Answers the nodes of the cluster for this node's <see cref="LogBook"/>.</summary>
+/// <summary>Serves this node's <see cref="LogBook"/> to the nodes of the cluster.</summary>
 public sealed class LogKeeper : ReceiveActor
 {
     /// <summary>The actor's name under /user, by which other nodes find it.</summary>
@@ -12,7 +12,7 @@ public sealed class LogKeeper : ReceiveActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly string node;
 
-    /// <param name="node">The node's name; its address where it is null.</param>
+    /// <param name="node">The node's name, or null to use its address.</param>
     public LogKeeper(LogBook book, string? node)
     {
         this.node = node ?? cluster.SelfAddress.ToString();

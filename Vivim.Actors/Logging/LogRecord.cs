@@ -3,7 +3,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Logging;
 
-/// <summary>How much a record matters. A number is for ever: it goes over the wire.</summary>
+/// <summary>The severity of a record. The numbers go over the wire and must never change.</summary>
 public enum LogSeverity
 {
     Debug = 1,
@@ -12,15 +12,17 @@ public enum LogSeverity
     Error = 4,
 }
 
-/// <summary>A value that a record's message was made with.</summary>
+/// <summary>A named value used in a record's message.</summary>
 public readonly record struct LogProperty(string Name, string Value);
 
-/// <summary>One entry of a node's log. Every text is bounded and on one line.</summary>
-/// <param name="Sequence">Its place among the records that the node keeps, from 1 on without a gap; 0 before it is kept.</param>
+/// <summary>One entry of a node's log. Every string is a single line of limited length.</summary>
+/// <param name="Sequence">The record's position in the node's log, counted from 1 without gaps. It is 0 until the record is stored.</param>
 /// <param name="AtMs">Unix milliseconds, by the node's clock.</param>
-/// <param name="Source">The actor without an address, e.g. <c>/user/ledger</c>; what is no actor by its type.</param>
-/// <param name="Template">The message with its properties' names in place of their values; empty where it is the message.</param>
-/// <param name="CorrelationId">The request that it belongs to: 32 hexadecimal digits, or empty.</param>
+/// <param name="Source">
+/// The actor's path without an address, e.g. <c>/user/ledger</c>, or the type name if the source is not an actor.
+/// </param>
+/// <param name="Template">The message with property names in place of their values. Empty if it equals the message.</param>
+/// <param name="CorrelationId">The id of the related request: 32 hexadecimal digits, or empty.</param>
 /// <param name="Failure">The exception, if there was one.</param>
 [Deterministic]
 public sealed record LogRecord(
@@ -34,7 +36,7 @@ public sealed record LogRecord(
     string CorrelationId,
     FailureCause Failure)
 {
-    /// <summary>Properties kept.</summary>
+    /// <summary>The maximum number of properties in a record.</summary>
     public const int MaxProperties = 16;
 
     private const int MaxSource = 256;
@@ -44,7 +46,7 @@ public sealed record LogRecord(
     private const int MaxValue = 128;
     private const int CorrelationLength = 32;
 
-    /// <summary>A record that is not kept yet, cut to its bounds.</summary>
+    /// <summary>Creates a record that is not stored yet, truncating its fields to their limits.</summary>
     public static LogRecord Of(
         long at,
         LogSeverity severity,
@@ -66,15 +68,15 @@ public sealed record LogRecord(
         FailureCause.Of(failure));
 }
 
-/// <summary>Which records a reader wants.</summary>
-/// <param name="Least">The least severity.</param>
-/// <param name="SourcePrefix">What the source begins with; empty: any.</param>
-/// <param name="SinceMs">Unix milliseconds; older ones are left out.</param>
-/// <param name="CorrelationId">The only request wanted; empty: all.</param>
+/// <summary>Selects log records.</summary>
+/// <param name="Least">The minimum severity.</param>
+/// <param name="SourcePrefix">The required prefix of the source. Empty matches any source.</param>
+/// <param name="SinceMs">Excludes records older than this time, in Unix milliseconds.</param>
+/// <param name="CorrelationId">Selects the records of one request. Empty matches all records.</param>
 [Deterministic]
 public sealed record LogFilter(LogSeverity Least, string SourcePrefix, long SinceMs, string CorrelationId)
 {
-    /// <summary>Wants all.</summary>
+    /// <summary>Matches every record.</summary>
     public static readonly LogFilter All = new(LogSeverity.Debug, "", 0, "");
 
     public bool Wants(LogRecord record) =>

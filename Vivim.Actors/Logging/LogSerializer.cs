@@ -5,10 +5,10 @@ using Vivim.Actors.Supervision;
 
 namespace Vivim.Actors.Logging;
 
-/// <summary>The forms of what nodes ask each other of their logs.</summary>
+/// <summary>Serializes the messages with which nodes read each other's logs.</summary>
 public sealed class LogSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Logs, Forms)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All message forms of this serializer.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
         MessageForm.Of("read-log/1", Write, bytes => Read(V1.ReadLog.Parser.ParseFrom(bytes))),

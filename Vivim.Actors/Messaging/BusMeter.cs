@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Vivim.Actors.Messaging;
 
-/// <summary>What became of a message at its receiver.</summary>
+/// <summary>The outcome of a message at its receiver.</summary>
 internal enum BusOutcome
 {
     Handled,

@@ -5,10 +5,10 @@ using Vivim.Actors.Serialization;
 
 namespace Vivim.Actors.Messaging;
 
-/// <summary>The forms of the bus's messages. A message that is not possible is refused here too: it comes from another node.</summary>
+/// <summary>Serializes bus messages. It also rejects invalid messages when reading, because they come from another node.</summary>
 public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Bus, Forms)
 {
-    /// <summary>Every form, by a manifest that never changes.</summary>
+    /// <summary>All message forms. Their manifests must never change.</summary>
     public static IReadOnlyList<MessageForm> Forms { get; } =
     [
         MessageForm.Of<WorkerMessage>("worker-message/1", Write, Read),

@@ -4,8 +4,8 @@ using Akka.Cluster.Tools.PublishSubscribe;
 namespace Vivim.Actors.Messaging;
 
 /// <summary>
-/// One request: finds the worker's inbox, watches it, asks, and ends with the answer or the reason why there is none. The death of the worker, or
-/// of its node, is a prompt answer too.
+/// Runs one request: locates the worker's inbox, watches it, and sends the message.
+/// It completes with the reply or the reason for the failure. If the worker or its node dies, the request fails promptly.
 /// </summary>
 internal sealed class PendingRequest : ReceiveActor, IWithTimers
 {
@@ -14,7 +14,7 @@ internal sealed class PendingRequest : ReceiveActor, IWithTimers
     private readonly WorkerMessage request;
     private readonly TaskCompletionSource<WorkerMessage> answer;
 
-    /// <param name="answer">Completed in the end, whatever happens.</param>
+    /// <param name="answer">Always completed eventually, whatever happens.</param>
     public PendingRequest(WorkerMessage request, TaskCompletionSource<WorkerMessage> answer)
     {
         this.request = request;

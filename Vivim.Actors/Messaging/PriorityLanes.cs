@@ -3,30 +3,30 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Messaging;
 
 /// <summary>
-/// What waits, by priority. Of <see cref="Shares"/> turns in a row each lane gets its share while it has something; a lane with nothing leaves
-/// its turns to the others. So an item of the highest lane waits for those before it in its lane and at most <see cref="MostLowerTurns"/> others,
-/// however many those are, and none is left waiting for ever. Each lane is bounded on its own: a flood of one refuses nothing of another.
-/// Not safe for concurrent use.
+/// A queue with one lane per priority. In each round, a lane gets the number of turns in <see cref="Shares"/>.
+/// An empty lane yields its turns to the other lanes.
+/// An item in the highest lane waits for earlier items in that lane, plus at most <see cref="MostLowerTurns"/> lower-priority items per
+/// round. No item starves. Each lane has its own limits, so flooding one lane causes no rejections in another. Not thread-safe.
 /// </summary>
-/// <param name="maxItems">Items that a lane holds.</param>
-/// <param name="maxBytes">Bytes that a lane holds.</param>
+/// <param name="maxItems">The maximum number of items per lane.</param>
+/// <param name="maxBytes">The maximum number of bytes per lane.</param>
 [Deterministic]
 internal sealed class PriorityLanes<T>(int maxItems, long maxBytes)
 {
-    /// <summary>The turns of each lane, the highest first.</summary>
+    /// <summary>The turns per round of each lane, highest priority first.</summary>
     private static readonly int[] Shares = [16, 4, 1];
 
     private readonly Queue<(T Item, int Size)>[] lanes = [.. Shares.Select(_ => new Queue<(T, int)>())];
     private readonly long[] bytes = new long[Shares.Length];
     private readonly int[] turns = [.. Shares];
 
-    /// <summary>How many of lower priority can be taken before one of the highest.</summary>
+    /// <summary>The maximum number of lower-priority items taken before the next highest-priority item.</summary>
     public static int MostLowerTurns => Shares[1..].Sum();
 
     public int Count => lanes.Sum(lane => lane.Count);
 
     /// <summary>Puts an item at the end of its lane.</summary>
-    /// <returns>False when the lane is full; the item is not held then.</returns>
+    /// <returns>False if the lane is full and the item was not added.</returns>
     public bool TryAdd(MessagePriority priority, T item, int size)
     {
         var lane = (int)priority;
@@ -37,7 +37,7 @@ internal sealed class PriorityLanes<T>(int maxItems, long maxBytes)
     }
 
     /// <summary>Takes the item whose turn it is.</summary>
-    /// <returns>False when nothing waits.</returns>
+    /// <returns>False if all lanes are empty.</returns>
     public bool TryTake(out T item)
     {
         for (var round = 0; round < 2; round++)

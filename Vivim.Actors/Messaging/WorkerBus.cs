@@ -6,7 +6,7 @@ namespace Vivim.Actors.Messaging;
 /// <summary>The names of the bus's topics at the cluster's mediator.</summary>
 internal static class BusTopic
 {
-    /// <summary>Where every worker listens.</summary>
+    /// <summary>The topic that every worker subscribes to.</summary>
     public const string All = "bus-all";
 
     public static string OfWorker(string workerId) => $"bus-worker-{workerId}";
@@ -17,49 +17,52 @@ internal static class BusTopic
 }
 
 /// <summary>
-/// The workers' bus of a node, which reaches those of all nodes: publish and subscribe, request and response, broadcast by type. At most once;
-/// the order between two workers is kept within a priority. Senders are held back by what a receiver takes: a request is refused when the inbox
-/// is full, and so is one too many that is under way from this node.
+/// A node's access to the cluster-wide worker bus. The bus offers publish/subscribe, request/response, and broadcast by worker type.
+/// Delivery is at most once. Messages of equal priority between two workers stay in order.
+/// For backpressure, the bus refuses a request if the receiver's inbox is full or this node has too many pending requests.
 /// </summary>
 public sealed class WorkerBus(ActorSystem system, TimeProvider clock)
 {
-    /// <summary>Requests of a node that wait for their answers.</summary>
+    /// <summary>The maximum number of pending requests per node.</summary>
     public const int MaxRequests = 1_000;
 
-    /// <summary>The beginning of the names that actors of requests have under /user.</summary>
+    /// <summary>The name prefix of request actors under /user.</summary>
     internal const string RequestName = "bus-request-";
 
-    /// <summary>The beginning of the names that inboxes of workers have under /user.</summary>
+    /// <summary>The name prefix of worker inboxes under /user.</summary>
     internal const string InboxName = "bus-inbox-";
 
-    /// <summary>Makes names unique, over all buses of the process.</summary>
+    /// <summary>A counter that keeps actor names unique across all buses of the process.</summary>
     private static long made;
 
     private int requests;
 
-    /// <summary>Sends to everybody who has subscribed to the topic by now.</summary>
-    /// <exception cref="ArgumentException">The message is not possible.</exception>
+    /// <summary>Sends a message to the topic's current subscribers.</summary>
+    /// <exception cref="ArgumentException">The message is invalid.</exception>
     public void Publish(string topic, WorkerMessage message) => Send(BusTopic.Named(topic), message);
 
-    /// <summary>Receives what is published under a topic, on any node, until disposed.</summary>
+    /// <summary>Receives the messages that any node publishes to a topic, until the result is disposed.</summary>
     public IDisposable Subscribe(string topic, MessageHandler handler) => new Receiver(system, [BusTopic.Named(topic)], handler, clock);
 
-    /// <summary>Receives what is sent to a worker, by its id, its type or everybody, until disposed. A worker does it on the node where it runs.</summary>
+    /// <summary>
+    /// Receives messages addressed to a worker's id, its type or all workers, until the result is disposed.
+    /// A worker calls this on the node where it runs.
+    /// </summary>
     public IDisposable Respond(string workerId, string workerType, MessageHandler handler) =>
         new Receiver(system, [BusTopic.OfWorker(workerId), BusTopic.OfType(workerType), BusTopic.All], handler, clock);
 
-    /// <summary>Sends to every worker, or to every one of some types.</summary>
-    /// <exception cref="ArgumentException">The message is not possible.</exception>
+    /// <summary>Sends a message to all workers of the given types, or to every worker if no type is given.</summary>
+    /// <exception cref="ArgumentException">The message is invalid.</exception>
     public void Broadcast(WorkerMessage message, params IReadOnlyList<string> workerTypes)
     {
         if (workerTypes.Count == 0) Send(BusTopic.All, message);
         foreach (var type in workerTypes) Send(BusTopic.OfType(type), message);
     }
 
-    /// <summary>Asks a worker, for as long as the message lives.</summary>
+    /// <summary>Sends a request to a worker and waits for the answer, for at most the message's time to live.</summary>
     /// <returns>The answer, with the request's id as its correlation id.</returns>
-    /// <exception cref="ArgumentException">The message is not possible.</exception>
-    /// <exception cref="WorkerRequestException">There is no answer.</exception>
+    /// <exception cref="ArgumentException">The message is invalid.</exception>
+    /// <exception cref="WorkerRequestException">The request got no answer.</exception>
     public async Task<WorkerMessage> Request(WorkerMessage message)
     {
         Require(message);
@@ -92,7 +95,7 @@ public sealed class WorkerBus(ActorSystem system, TimeProvider clock)
         if (message.Problem() is { } problem) throw new ArgumentException(problem, nameof(message));
     }
 
-    /// <summary>An inbox, and what is under way in it.</summary>
+    /// <summary>Owns an inbox, and cancels its running handler when disposed.</summary>
     private sealed class Receiver : IDisposable
     {
         private readonly CancellationTokenSource stopping = new();

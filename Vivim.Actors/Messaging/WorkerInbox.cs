@@ -4,18 +4,21 @@ using Akka.Event;
 
 namespace Vivim.Actors.Messaging;
 
-/// <summary>Handles one message of the bus. What it returns is the answer, if one is asked for; it should end when the message expires.</summary>
+/// <summary>
+/// Handles one bus message, and returns the answer if the message is a request. The handler should stop when the message expires.
+/// </summary>
 public delegate Task<ReadOnlyMemory<byte>> MessageHandler(WorkerMessage message, CancellationToken cancellationToken);
 
 /// <summary>
-/// Receives for a worker, or for one subscription, and handles one message after another, by priority. It lives as long as these do, on their node.
+/// Receives the messages of one worker or subscription, and handles them one at a time by priority.
+/// The inbox runs on its owner's node and lives as long as its owner.
 /// </summary>
 internal sealed class WorkerInbox : ReceiveActor
 {
-    /// <summary>Messages of a priority that wait.</summary>
+    /// <summary>The maximum number of queued messages per priority.</summary>
     public const int MaxMessages = 100_000;
 
-    /// <summary>Bytes of a priority's messages that wait.</summary>
+    /// <summary>The maximum number of queued bytes per priority.</summary>
     public const long MaxBytes = 64 << 20;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -26,8 +29,8 @@ internal sealed class WorkerInbox : ReceiveActor
     private readonly PriorityLanes<Waiting> lanes = new(MaxMessages, MaxBytes);
     private bool isBusy;
 
-    /// <param name="topics">The topics of the cluster's mediator that it listens to.</param>
-    /// <param name="stopping">Cancelled when nobody wants what is under way any more.</param>
+    /// <param name="topics">The topics to subscribe to at the cluster's mediator.</param>
+    /// <param name="stopping">Cancelled when the running handler's result is no longer needed.</param>
     public WorkerInbox(IReadOnlyList<string> topics, MessageHandler handler, TimeProvider clock, CancellationToken stopping)
     {
         this.topics = topics;
@@ -40,8 +43,8 @@ internal sealed class WorkerInbox : ReceiveActor
         Receive<SubscribeAck>(_ => { });
     }
 
-    /// <param name="ReplyTo">Nobody where no answer is asked for.</param>
-    /// <param name="SinceTimestamp">When it came, as a timestamp of the clock.</param>
+    /// <param name="ReplyTo"><c>Nobody</c> if the sender expects no answer.</param>
+    /// <param name="SinceTimestamp">The clock's timestamp when the message arrived.</param>
     private sealed record Waiting(WorkerMessage Message, IActorRef ReplyTo, long SinceTimestamp) : INoSerializationVerificationNeeded;
 
     private sealed record Done(Waiting Handled, BusOutcome Outcome, object Answer) : INoSerializationVerificationNeeded;
@@ -54,7 +57,7 @@ internal sealed class WorkerInbox : ReceiveActor
 
     private void Queue(WorkerMessage message)
     {
-        // What is published comes in the name of the dead letters, of the node that published it.
+        // The sender of a published message is the dead-letter actor of the publishing node.
         var isPublished = Sender.Path.Elements.SequenceEqual(Context.System.DeadLetters.Path.Elements);
         var waiting = new Waiting(message, isPublished ? ActorRefs.Nobody : Sender, clock.GetTimestamp());
         if (lanes.TryAdd(message.Priority, waiting, message.Size)) Next();
@@ -91,7 +94,7 @@ internal sealed class WorkerInbox : ReceiveActor
 
     private async Task<Done> Handle(Waiting waiting)
     {
-        // Never on the actor's own thread.
+        // The handler must never run on the actor's thread.
         await Task.Yield();
         var message = waiting.Message;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -112,7 +115,7 @@ internal sealed class WorkerInbox : ReceiveActor
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // The asker may hear this before it hears that the inbox is gone: it means the same.
+            // The requester may get this reply before it learns that the inbox has stopped, so both report the same failure.
             return new Done(
                 waiting,
                 BusOutcome.Failed,

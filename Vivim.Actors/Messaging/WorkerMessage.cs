@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Messaging;
 
-/// <summary>In which order a worker takes what waits for it.</summary>
+/// <summary>Determines the order in which a worker handles queued messages.</summary>
 public enum MessagePriority
 {
     High,
@@ -8,20 +8,24 @@ public enum MessagePriority
     Low,
 }
 
-/// <summary>What travels on the bus; each has a form on the wire.</summary>
+/// <summary>A message that travels on the bus. Each type has a wire form.</summary>
 internal interface IBusMessage;
 
 /// <summary>
-/// A message from one worker to another, or to many. It arrives at most once: a node that dies, a worker that restarts or a full inbox loses it.
-/// What must not be lost is a durable task.
+/// A message from one worker to one or more others.
+/// Delivery is at most once: a dying node, a restarting worker or a full inbox loses the message.
+/// Use a durable task for work that must not be lost.
 /// </summary>
-/// <param name="Id">Unique.</param>
+/// <param name="Id">A unique message id.</param>
 /// <param name="From">The sender's worker id.</param>
 /// <param name="To">A worker id, or <see cref="Everyone"/>.</param>
-/// <param name="Type">What the payload is: the receiver knows it by this name.</param>
+/// <param name="Type">The name by which the receiver recognises the payload.</param>
 /// <param name="Payload">At most <see cref="MaxPayload"/> bytes.</param>
-/// <param name="TimeToLive">After this, counted by the receiver from when it came, nobody wants it any more. Clocks of nodes differ, so <paramref name="Timestamp"/> has no say in it.</param>
-/// <param name="CorrelationId">Of an answer: the question's id.</param>
+/// <param name="TimeToLive">
+/// How long the message stays valid, counted from its arrival at the receiver.
+/// Node clocks differ, so <paramref name="Timestamp"/> does not affect expiry.
+/// </param>
+/// <param name="CorrelationId">In an answer, the id of the request.</param>
 /// <param name="Timestamp">When it was sent, by the sender's clock.</param>
 public sealed record WorkerMessage(
     string Id,
@@ -34,20 +38,20 @@ public sealed record WorkerMessage(
     string? CorrelationId,
     DateTimeOffset Timestamp) : IBusMessage
 {
-    /// <summary>The receiver of a message to many.</summary>
+    /// <summary>The recipient of a message addressed to many workers.</summary>
     public const string Everyone = "*";
 
-    /// <summary>Bytes of a payload.</summary>
+    /// <summary>The maximum payload size, in bytes.</summary>
     public const int MaxPayload = 64 << 10;
 
     private const int MaxName = 128;
 
     private static readonly TimeSpan MaxTimeToLive = TimeSpan.FromHours(1);
 
-    /// <summary>Bytes it counts for in an inbox.</summary>
+    /// <summary>The bytes that the message counts against an inbox's limit.</summary>
     internal int Size => Payload.Length + 256;
 
-    /// <summary>Null when it can be sent, else a sentence naming the field that is not possible.</summary>
+    /// <summary>Returns a sentence that names the invalid field, or null if the message can be sent.</summary>
     public string? Problem() =>
         !IsName(Id) ? $"id must have 1 to {MaxName} characters"
         : !IsName(From) ? $"from must be a worker's id of 1 to {MaxName} characters"
@@ -63,34 +67,34 @@ public sealed record WorkerMessage(
     private static bool IsName(string text) => text.Length is > 0 and <= MaxName;
 }
 
-/// <summary>Asks whoever has the worker's inbox to answer with <see cref="Located"/>.</summary>
+/// <summary>Asks a worker's inbox to reply with <see cref="Located"/>.</summary>
 internal sealed record Locate(string WorkerId) : IBusMessage;
 
-/// <summary>The sender is the worker's inbox.</summary>
+/// <summary>A reply whose sender is the worker's inbox.</summary>
 internal sealed record Located(string WorkerId) : IBusMessage;
 
 /// <summary>Why a worker has not answered a request.</summary>
 public enum RequestFailure
 {
-    /// <summary>No worker of this id is up.</summary>
+    /// <summary>No worker with this id is running.</summary>
     Absent,
 
-    /// <summary>Too much waits for it already: ask again later.</summary>
+    /// <summary>The worker's inbox is full. Retry later.</summary>
     InboxFull,
 
-    /// <summary>It was no longer wanted when its turn came.</summary>
+    /// <summary>The request expired while it waited in the inbox.</summary>
     Expired,
 
-    /// <summary>The worker ended before it answered; what it had done by then is not known.</summary>
+    /// <summary>The worker stopped before it answered. How much of the request it handled is unknown.</summary>
     Died,
 
-    /// <summary>It has not answered in time; what it does is not known.</summary>
+    /// <summary>The worker did not answer in time. The outcome is unknown.</summary>
     TimedOut,
 
-    /// <summary>It has tried and failed, with the message.</summary>
+    /// <summary>The worker's handler failed. The error message gives the reason.</summary>
     Failed,
 
-    /// <summary>This node waits for too many answers already: ask again later.</summary>
+    /// <summary>This node has too many pending requests. Retry later.</summary>
     Busy,
 }
 

@@ -1,11 +1,11 @@
 namespace Vivim.Actors.Parts;
 
-/// <summary>What an operator does about a file of the data folder that is damaged or gone; docs/operations.md says more.</summary>
+/// <summary>Advises the operator how to recover from a damaged or missing file in the data folder. See docs/operations.md.</summary>
 public static class FileRemedy
 {
     private const string FromCopy = "remove it with its -wal and -shm files; then put back a copy";
 
-    /// <summary>A sentence without its end.</summary>
+    /// <summary>Returns the advice for a file, without a final period.</summary>
     public static string Of(string file) => Path.GetFileName(file) switch
     {
         "chain.db" or "state.db" =>

@@ -2,20 +2,20 @@ using Vivim.Actors.Settings;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>A wing of the node, such as the chain. The host starts all parts stage by stage (docs/parts.md).</summary>
+/// <summary>A part of the node, such as the chain. The host starts all parts stage by stage (docs/parts.md).</summary>
 public interface INodePart
 {
-    /// <summary>What the host must know before there is an actor system.</summary>
+    /// <summary>What the host must know before it creates the actor system.</summary>
     PartDeclaration Declaration { get; }
 
-    /// <summary>Reads the part's settings once before anything is opened, so that a wrong one ends the program early.</summary>
-    /// <exception cref="SettingsException">A value is not possible.</exception>
+    /// <summary>Validates the part's settings before anything is opened, so that an invalid setting stops the program early.</summary>
+    /// <exception cref="SettingsException">A value is invalid.</exception>
     void CheckSettings(SettingsReader settings);
 
     /// <summary>
     /// Starts the part. <c>yield return stage</c> waits until the node has reached that stage, so a whole start reads from top to bottom.
-    /// A part yields stages in their order, and may leave some out.
+    /// A part yields stages in order, and may skip some.
     /// </summary>
-    /// <exception cref="StartException">The part cannot start, and so the node cannot.</exception>
+    /// <exception cref="StartException">The part cannot start, so the node cannot start either.</exception>
     IAsyncEnumerable<NodeStage> Start(PartContext node, CancellationToken cancellation);
 }

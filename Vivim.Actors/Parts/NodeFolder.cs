@@ -4,12 +4,12 @@ using Vivim.Storage.Sqlite;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>The folder of everything that is a node's own (DESIGN §14), locked while the node runs.</summary>
+/// <summary>The folder that holds all of a node's own data. It is locked while the node runs.</summary>
 public sealed class NodeFolder : IDisposable
 {
     private const string LockName = "LOCK";
 
-    /// <summary>All that the owner of a file may do with it.</summary>
+    /// <summary>All permissions of a file's owner.</summary>
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly string[] OwnFiles = [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*"];
@@ -23,10 +23,10 @@ public sealed class NodeFolder : IDisposable
         this.heldLock = heldLock;
     }
 
-    /// <summary>The folder itself.</summary>
+    /// <summary>The absolute path of the folder.</summary>
     public string FullPath => path;
 
-    /// <summary>Held while the node runs.</summary>
+    /// <summary>The lock file, held while the node runs.</summary>
     public string Lock => Path.Combine(path, LockName);
 
     public string ChainDatabase => Path.Combine(path, "chain.db");
@@ -36,7 +36,7 @@ public sealed class NodeFolder : IDisposable
     /// <summary>Snapshots of the state that the node offers.</summary>
     public string Snapshots => Path.Combine(path, "snapshots");
 
-    /// <summary>Chunks of a snapshot that the node is getting.</summary>
+    /// <summary>Chunks of a snapshot that the node is downloading.</summary>
     public string Staging => Path.Combine(path, "state-sync");
 
     public string SignerDatabase => Path.Combine(path, "signer.db");
@@ -48,7 +48,7 @@ public sealed class NodeFolder : IDisposable
     public string JournalDatabase(string group) => Path.Combine(path, $"journal-{group}.db");
 
     /// <summary>
-    /// Sees that journals of a node that has made blocks are still there: a new journal would look as if nothing had waited in it.
+    /// Checks that a node that has made blocks still has its journals. A newly created journal would hide the loss of pending entries.
     /// </summary>
     /// <exception cref="StartException">A journal is missing.</exception>
     public void RequireJournals(IEnumerable<string> groups)
@@ -57,9 +57,9 @@ public sealed class NodeFolder : IDisposable
             throw new StartException($"{missing} is missing, although the node has made blocks: {FileRemedy.Of(missing)}");
     }
 
-    /// <summary>Creates the folder where it is absent, takes its lock, and looks at the logs that a killed process has left.</summary>
+    /// <summary>Creates the folder if needed, locks it, and checks any write-ahead logs that a killed process left behind.</summary>
     /// <exception cref="StartException">Another process holds the lock, or the folder cannot be used.</exception>
-    /// <exception cref="DataDamagedException">A log is damaged.</exception>
+    /// <exception cref="DataDamagedException">A write-ahead log is damaged.</exception>
     public static NodeFolder Open(string folder)
     {
         var full = Path.GetFullPath(folder);
@@ -85,7 +85,9 @@ public sealed class NodeFolder : IDisposable
         }
     }
 
-    /// <summary>Tells the command line at which address it may use this folder's operator key unasked (docs/decisions/0025).</summary>
+    /// <summary>
+    /// Records the address for which the command line may use this folder's operator key automatically (docs/decisions/0025).
+    /// </summary>
     /// <param name="grpc">Where the node listens.</param>
     /// <exception cref="StartException">The folder cannot be written.</exception>
     public static void NoteAddress(string folder, Uri grpc)
@@ -94,7 +96,7 @@ public sealed class NodeFolder : IDisposable
         try
         {
             var file = Path.Combine(folder, "address");
-            // It may be a link.
+            // The existing file may be a link.
             File.Delete(file);
             File.WriteAllText(file, $"{host}:{grpc.Port}");
         }
@@ -129,7 +131,8 @@ public sealed class NodeFolder : IDisposable
         new($"the data folder {full} cannot be written: {e.Message.TrimEnd('.')}: let the node write there, or start with another --data");
 
     /// <summary>
-    /// Takes other users' access to the node's files away, which a copy may have given them: a lock on a database that they can open stops the node.
+    /// Revokes other users' access to the node's files, which copying may have granted.
+    /// A user who can open a database can lock it and so stop the node.
     /// </summary>
     private void KeepToOwner()
     {
@@ -141,7 +144,9 @@ public sealed class NodeFolder : IDisposable
         }
     }
 
-    /// <summary>Whether a file cannot be opened because another process has it. The runtime tells it only by the system's own number.</summary>
+    /// <summary>
+    /// Whether opening a file failed because another process holds it. .NET reports this only through the operating system's error code.
+    /// </summary>
     private static bool IsHeld(IOException failure)
     {
         const int windows = unchecked((int)0x80070020);

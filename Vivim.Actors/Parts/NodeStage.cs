@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Parts;
 
-/// <summary>The stages of a node's start, in their order. A stage is over for all parts before the next one begins.</summary>
+/// <summary>The stages of a node's startup, in order. All parts finish a stage before the next stage begins.</summary>
 public enum NodeStage
 {
     /// <summary>The data folder is locked. A part opens its files, and connects its link to other operators.</summary>

@@ -4,31 +4,31 @@ using Vivim.Protocol.Errors;
 namespace Vivim.Actors.Parts;
 
 /// <summary>
-/// What the host and the parts offer to others, by type. The ports are open before a node has started, so callers can be early.
-/// Thread-safe.
+/// The objects that the host and the parts share, looked up by type.
+/// Ports open before the node has started, so a caller may arrive before an offer exists. Thread-safe.
 /// </summary>
 public sealed class Offers
 {
     private readonly ConcurrentDictionary<Type, object> offered = new();
 
-    /// <summary>Offers something from now on.</summary>
+    /// <summary>Registers an offer.</summary>
     /// <exception cref="InvalidOperationException">This type is offered already.</exception>
     public T Add<T>(T offer)
         where T : class => offered.TryAdd(typeof(T), offer) ? offer : throw new InvalidOperationException($"{typeof(T)} is offered twice");
 
-    /// <summary>Null where nobody offers the type now.</summary>
+    /// <summary>Returns the offer of this type, or null if there is currently none.</summary>
     public T? Find<T>()
         where T : class => (T?)offered.GetValueOrDefault(typeof(T));
 
-    /// <exception cref="CallRefusedException">NOT_READY: nobody offers the type now.</exception>
+    /// <exception cref="CallRefusedException">NOT_READY: the type is not currently offered.</exception>
     public T Require<T>()
         where T : class => Find<T>() ?? throw ErrorReason.NotReady.Because();
 
-    /// <summary>For the host: the node stops.</summary>
+    /// <summary>Removes all offers. The host calls this when the node stops.</summary>
     public void Withdraw() => offered.Clear();
 }
 
-/// <summary>One offer. A service asks for this in its constructor, and so says what it depends on.</summary>
+/// <summary>Gives access to one offer. A service declares a dependency by taking this type in its constructor.</summary>
 public sealed class Offered<T>(Offers offers)
     where T : class
 {

@@ -23,25 +23,25 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
     /// <summary>Where the journals are.</summary>
     public required DatabaseSettings Database { get; init; }
 
-    /// <summary>Cancelled when the node begins to stop: a part ends the waits of its callers then.</summary>
+    /// <summary>Cancelled when the node begins to stop. A part then releases its waiting callers.</summary>
     public required CancellationToken Stopping { get; init; }
 
     /// <summary>The node's clock.</summary>
     public TimeProvider Clock => clock;
 
-    /// <summary>For the log of what is no actor.</summary>
+    /// <summary>Creates loggers for code outside actors.</summary>
     public ILoggerFactory Loggers => loggers;
 
     /// <summary>How parts reach each other, and how the gateway reaches them.</summary>
     public Offers Offers { get; } = new();
 
-    /// <summary>Takes a part's probes.</summary>
+    /// <summary>A part registers its probes here.</summary>
     public NodeHealth Health { get; } = new(clock, loggers.CreateLogger<NodeHealth>());
 
-    /// <summary>Takes a part's figures.</summary>
+    /// <summary>A part registers its metrics here.</summary>
     public NodeMeter Meter { get; } = new();
 
-    /// <summary>Reaches other nodes.</summary>
+    /// <summary>Exchanges messages with other nodes.</summary>
     public PeerRouter Peers { get; } = new(loggers.CreateLogger<PeerRouter>());
 
     /// <summary>The data folder, from <see cref="NodeStage.Stores"/> on.</summary>
@@ -59,7 +59,8 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
     public List<WorkerType> WorkerTypes { get; } = [];
 
     /// <summary>
-    /// Keeps a resource until the node's actors have ended, also after a start that failed. The last one is disposed first.
+    /// Keeps a resource until the node's actors have stopped, then disposes it, even if startup failed.
+    /// Resources are disposed in reverse order.
     /// </summary>
     public T Own<T>(T resource)
         where T : IDisposable
@@ -68,12 +69,12 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
         return resource;
     }
 
-    /// <summary>Ends the node when one of these actors ends.</summary>
+    /// <summary>Stops the node when one of these actors terminates.</summary>
     /// <param name="name">Names the watching actor.</param>
     public void DependOn(string name, params IReadOnlyList<IActorRef> actors) =>
         System.ActorOf(Props.Create(() => new EssentialActors(actors)), $"essential-{name}");
 
-    /// <summary>For the host: lets go of all resources.</summary>
+    /// <summary>Releases all resources. The host calls this.</summary>
     public void Dispose()
     {
         Meter.Dispose();

@@ -6,15 +6,13 @@ namespace Vivim.Actors.Parts;
 /// <param name="Name">One word in lower case.</param>
 public sealed record PartDeclaration(string Name)
 {
-    /// <summary>HOCON with a section <c>vivim</c>: the part's settings and their defaults. Null where hocon/vivim.conf has them.</summary>
+    /// <summary>HOCON with a section <c>vivim</c>: the part's settings and their defaults. Null if hocon/vivim.conf has them.</summary>
     public string? Defaults { get; init; }
 
-    /// <summary>
-    /// The part's <see cref="ManifestSerializer"/> and its forms; null where no message leaves a node or enters a journal.
-    /// </summary>
+    /// <summary>The part's <see cref="ManifestSerializer"/> and its forms; null if no message leaves a node or enters a journal.</summary>
     public (Type Type, IReadOnlyList<MessageForm> Forms)? Serializer { get; init; }
 
-    /// <summary>The groups of persistent actors that get a journal each: a file, or tables that `init` makes.</summary>
+    /// <summary>The groups of persistent actors. Each group gets its own journal: a file, or tables that `init` creates.</summary>
     public IReadOnlyList<string> Journals { get; init; } = [];
 
     /// <summary>The part's shard regions. Remoting lets other members reach only regions that are declared.</summary>

@@ -5,7 +5,7 @@ namespace Vivim.Actors.Parts;
 /// <summary>The version of this program.</summary>
 public static class ProgramVersion
 {
-    /// <summary>The number, and after a plus sign the commit that it was built from.</summary>
+    /// <summary>The version number, followed by a plus sign and the commit of the build.</summary>
     public static string Full { get; } =
         typeof(ProgramVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 

@@ -25,7 +25,7 @@ internal sealed class MemberLink(ActorSystem system) : IPeerLink
     };
 }
 
-/// <summary>Takes the envelopes that other members send to this node.</summary>
+/// <summary>Receives the envelopes that other members send to this node.</summary>
 internal sealed class MemberInbox : ReceiveActor
 {
     /// <summary>The actor's name under /user.</summary>

@@ -4,13 +4,15 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Actors.Peers;
 
 /// <summary>The messages of one protocol between nodes. Thread-safe.</summary>
-/// <param name="decode">Throws <see cref="MalformedException"/> for bytes that are no message; the router counts those.</param>
+/// <param name="decode">
+/// Throws <see cref="MalformedException"/> if the bytes are not a valid message. The router counts these failures.
+/// </param>
 public sealed class PeerChannel<T>(PeerRouter router, string name, Func<T, byte[]> encode, Func<ReadOnlySpan<byte>, T> decode)
 {
     /// <summary>Sends a message, which may get lost.</summary>
     public void Send(PeerId to, T message) => router.Send(new PeerEnvelope(to, name, encode(message)));
 
-    /// <summary>Gives the channel's messages to a listener, in place of the former one.</summary>
-    /// <param name="listener">Gets the sender too. It runs on the link's thread, so it must not wait.</param>
+    /// <summary>Sets the channel's listener, replacing any previous listener.</summary>
+    /// <param name="listener">Receives the sender and the message. It runs on the link's thread, so it must not block.</param>
     public void Listen(Action<PeerId, T> listener) => router.Listen(name, envelope => listener(envelope.Peer, decode(envelope.Bytes.Span)));
 }

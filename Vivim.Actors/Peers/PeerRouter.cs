@@ -8,10 +8,11 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Actors.Peers;
 
 /// <summary>
-/// The one way between this node and all others: the members of its cluster, and the nodes of other operators. It knows channels of bytes,
-/// and no protocol. It forwards nothing, so each member needs its own link to outsiders. Thread-safe.
+/// The only route between this node and its peers: cluster members and other operators' nodes.
+/// The router carries bytes on named channels and knows no protocol. It does not relay, so each member needs its own link to outsiders.
+/// Thread-safe.
 /// </summary>
-/// <param name="log">Gets a line at the level DEBUG for each envelope that is dropped.</param>
+/// <param name="log">Logs each dropped envelope at DEBUG level.</param>
 public sealed class PeerRouter(ILogger? log = null)
 {
     private static readonly Counter<long> Dropped = new Meter("Vivim.Peers").CreateCounter<long>(
@@ -24,8 +25,8 @@ public sealed class PeerRouter(ILogger? log = null)
     /// <summary>Whether a link leads beyond the cluster.</summary>
     public bool HasOutsiders => outsiders is not null;
 
-    /// <summary>Reaches the members of the cluster from now on.</summary>
-    /// <returns>The actor that takes their envelopes.</returns>
+    /// <summary>Connects the router to the members of the cluster.</summary>
+    /// <returns>The actor that receives the members' envelopes.</returns>
     public IActorRef ConnectMembers(ActorSystem system)
     {
         members = new MemberLink(system);
@@ -33,8 +34,8 @@ public sealed class PeerRouter(ILogger? log = null)
         return system.ActorOf(Props.Create(() => new MemberInbox(deliver)), MemberInbox.Name);
     }
 
-    /// <summary>Reaches the nodes of other operators from now on. The link hands their envelopes to <see cref="Receive"/>.</summary>
-    /// <exception cref="InvalidOperationException">There is such a link already.</exception>
+    /// <summary>Connects the router to other operators' nodes. The link hands their envelopes to <see cref="Receive"/>.</summary>
+    /// <exception cref="InvalidOperationException">A link to outsiders already exists.</exception>
     public void ConnectOutsiders(IPeerLink link) =>
         outsiders = HasOutsiders ? throw new InvalidOperationException("the node has a link to other operators already") : link;
 
@@ -50,7 +51,7 @@ public sealed class PeerRouter(ILogger? log = null)
         else Drop(envelope, "no-link");
     }
 
-    /// <summary>Takes an outsider's envelope. An outsider can speak neither as a member nor as a group.</summary>
+    /// <summary>Receives an outsider's envelope. Drops the envelope if it claims to come from a member or a group.</summary>
     public void Receive(PeerEnvelope envelope)
     {
         if (envelope.Peer.IsMember || envelope.Peer.IsGroup) Drop(envelope, "false-name");

@@ -5,7 +5,7 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Actors.Peers;
 
-/// <summary>The form of a <see cref="PeerEnvelope"/> between the members of a cluster.</summary>
+/// <summary>Serializes a <see cref="PeerEnvelope"/> sent between the members of a cluster.</summary>
 public sealed class PeerSerializer(ExtendedActorSystem system)
     : ManifestSerializer(system, SerializerId.Peers, [MessageForm.Of<PeerEnvelope>("envelope/1", Write, Read)])
 {

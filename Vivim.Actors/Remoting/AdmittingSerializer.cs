@@ -7,13 +7,14 @@ using Akka.Util;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// One of Akka.NET's own serializers, of which only some manifests are read: the others can stop actors, start actors, or make an object of any type.
-/// The configuration names the serializer (<c>serializer</c>), the manifests (<c>manifests</c>) or types (<c>types</c>), and whether its messages may stand
-/// in others (<c>nested</c>).
+/// Wraps an Akka.NET serializer and accepts only some of its manifests.
+/// The other manifests can stop actors, start actors, or create objects of any type.
+/// The configuration names the serializer (<c>serializer</c>) and the accepted manifests (<c>manifests</c>) or types (<c>types</c>).
+/// It also says whether these messages may be nested in other messages (<c>nested</c>).
 /// </summary>
 public class AdmittingSerializer : SerializerWithStringManifest
 {
-    /// <summary>How deep messages may stand in each other. Each level takes of the thread's stack, and Akka.NET sends no more than five.</summary>
+    /// <summary>The maximum nesting depth of messages. Each level uses stack space, and Akka.NET sends at most five levels.</summary>
     private const int MaxDepth = 8;
 
     [ThreadStatic]
@@ -43,10 +44,10 @@ public class AdmittingSerializer : SerializerWithStringManifest
 
     public override byte[] ToBinary(object obj) => inner.ToBinary(obj);
 
-    /// <exception cref="RefusedFormException">The manifest is not one of those that are read, or the bytes are not of that form.</exception>
+    /// <exception cref="RefusedFormException">The manifest is not admitted, or the bytes do not match it.</exception>
     public override object FromBinary(byte[] bytes, string? manifest)
     {
-        // A message from another node has null where it has none.
+        // The manifest is null if a message from another node has none.
         manifest ??= "";
         depth++;
         try
@@ -59,7 +60,7 @@ public class AdmittingSerializer : SerializerWithStringManifest
         }
         catch (Exception e) when (e is not RefusedFormException)
         {
-            // What stands in the message was refused, and counted, or its own bytes are wrong.
+            // Either a nested message was refused and already counted, or this message's own bytes are invalid.
             throw e.GetBaseException() is RefusedFormException refusal ? new RefusedFormException(refusal.Message, e) : Refuse(manifest, e);
         }
         finally
@@ -68,7 +69,7 @@ public class AdmittingSerializer : SerializerWithStringManifest
         }
     }
 
-    /// <summary>Whether a message of an admitted manifest is read too.</summary>
+    /// <summary>Whether to accept the content of a message whose manifest is admitted.</summary>
     protected virtual bool IsAdmitted(byte[] bytes) => true;
 
     private RefusedFormException Refuse(string manifest, Exception? cause)

@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Remoting;
 
-/// <summary>A connection of which only so many bytes are read until the other side is known. Disposes the stream that it stands before.</summary>
+/// <summary>Limits the bytes read from a connection until the other side is authenticated. Disposes the wrapped stream.</summary>
 /// <param name="limit">In bytes.</param>
 internal sealed class HandshakeStream(Stream inner, int limit) : Stream
 {
@@ -20,7 +20,7 @@ internal sealed class HandshakeStream(Stream inner, int limit) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>The other side is known: everything is read from now on.</summary>
+    /// <summary>Lifts the limit once the other side is authenticated.</summary>
     public void EndLimit() => left = null;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -53,7 +53,7 @@ internal sealed class HandshakeStream(Stream inner, int limit) : Stream
         base.Dispose(disposing);
     }
 
-    /// <exception cref="IOException">The other side has sent too much without showing who it is.</exception>
+    /// <exception cref="IOException">The other side exceeded the limit before authenticating.</exception>
     private int Count(int read)
     {
         if (left is { } rest && (left = rest - read) < 0) throw new IOException("it has sent too much without showing a certificate");

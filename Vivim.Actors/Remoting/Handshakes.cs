@@ -4,13 +4,14 @@ using System.Net.Sockets;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// The connections that have not shown a certificate yet, of one network and in all. A new one always gets a place: where there is none
-/// left, the oldest of the network that has the most is closed. So whoever shows no certificate keeps no member out. Thread-safe.
+/// Limits the connections that have not presented a certificate yet, per network and in total.
+/// A new connection always gets a slot, so callers without a certificate cannot lock members out.
+/// If no slot is free, the oldest connection of the network with the most slots is closed. Thread-safe.
 /// </summary>
-/// <param name="perNetwork">Places of one network, and key exchanges that it may begin in a second.</param>
+/// <param name="perNetwork">The slots per network, and also the key exchanges that a network may begin per second.</param>
 internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
 {
-    /// <summary>Bytes of an IPv6 address that name a network: one line may have a /48.</summary>
+    /// <summary>The bytes of an IPv6 address that identify a network. One subscriber may own a whole /48.</summary>
     private const int NetworkBytes = 6;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
@@ -20,8 +21,8 @@ internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
     private readonly Lock gate = new();
     private long windowBegun = clock.GetTimestamp();
 
-    /// <summary>Gives a new connection its place, until the handshake is disposed.</summary>
-    /// <param name="connection">Disposed when the place goes to another connection.</param>
+    /// <summary>Gives a new connection a slot until the handshake is disposed.</summary>
+    /// <param name="connection">Disposed when the slot goes to another connection.</param>
     public Handshake Begin(IPAddress address, IDisposable connection)
     {
         var begun = new Handshake(this, NetworkOf(address), connection);
@@ -37,8 +38,10 @@ internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
         return begun;
     }
 
-    /// <summary>Counts a key exchange. It costs the node milliseconds, and a stranger who replays a hello nothing.</summary>
-    /// <returns>False where the network has had its exchanges of this second.</returns>
+    /// <summary>
+    /// Counts a key exchange. An exchange costs the node milliseconds, while replaying a hello costs an attacker nothing.
+    /// </summary>
+    /// <returns>False if the network has used up its exchanges for this second.</returns>
     public bool TryExchangeKeys(Handshake handshake)
     {
         lock (gate)
@@ -65,7 +68,7 @@ internal sealed class Handshakes(int perNetwork, int inAll, TimeProvider clock)
     {
         if (address.IsIPv4MappedToIPv6) return NetworkOf(address.MapToIPv4());
         if (address.Equals(IPAddress.IPv6Loopback)) return IPAddress.Loopback;
-        // Any program of this machine may call from each address of 127.0.0.0/8.
+        // Any local program can connect from any address in 127.0.0.0/8.
         if (IPAddress.IsLoopback(address)) return address.Equals(IPAddress.Loopback) ? address : IPAddress.None;
         if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;
         var bytes = address.GetAddressBytes();

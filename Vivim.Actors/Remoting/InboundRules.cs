@@ -4,16 +4,17 @@ using Google.Protobuf;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// Says which messages of other nodes a node takes: those to known actors, whose answer goes to another node or to a known actor, in known forms.
-/// It looks at a message before Akka.NET does, and makes no object of it.
+/// Decides which messages a node accepts from other nodes. A message must have a known form and a known recipient.
+/// Its reply must go to another node or to a known actor.
+/// The rules inspect a message before Akka.NET does, without deserializing its content.
 /// </summary>
 /// <param name="self">The node's own remoting address.</param>
 /// <param name="recipients">
-/// Paths of the actors that other nodes may talk to. One that ends in "/*" stands for the actor and for all below it. One that ends in
-/// another "*" stands for every actor whose name begins like that, and for none below it.
+/// Paths of the actors that other nodes may send to. A path ending in "/*" matches the actor and all its descendants.
+/// Any other trailing "*" matches actors with that name prefix, but not their descendants.
 /// </param>
 /// <param name="selections">Paths of the actors that other nodes may reach by a selection.</param>
-/// <param name="forms">The forms that are read.</param>
+/// <param name="forms">The accepted message forms.</param>
 public sealed class InboundRules(Address self, IReadOnlyList<string> recipients, IReadOnlySet<string> selections, AdmittedForms forms)
 {
     /// <summary>The serializer of selections, which find their recipient by a path (Akka.Remote's MessageContainerSerializer).</summary>
@@ -34,8 +35,8 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
 
     private readonly string root = self + "/";
 
-    /// <summary>Judges what has come by a connection.</summary>
-    /// <returns>Null for what is taken.</returns>
+    /// <summary>Checks a frame received on a connection.</summary>
+    /// <returns>The refusal, or null if the frame is accepted.</returns>
     public InboundRefusal? Judge(ByteString frame)
     {
         try
@@ -68,7 +69,7 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
 
     private static ByteString BytesOf(ByteString payload) => ContentPayloads.ParseFrom(payload).Envelope.Message.Bytes;
 
-    /// <summary>Another node watches on behalf of its own actors, and tells of the end of its own.</summary>
+    /// <summary>Another node may watch only on behalf of its own actors, and may report only their termination.</summary>
     private InboundRefusal? JudgeWatch(string recipient, string manifest, ByteString message)
     {
         var isOfDeath = manifest.Contains(nameof(Akka.Dispatch.SysMsg.DeathWatchNotification), StringComparison.Ordinal);
@@ -87,7 +88,7 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
             : InboundRefusal.OfForm(form.SerializerId, form.Manifest, $", to the selection {path}");
     }
 
-    /// <summary>Whether a path is of an actor on this node, or of none at all.</summary>
+    /// <summary>Whether a path points to this node or cannot be parsed.</summary>
     private bool IsOwn(string path) => !ActorPath.TryParse(path, out var parsed) || parsed.Address == self || parsed.Address.HasLocalScope;
 
     /// <summary>Whether other nodes may talk to the actor.</summary>
@@ -97,12 +98,12 @@ public sealed class InboundRules(Address self, IReadOnlyList<string> recipients,
         var local = path.AsSpan(root.Length - 1);
         if (local.IndexOf('#') is var end and >= 0)
         {
-            // Akka.NET reads the number of an incarnation behind every element; it writes one behind the last only.
+            // Akka.NET accepts an incarnation number after every path element, but writes one only after the last.
             if (local[(end + 1)..].ContainsAnyExceptInRange('0', '9')) return false;
             local = local[..end];
         }
 
-        // Akka.NET takes the element .. for the parent.
+        // Akka.NET resolves the element ".." to the parent.
         if (local.Contains("/..", StringComparison.Ordinal)) return false;
         foreach (var known in recipients)
         {

@@ -5,8 +5,8 @@ using Akka.Remote.Transport;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// The remoting of a node on its own. It listens nowhere and reaches nobody: the node is a cluster of one, and nobody can connect to it.
-/// Akka.NET makes it by the name of its class.
+/// The transport of a standalone node, which is a cluster of one. It neither accepts nor opens connections.
+/// Akka.NET creates it by class name.
 /// </summary>
 public sealed class LoneTransport : Transport
 {

@@ -6,16 +6,17 @@ using Akka.Actor.Setup;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// TLS in both directions between the nodes of a cluster: each shows a certificate of the operator's authority, and takes no other's. Who connects also
-/// checks that the certificate names the host that it wanted to reach.
+/// Mutual TLS between the nodes of a cluster.
+/// Each node presents a certificate signed by the operator's authority, and trusts no other authority.
+/// The connecting node also checks that the certificate names the host it wanted to reach.
 /// </summary>
 public sealed class MutualTls : Setup
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1", ClientUse = "1.3.6.1.5.5.7.3.2";
 
     /// <summary>
-    /// What a node may send to show its certificate: enough for a chain of three with RSA keys of 4,096 bits. Each certificate of a long chain costs
-    /// the one who checks it.
+    /// The most that a node may send during the handshake: enough for three chained certificates with 4,096-bit RSA keys.
+    /// Longer chains are costly to verify.
     /// </summary>
     private const int MaxHandshakeBytes = 12 * 1024;
 
@@ -23,8 +24,8 @@ public sealed class MutualTls : Setup
     private readonly SslServerAuthenticationOptions server;
     private readonly SslStreamCertificateContext certificate;
 
-    /// <param name="certificate">The node's own, with its private key.</param>
-    /// <param name="authority">Who has signed every node's certificate.</param>
+    /// <param name="certificate">The node's certificate, with its private key.</param>
+    /// <param name="authority">The authority that signed every node's certificate.</param>
     public MutualTls(X509Certificate2 certificate, X509Certificate2 authority)
     {
         this.authority = authority;
@@ -45,8 +46,10 @@ public sealed class MutualTls : Setup
         return chain.Build(certificate);
     }
 
-    /// <summary>Secures a connection that has come in.</summary>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">The other side has shown no certificate of the authority that is valid now.</exception>
+    /// <summary>Secures an incoming connection.</summary>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// The other side did not present a currently valid certificate from the authority.
+    /// </exception>
     public async Task<Stream> Accept(Stream stream, CancellationToken cancellation)
     {
         var handshake = new HandshakeStream(stream, MaxHandshakeBytes);
@@ -57,8 +60,10 @@ public sealed class MutualTls : Setup
     }
 
     /// <summary>Secures a connection to another node.</summary>
-    /// <param name="host">Its host name or address.</param>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">The other side has shown no certificate of the authority for that host that is valid now.</exception>
+    /// <param name="host">The other node's host name or address.</param>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// The other side did not present a currently valid certificate from the authority for that host.
+    /// </exception>
     public async Task<Stream> Connect(Stream stream, string host, CancellationToken cancellation)
     {
         var secured = new SslStream(stream);
@@ -73,7 +78,7 @@ public sealed class MutualTls : Setup
         return secured;
     }
 
-    /// <summary>No certificate is fetched from an address that another one names, and none is looked up: the authority is all there is.</summary>
+    /// <summary>Trusts only the authority. The policy never downloads a certificate or looks one up.</summary>
     private static X509ChainPolicy Policy(X509Certificate2 authority, params IReadOnlyList<string> uses)
     {
         var policy = new X509ChainPolicy

@@ -10,20 +10,20 @@ using Google.Protobuf;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// A connection between two nodes. Each message is preceded by its length, four bytes, the lowest first, as in Akka.NET's own transport. What comes in is
-/// judged before Akka.NET sees it.
+/// A connection between two nodes. Each message has a four-byte little-endian length prefix, as in Akka.NET's own transport.
+/// Incoming messages are checked before Akka.NET sees them.
 /// </summary>
 internal sealed class NodeConnection : AssociationHandle
 {
     private const int LengthSize = sizeof(uint);
 
-    /// <summary>Bytes that wait to be sent; then the actor system keeps them and tries again.</summary>
+    /// <summary>The limit of the send queue. Beyond it, the actor system buffers messages and retries.</summary>
     private const int MaxQueuedBytes = 32 << 20;
 
-    /// <summary>Bytes after which what is sent is handed to the socket.</summary>
+    /// <summary>The number of buffered bytes that triggers a flush to the socket.</summary>
     private const int FlushBytes = 64 << 10;
 
-    /// <summary>How long what waits has to be sent once the connection is to end.</summary>
+    /// <summary>The time allowed for sending queued messages when the connection closes.</summary>
     private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(2);
 
     private readonly Socket socket;
@@ -35,7 +35,7 @@ internal sealed class NodeConnection : AssociationHandle
         Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
     private long queuedBytes;
 
-    /// <param name="stream">The socket's, or a secured one over it.</param>
+    /// <param name="stream">The socket's stream, or a TLS stream on top of it.</param>
     /// <param name="maxFrame">The longest message in bytes.</param>
     public NodeConnection(
         Address local, Address remote, Socket socket, Stream stream, long maxFrame, InboundRules rules, RefusedMessages refused)
@@ -50,12 +50,12 @@ internal sealed class NodeConnection : AssociationHandle
         Ended = Run();
     }
 
-    /// <summary>Ends when the connection has.</summary>
+    /// <summary>Completes when the connection has closed.</summary>
     public Task Ended { get; }
 
     public override bool Write(ByteString payload)
     {
-        // The first is taken however long it is.
+        // An empty queue accepts a message of any size.
         if (Interlocked.Add(ref queuedBytes, payload.Length) - payload.Length < MaxQueuedBytes && outgoing.Writer.TryWrite(payload))
             return true;
         Interlocked.Add(ref queuedBytes, -payload.Length);
@@ -65,7 +65,7 @@ internal sealed class NodeConnection : AssociationHandle
     [Obsolete("As in the base class, which offers a method that states the reason.")]
     public override void Disassociate() => End();
 
-    /// <summary>Takes no more messages, sends what waits, and ends.</summary>
+    /// <summary>Stops accepting messages, sends the queued messages, and closes the connection.</summary>
     public void End()
     {
         if (outgoing.Writer.TryComplete()) Task.Delay(FlushLimit).ContinueWith(_ => socket.Dispose(), TaskScheduler.Default);
@@ -77,13 +77,13 @@ internal sealed class NodeConnection : AssociationHandle
         try
         {
             await Task.WhenAny(Send(), reading);
-            // Whatever ends first ends both. A socket that is closed while something comes in would discard what was sent last.
+            // When one direction stops, the other stops too. Closing a socket while data is arriving would discard the last bytes sent.
             if (!reading.IsCompleted) socket.Shutdown(SocketShutdown.Send);
             await Task.WhenAny(reading, Task.Delay(FlushLimit));
         }
         catch (Exception e) when (IsEnd(e))
         {
-            // The other side has closed it.
+            // The other side closed the connection.
         }
         finally
         {
@@ -114,7 +114,7 @@ internal sealed class NodeConnection : AssociationHandle
         }
         catch (Exception e) when (IsEnd(e))
         {
-            // The other side has gone, or takes nothing.
+            // The other side disconnected or is not reading.
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed class NodeConnection : AssociationHandle
         }
         catch (Exception e) when (IsEnd(e))
         {
-            // The other side has gone, or the node ends the connection.
+            // The other side disconnected, or this node is closing the connection.
         }
         finally
         {

@@ -9,15 +9,18 @@ using Akka.Remote.Transport;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// The remoting of a cluster's node over TCP: with <see cref="MutualTls"/> where the actor system has one, otherwise plain. Akka.NET's own transport ends
-/// the process when the handshake of an outgoing connection fails: whoever listens in the place of a dead node would end all others. Akka.NET makes it by
-/// the name of its class, with the settings hostname, public-hostname, port, maximum-frame-size, recipients.
+/// The TCP transport of a cluster node. It uses <see cref="MutualTls"/> if configured, and plain TCP otherwise.
+/// Akka.NET's own transport terminates the process when an outgoing handshake fails.
+/// An attacker listening on a dead node's address could use that to stop all other nodes.
+/// Akka.NET creates this transport by class name, with the settings hostname, public-hostname, port, maximum-frame-size and recipients.
 /// </summary>
 public sealed class NodeTransport : Transport, IDisposable
 {
     private const string Scheme = "tcp";
 
-    /// <summary>Open connections beyond which no other is accepted. Handshakes do not count: strangers would take these places.</summary>
+    /// <summary>
+    /// The node accepts no connection while this many are open. Handshakes do not count, because strangers could otherwise fill the slots.
+    /// </summary>
     private const int MaxConnections = 256;
 
     private const int MaxHandshakesOfANetwork = 16, MaxHandshakes = 64;
@@ -128,7 +131,7 @@ public sealed class NodeTransport : Transport, IDisposable
                 }
                 catch (SocketException)
                 {
-                    // The other side has gone again. A pause here would let a stranger who connects and goes keep members waiting.
+                    // The other side already disconnected. Pausing here would let a stranger delay members by connecting and disconnecting.
                 }
             }
         }
@@ -145,7 +148,7 @@ public sealed class NodeTransport : Transport, IDisposable
         else _ = Welcome(socket, from, associations);
     }
 
-    /// <returns>Null when the other side has gone again.</returns>
+    /// <returns>Null if the other side already disconnected.</returns>
     private static IPEndPoint? OriginOf(Socket socket)
     {
         try
@@ -169,7 +172,7 @@ public sealed class NodeTransport : Transport, IDisposable
             Stream stream = new NetworkStream(socket);
             if (tls is not null)
             {
-                // It goes on in another thread: connections that wait to be accepted must not wait for a key exchange.
+                // Continue on another thread, so that a key exchange does not delay accepting other connections.
                 var hello = socket.ReceiveAsync(new byte[1], SocketFlags.Peek, limit.Token).AsTask();
                 if (await hello.ConfigureAwait(ConfigureAwaitOptions.ForceYielding) == 0 || !handshakes.TryExchangeKeys(handshake))
                 {
@@ -185,7 +188,7 @@ public sealed class NodeTransport : Transport, IDisposable
         }
         catch (Exception e)
         {
-            // Whatever a stranger's bytes lead to, it costs this connection only.
+            // Any failure caused by a stranger's bytes must affect only this connection.
             Refuse(socket, from, e.Message);
         }
     }

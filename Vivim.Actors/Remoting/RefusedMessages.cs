@@ -5,13 +5,13 @@ using Akka.Event;
 
 namespace Vivim.Actors.Remoting;
 
-/// <summary>Why a node does not take what comes in by its remoting.</summary>
+/// <summary>Why a node refuses an incoming remoting message or connection.</summary>
 public enum InboundRefusalReason
 {
-    /// <summary>A connection that did not show a valid certificate in time, or one too many.</summary>
+    /// <summary>The connection did not present a valid certificate in time, or exceeded the connection limit.</summary>
     Connection,
 
-    /// <summary>What came is no message, or a longer one than is allowed.</summary>
+    /// <summary>The frame is malformed or too long.</summary>
     Frame,
 
     /// <summary>Other nodes may not talk to that actor.</summary>
@@ -20,38 +20,40 @@ public enum InboundRefusalReason
     /// <summary>The answer would go to an actor that other nodes may not talk to.</summary>
     Sender,
 
-    /// <summary>It watches on behalf of an actor of this node, or tells of the end of one: only the node itself does that.</summary>
+    /// <summary>
+    /// The message watches on behalf of a local actor, or reports a local actor's termination. Only this node may do that.
+    /// </summary>
     Watch,
 
-    /// <summary>No message of that serializer and manifest is read, or its bytes are not of that form.</summary>
+    /// <summary>The serializer and manifest are not admitted, or the bytes do not match them.</summary>
     Form,
 }
 
-/// <summary>What is refused, and why, for people.</summary>
+/// <summary>A human-readable description of what was refused and why.</summary>
 public sealed record InboundRefusal(InboundRefusalReason Reason, string What)
 {
     private const int MaxManifest = 80;
 
-    /// <summary>A message is refused by its form.</summary>
-    /// <param name="more">What else is known of it.</param>
+    /// <summary>Creates the refusal of a message because of its form.</summary>
+    /// <param name="more">Further details about the message.</param>
     public static InboundRefusal OfForm(int serializer, string manifest, string more = "") =>
         new(
             InboundRefusalReason.Form,
             $"serializer {serializer}, manifest '{(manifest.Length > MaxManifest ? manifest[..MaxManifest] : manifest)}'{more}");
 }
 
-/// <summary>A message was refused by its form, and has been counted.</summary>
+/// <summary>A message was refused because of its form. The refusal is already counted.</summary>
 public sealed class RefusedFormException(string message, Exception? inner = null) : SerializationException(message, inner);
 
 /// <summary>
-/// Counts what a node refuses of what comes in by its remoting. The log gets one line for many refusals, so that nobody fills it from outside.
+/// Counts refused remoting messages and connections. One log line covers many refusals, so that an attacker cannot flood the log.
 /// </summary>
 public sealed class RefusedMessages(ActorSystem system, TimeProvider clock) : IExtension
 {
     /// <summary>The name of the meter.</summary>
     public const string MeterName = "Vivim.Remoting";
 
-    /// <summary>The time between two lines of the log.</summary>
+    /// <summary>The minimum time between two log lines.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
     private const int MaxText = 160;
@@ -65,10 +67,10 @@ public sealed class RefusedMessages(ActorSystem system, TimeProvider clock) : IE
     private long? lastLine;
     private long sinceLine;
 
-    /// <summary>Those of an actor system.</summary>
+    /// <summary>Returns the actor system's instance.</summary>
     public static RefusedMessages Of(ActorSystem system) => system.WithExtension<RefusedMessages, Provider>();
 
-    /// <summary>Counts a refusal, and tells of it where the last line is long enough ago.</summary>
+    /// <summary>Counts a refusal, and logs it if enough time has passed since the last log line.</summary>
     public void Add(InboundRefusal refusal)
     {
         Refused.Add(1, new KeyValuePair<string, object?>("reason", Name(refusal.Reason)));
@@ -88,7 +90,7 @@ public sealed class RefusedMessages(ActorSystem system, TimeProvider clock) : IE
             Printable(refusal.What));
     }
 
-    /// <summary>What others have sent may be long, and may hold what a terminal obeys.</summary>
+    /// <summary>Sanitizes remote text, which may be long or contain terminal control characters.</summary>
     private static string Printable(string text) =>
         string.Concat(text.Take(MaxText).Select(c => c is >= ' ' and <= '~' ? c : '?')) + (text.Length > MaxText ? "..." : "");
 

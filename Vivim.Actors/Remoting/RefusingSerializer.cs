@@ -5,8 +5,9 @@ using Akka.Serialization;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// Stands in the place of one of Akka.NET's serializers that no node needs, under its id: it reads nothing and writes nothing. Such a serializer makes
-/// an object of any type, by the name that comes with a message, or deploys an actor. The configuration says which it replaces (<c>id</c>).
+/// Replaces an unneeded Akka.NET serializer under the same id, and refuses to read or write.
+/// The replaced serializers deploy actors, or create objects of any type that a message names.
+/// The setting <c>id</c> selects the serializer to replace.
 /// </summary>
 public sealed class RefusingSerializer : SerializerWithStringManifest
 {

@@ -4,7 +4,7 @@ using Akka.Configuration;
 namespace Vivim.Actors.Remoting;
 
 /// <summary>
-/// Reads of all replicated data only the state of a shard coordinator. Akka.NET takes the type of a replicated value by the name that came with it.
+/// Accepts no replicated data except a shard coordinator's state, because Akka.NET trusts the type name sent with a replicated value.
 /// </summary>
 public sealed class ShardStateSerializer(ExtendedActorSystem system, Config config) : AdmittingSerializer(system, config)
 {

@@ -14,8 +14,8 @@ public sealed record MessageForm(Type Type, string Manifest, Func<object, byte[]
 }
 
 /// <summary>
-/// Serializes exactly the message types it is given, by explicit manifest. The runtime's JSON fallback is off: a message without
-/// a form cannot leave the node, come from another one, or enter a journal.
+/// Serializes exactly the message types it is given, by explicit manifest.
+/// The runtime's JSON fallback is off, so a message without a form cannot leave the node, come from another one, or enter a journal.
 /// </summary>
 public abstract class ManifestSerializer : SerializerWithStringManifest
 {
@@ -37,7 +37,9 @@ public abstract class ManifestSerializer : SerializerWithStringManifest
 
     public override byte[] ToBinary(object obj) => FormOf(obj).Write(obj);
 
-    /// <exception cref="System.Runtime.Serialization.SerializationException">The manifest is not known: the message was written by a newer version.</exception>
+    /// <exception cref="System.Runtime.Serialization.SerializationException">
+    /// The manifest is not known: the message was written by a newer version.
+    /// </exception>
     public override object FromBinary(byte[] bytes, string manifest) =>
         byManifest.TryGetValue(manifest, out var form)
             ? form.Read(bytes)

@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Serialization;
 
-/// <summary>The ids of all serializers of VIVIM. Journals keep them, so an id is for ever.</summary>
+/// <summary>The ids of all VIVIM serializers. Journals store these ids, so they must never change.</summary>
 public enum SerializerId
 {
     Chain = 7401,
@@ -11,6 +11,6 @@ public enum SerializerId
     Peers = 7430,
     Logs = 7450,
 
-    /// <summary>Parts that do not ship with the node take ids from here on.</summary>
+    /// <summary>The first id for parts that do not ship with the node.</summary>
     FirstUnlisted = 7900,
 }

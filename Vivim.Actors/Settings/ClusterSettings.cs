@@ -7,7 +7,7 @@ public sealed record TlsSettings(string Certificate, string Key, string Authorit
 {
     private const string Folder = "tls";
 
-    /// <summary>Those that `init` writes for a node into the network folder.</summary>
+    /// <summary>The files that `init` writes for a node into the network folder.</summary>
     /// <param name="host">The host name or address of the node.</param>
     public static TlsSettings Of(string network, string host) =>
         new(
@@ -24,7 +24,7 @@ public sealed record ClusterSettings
     /// <summary>Empty for a cluster of one.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where the others reach this node's remoting.</summary>
+    /// <summary>The address at which other nodes reach this node's remoting.</summary>
     public required HostPort Address { get; init; }
 
     /// <summary>The address to listen on.</summary>
@@ -32,18 +32,18 @@ public sealed record ClusterSettings
 
     public required IReadOnlyList<HostPort> SeedNodes { get; init; }
 
-    /// <summary>Numbers of the validators at home here, from 1.</summary>
+    /// <summary>The numbers of the validators whose home is this node, counted from 1.</summary>
     public required IReadOnlyList<int> HomeOf { get; init; }
 
-    /// <summary>Null for a node on its own, and for plain connections.</summary>
+    /// <summary>Null for a standalone node and for unencrypted connections.</summary>
     public required TlsSettings? Tls { get; init; }
 
     public bool IsAlone => Name.Length == 0;
 
-    /// <summary>What the node is called wherever nodes are told apart, also one on its own.</summary>
+    /// <summary>The name that identifies the node. A standalone node has one too.</summary>
     public string NodeName => IsAlone ? "local" : Name;
 
-    /// <exception cref="SettingsException">A value is not possible, or does not go with another.</exception>
+    /// <exception cref="SettingsException">A value is invalid or conflicts with another value.</exception>
     public static ClusterSettings From(SettingsReader reader, DatabaseSettings database)
     {
         var name = reader.Text("cluster.name");
@@ -86,7 +86,7 @@ public sealed record ClusterSettings
             : throw reader.Wrong(
                 "cluster.home-of", reader.Text("cluster.home-of"), "numbers of validators from 1 to 100, separated by commas");
 
-    /// <param name="written">What `init` has written for the node.</param>
+    /// <param name="written">The files that `init` wrote for the node.</param>
     private static TlsSettings? ReadTls(SettingsReader reader, TlsSettings? written)
     {
         string[] keys = ["cluster.tls.certificate", "cluster.tls.key", "cluster.tls.authority"];

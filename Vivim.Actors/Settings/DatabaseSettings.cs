@@ -15,18 +15,18 @@ public abstract record DatabaseSettings
     /// <summary>One PostgreSQL database for all nodes of a cluster.</summary>
     public sealed record PostgreSql(string Host, int Port, string Name, string User, string Password) : DatabaseSettings
     {
-        /// <summary>Seconds until a statement, or an attempt to connect, has failed.</summary>
+        /// <summary>The timeout for a statement or a connection attempt, in seconds.</summary>
         private const int Limit = 10;
 
-        /// <summary>For people: never with the password.</summary>
+        /// <summary>The database's location, for messages. It never contains the password.</summary>
         public string Place => $"{Host}:{Port}/{Name}";
 
-        /// <summary>For people: where the signer rows are.</summary>
+        /// <summary>The location of the signer rows, for messages.</summary>
         public string SignerPlace => $"the table signer of {Place}";
 
         /// <summary>
-        /// For Npgsql. What is written must survive the database's crash, whatever its own setting is. A dead connection is noticed by keep-alives,
-        /// on both sides, within about ten seconds.
+        /// The Npgsql connection string. Writes must survive a database crash, whatever the server's own setting is.
+        /// Keep-alives on both sides detect a dead connection within about ten seconds.
         /// </summary>
         public string ConnectionString => new NpgsqlConnectionStringBuilder
         {
@@ -42,18 +42,19 @@ public abstract record DatabaseSettings
             TcpKeepAliveTime = 3_000,
             TcpKeepAliveInterval = 2_000,
             Options =
-                "-c synchronous_commit=on -c tcp_keepalives_idle=3 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
+                "-c synchronous_commit=on -c tcp_keepalives_idle=3 -c tcp_keepalives_interval=2 "
+                + "-c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
             ApplicationName = "vivim",
-            // The password is asked for; without this the driver looks for a Kerberos library, and says that there is none.
+            // The node uses a password. Without this setting, the driver looks for a Kerberos library and reports it missing.
             GssEncryptionMode = GssEncryptionMode.Disable,
-            // While the database is away anybody on its machine can listen in its place: they must not get the password by asking for it.
+            // While the database is down, any user on its machine can listen on its port. An impostor must not get the password by asking.
             RequireAuth = "ScramSHA256",
         }.ConnectionString;
 
         public override string ToString() => Place;
     }
 
-    /// <exception cref="SettingsException">A value is not possible.</exception>
+    /// <exception cref="SettingsException">A value is invalid.</exception>
     public static DatabaseSettings From(SettingsReader reader) => reader.OneOf("database.provider", "sqlite", "postgresql") == "sqlite"
         ? new Sqlite()
         : new PostgreSql(

@@ -1,9 +1,9 @@
 namespace Vivim.Actors.Settings;
 
-/// <summary>The former names of settings. A node that finds a former name refuses to start, and tells the present name.</summary>
+/// <summary>The former names of settings. A node that finds a former name refuses to start, and reports the current name.</summary>
 internal static class RenamedSettings
 {
-    /// <summary>Each pair names whole steps of a key, anywhere in the key.</summary>
+    /// <summary>Each pair matches whole segments of a key, at any position.</summary>
     private static readonly (string Former, string Present)[] Renames =
     [
         ("workers.txpool", "workers.pool"),

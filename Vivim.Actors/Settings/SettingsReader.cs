@@ -5,19 +5,19 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Settings;
 
-/// <summary>A setting is unknown or not possible. The message is one sentence with key, file and allowed values.</summary>
+/// <summary>A setting is unknown or invalid. The message is one sentence that names the key, the file and the allowed values.</summary>
 public sealed class SettingsException(string message) : Exception(message);
 
 /// <summary>
-/// Merges the settings of a node: hocon/vivim.conf, then a file of the operator's, then environment variables, then the command line. The first
-/// file is also the list of what there is: any other key is refused.
+/// Merges a node's settings in this order: hocon/vivim.conf, the operator's file, environment variables, the command line.
+/// The first file and the parts' defaults define which keys exist. Any other key is refused.
 /// </summary>
 public sealed class SettingsReader
 {
     private const string Root = "vivim";
     private const string PartSource = "the defaults of a part";
 
-    /// <summary>No file of settings is longer.</summary>
+    /// <summary>The maximum size of a settings file.</summary>
     private const int MaxFileBytes = 1 << 20;
 
     private readonly Dictionary<string, string> values = new(StringComparer.Ordinal);
@@ -25,9 +25,11 @@ public sealed class SettingsReader
     private readonly Func<string, string?> environment;
 
     /// <param name="referenceFile">hocon/vivim.conf.</param>
-    /// <param name="operatorFile">Null where there is none.</param>
-    /// <param name="environment">VIVIM_ and the key in upper case with underscores, e.g. VIVIM_GRPC_PORT.</param>
-    /// <param name="commandLine">Key and value.</param>
+    /// <param name="operatorFile">The operator's settings file, or null if there is none.</param>
+    /// <param name="environment">
+    /// Reads a variable. Its name is VIVIM_ plus the key in upper case with underscores, e.g. VIVIM_GRPC_PORT.
+    /// </param>
+    /// <param name="commandLine">The values given on the command line, by key.</param>
     /// <param name="partDefaults">HOCON of parts whose settings are not in the reference file.</param>
     /// <exception cref="SettingsException">A file cannot be read, or has an unknown key.</exception>
     public SettingsReader(
@@ -61,14 +63,17 @@ public sealed class SettingsReader
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
 
-    /// <summary>A value as it is.</summary>
+    /// <summary>Returns the raw value.</summary>
     public string Text(string key) => values[key];
 
-    /// <summary>The parts of a value that is a list separated by commas.</summary>
+    /// <summary>Returns the items of a comma-separated value.</summary>
     public IReadOnlyList<string> List(string key) =>
         values[key].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    /// <summary>A secret: from the file that <paramref name="key"/><c>-file</c> names, or from the environment; never from HOCON. Empty when neither has it.</summary>
+    /// <summary>
+    /// Reads a secret from the file that <paramref name="key"/><c>-file</c> names, or from the environment, but never from HOCON.
+    /// Returns an empty string if neither is set.
+    /// </summary>
     public string Secret(string key)
     {
         var file = values[$"{key}-file"];
@@ -95,13 +100,13 @@ public sealed class SettingsReader
     public string OneOf(string key, params string[] allowed) =>
         allowed.Contains(values[key]) ? values[key] : throw Wrong(key, values[key], string.Join(", ", allowed));
 
-    /// <exception cref="SettingsException">The value is no whole number within the bounds.</exception>
+    /// <exception cref="SettingsException">The value is not a whole number within the bounds.</exception>
     public long Number(string key, long min, long max) =>
         long.TryParse(values[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
             : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
 
-    /// <exception cref="SettingsException">The value is no duration in ms or s within the bounds.</exception>
+    /// <exception cref="SettingsException">The value is not a duration in ms or s within the bounds.</exception>
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         var text = values[key];
@@ -117,9 +122,9 @@ public sealed class SettingsReader
             : throw Wrong(key, text, allowed);
     }
 
-    /// <summary>Checks two settings of which each value is possible, but not every pair.</summary>
+    /// <summary>Checks two settings whose values may be valid separately but conflict with each other.</summary>
     /// <param name="otherwise">What would happen, and what to change.</param>
-    /// <exception cref="SettingsException">The condition does not hold; the message names both values and their places.</exception>
+    /// <exception cref="SettingsException">The condition does not hold. The message names both values and their sources.</exception>
     public void RequireTogether(string first, string second, bool holds, string otherwise)
     {
         if (!holds) throw new SettingsException($"{Given(first)} and {Given(second)} do not go together: {otherwise}");
@@ -127,10 +132,10 @@ public sealed class SettingsReader
         string Given(string key) => $"{Root}.{key} = \"{values[key]}\" ({sources[key]})";
     }
 
-    /// <summary>False for a setting of a worker type that leaves it to the defaults.</summary>
+    /// <summary>False if a worker type inherits this setting from the defaults.</summary>
     internal bool IsGiven(string key) => sources.ContainsKey(key);
 
-    /// <summary>The refusal of a value, to be thrown.</summary>
+    /// <summary>Creates the exception for an invalid value.</summary>
     public SettingsException Wrong(string key, string value, string allowed) =>
         new($"{sources[key]}: {Root}.{key} = \"{value}\" is not possible; allowed: {allowed}");
 

@@ -3,7 +3,7 @@ using Vivim.Actors.Workers;
 
 namespace Vivim.Actors.Settings;
 
-/// <summary>What the settings of every worker have: <c>workers.TYPE</c>, and <c>workers.defaults</c> where that is silent.</summary>
+/// <summary>Reads the settings common to all workers from <c>workers.TYPE</c>, falling back to <c>workers.defaults</c>.</summary>
 public sealed class WorkerSection(SettingsReader reader, string type)
 {
     private const string Defaults = "workers.defaults.";
@@ -12,7 +12,7 @@ public sealed class WorkerSection(SettingsReader reader, string type)
 
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
 
-    /// <exception cref="SettingsException">A value is not possible.</exception>
+    /// <exception cref="SettingsException">A value is invalid.</exception>
     public WorkerConfig ReadConfig() => new()
     {
         WorkerId = new WorkerId(type, 0).ToString(),
@@ -24,9 +24,9 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         RetryPolicy = ReadRetry(),
     };
 
-    /// <summary>The schedule of a job, named as the job.</summary>
-    /// <param name="setting">Where its times are.</param>
-    /// <exception cref="SettingsException">A value is not possible.</exception>
+    /// <summary>Reads a job's schedule, which is named after the job.</summary>
+    /// <param name="setting">The setting that holds the schedule's times.</param>
+    /// <exception cref="SettingsException">A value is invalid.</exception>
     public Schedule ReadSchedule(string job, string setting = "schedule") => new(
         job,
         job,
@@ -34,7 +34,7 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         ReadTimes(Key(setting)),
         reader.OneOf(Key("missed"), "run-once", "skip") == "skip" ? MissedRuns.Skip : MissedRuns.RunOnce);
 
-    /// <summary>The keys that each worker type has beside its own.</summary>
+    /// <summary>The keys that each worker type inherits from the defaults.</summary>
     internal static List<string> InheritedKeys(IReadOnlyCollection<string> keys) =>
     [
         .. from section in keys.Where(key => key.StartsWith("workers.", StringComparison.Ordinal)).Select(key => key.Split('.')[1])
@@ -62,7 +62,7 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         var text = reader.Text(key);
         try
         {
-            // From a fixed time on, so that a setting is either always possible or never.
+            // Start from a fixed time, so that a setting's validity does not depend on today's date.
             if (ScheduleTimes.Parse(text) is var times && times.NextAfter(0) is not null) return times;
             throw reader.Wrong(key, text, "times that come: these never do");
         }

@@ -5,13 +5,13 @@ using Akka.Cluster.Sharding;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// Lets another strategy place shards among the nodes that are able to do their work, and takes shards from one that is not any more, a few
-/// at a time. Where no node is able, all count: one that lags does more than none.
+/// Restricts another allocation strategy to the nodes that are able to do the shards' work.
+/// It moves shards off other nodes, a few at a time. If no node is able, all nodes qualify, because a lagging node is better than none.
 /// </summary>
-/// <param name="isAble">Whether the node at an address is able; an address without a host is this node.</param>
+/// <param name="isAble">Whether the node at an address can do the work. An address without a host means this node.</param>
 public sealed class AbleAllocation(IShardAllocationStrategy placed, Func<Address, bool> isAble) : IActorSystemDependentAllocationStrategy
 {
-    /// <summary>Shards that move at once: the others go on with their work meanwhile.</summary>
+    /// <summary>The maximum number of shards that move at once. The other shards keep working meanwhile.</summary>
     private const int MaxMoving = 2;
 
     public void Start(ActorSystem system) => placed.StartIn(system);
@@ -40,10 +40,10 @@ public sealed class AbleAllocation(IShardAllocationStrategy placed, Func<Address
     }
 }
 
-/// <summary>How strategies are started that others stand before.</summary>
+/// <summary>Starts allocation strategies that other strategies wrap.</summary>
 internal static class AllocationStart
 {
-    /// <summary>Does what Akka.Cluster.Sharding does with a strategy that it is given itself.</summary>
+    /// <summary>Starts a strategy as Akka.Cluster.Sharding would if it were not wrapped.</summary>
     public static void StartIn(this IShardAllocationStrategy strategy, ActorSystem system)
     {
         switch (strategy)

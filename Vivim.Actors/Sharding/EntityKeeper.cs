@@ -6,10 +6,12 @@ using Vivim.Actors.Supervision;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// Keeps sharded entities alive: tells each its wake message at once and then at an interval. The first one after a stop starts the entity
-/// again, on this node or another, so the interval is also the back-off after a failure; the supervision stream is told of it. Remember-entities is
-/// not used: it disables passivation and can leave a shard dead after a journal failure. When the node stops it ends before shards are handed over: what
-/// it sent then would wait for places that are given to none, and hold up the stop.
+/// Keeps sharded entities alive by sending each a wake message, immediately and then periodically.
+/// The first message after a stop restarts the entity, on this node or another.
+/// The interval is therefore also the back-off after a failure, which the keeper reports to the supervision stream.
+/// Remember-entities is not used, because it disables passivation and can leave a shard dead after a journal failure.
+/// During shutdown, the keeper stops before shards are handed over.
+/// Later messages would wait for shards that are never allocated, and so delay the shutdown.
 /// </summary>
 public sealed class EntityKeeper : ReceiveActor, IWithTimers
 {

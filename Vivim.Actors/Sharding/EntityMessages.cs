@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Sharding;
 
-/// <summary>What <see cref="EntitySerializer"/> has a form for.</summary>
+/// <summary>Marks the messages that <see cref="EntitySerializer"/> serializes.</summary>
 public interface IEntityForm;
 
 /// <summary>A message that every <see cref="JournaledActor"/> understands, sent to its shard region.</summary>
@@ -10,24 +10,30 @@ public interface IEntityMessage : IEntityForm
     string Entity { get; }
 }
 
-/// <summary>How are you? Answered by <see cref="EntityStatus"/>, once the entity has come so far as to serve.</summary>
+/// <summary>Requests an entity's status. The entity replies with <see cref="EntityStatus"/> once it is ready to serve.</summary>
 public sealed record CheckEntity(string Entity) : IEntityMessage;
 
-/// <summary>End in order, as for a move to another node, and begin anew; not answered. What comes meanwhile waits in the shard.</summary>
-/// <param name="By">Who wants it.</param>
+/// <summary>
+/// Asks an entity to stop gracefully, as for a move to another node, and start again. The shard buffers messages meanwhile.
+/// There is no reply.
+/// </summary>
+/// <param name="By">The requester.</param>
 public sealed record RestartEntity(string Entity, string By) : IEntityMessage;
 
-/// <summary>Fail, as if by a fault of your own: what follows is supervision's. Not answered.</summary>
-/// <param name="By">Who wants it.</param>
+/// <summary>Makes an entity fail as if it had a fault, so that supervision takes over. There is no reply.</summary>
+/// <param name="By">The requester.</param>
 public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 
 /// <summary>Answer to <see cref="CheckEntity"/>.</summary>
-/// <param name="Incarnation">Of this incarnation and no other.</param>
-/// <param name="Message">A sentence for people.</param>
+/// <param name="Incarnation">The unique id of this incarnation.</param>
+/// <param name="Message">A human-readable description.</param>
 public sealed record EntityStatus(string Incarnation, string Message) : IEntityForm;
 
-/// <summary>What an actor fails by that is told to.</summary>
+/// <summary>The exception that an actor throws when it is asked to crash.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");
 
-/// <summary>An actor of another node could not answer. Only its sentence comes along: no exception is made by a type that another node names.</summary>
+/// <summary>
+/// An actor on another node could not answer.
+/// Only the error message is transferred, because a node never creates an exception type that another node names.
+/// </summary>
 public sealed class RemoteFailureException(string message) : InvalidOperationException(message);

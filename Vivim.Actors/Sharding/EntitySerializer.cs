@@ -4,10 +4,10 @@ using Vivim.Actors.Serialization;
 
 namespace Vivim.Actors.Sharding;
 
-/// <summary>The forms of what entities are asked whatever they are.</summary>
+/// <summary>Serializes the messages common to all entities.</summary>
 public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Entities, Forms)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All message forms of this serializer.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
         MessageForm.Of<CheckEntity>(

@@ -7,10 +7,11 @@ using Akka.Cluster.Sharding;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// Runs each shard at its home, the member with the shard's role, while that is up; elsewhere while it is not; and brings it back, one at a time.
-/// Elsewhere is chosen by rendezvous hashing, so that shards of the same name are together in all regions that use this.
+/// Runs each shard on its home, the member with the shard's role. While the home is not up, the shard runs on another member.
+/// Shards move back one at a time.
+/// Rendezvous hashing chooses the substitute, so shards with the same name stay together across all regions that use this strategy.
 /// </summary>
-/// <param name="roleOf">The role that a shard's home has.</param>
+/// <param name="roleOf">Returns the role of a shard's home.</param>
 public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf) : IShardAllocationStrategy
 {
     public Task<IActorRef> AllocateShard(
@@ -23,7 +24,7 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf)
         IImmutableSet<string> none = ImmutableHashSet<string>.Empty;
         if (rebalanceInProgress.Count > 0) return Task.FromResult(none);
         var up = Up();
-        // A region whose node is gone hands nothing over: its shards move when it is removed, not after the hand-over has timed out.
+        // A region on a lost node cannot hand over. Skip it, so that its shards move when the node is removed, without a hand-over timeout.
         var astray = currentShardAllocations.Where(region => up.ContainsKey(AddressOf(region.Key)))
             .SelectMany(region => region.Value.Where(shard => !Place(shard, currentShardAllocations.Keys).Equals(region.Key)))
             .Order(StringComparer.Ordinal).FirstOrDefault();
@@ -45,7 +46,7 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf)
 
     private Address AddressOf(IActorRef region) => region.Path.Address.HasLocalScope ? cluster.SelfAddress : region.Path.Address;
 
-    /// <summary>FNV-1a: the same on every node, as the runtime's own string hash is not.</summary>
+    /// <summary>Uses FNV-1a, which gives the same result on every node, unlike .NET's string hash.</summary>
     private static ulong Weight(string shard, Address address)
     {
         var hash = 14_695_981_039_346_656_037UL;

@@ -7,9 +7,11 @@ using Vivim.Actors.Supervision;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// A persistent actor as all of ours are: named, on a journal of its group, and stopped by a write that the journal refuses. A failed write stops
-/// it anyway; either way it comes back by its keeper's next wake message, after a pause where it fails again and again (<see cref="RestartPauses"/>), and reads
-/// back what really is in the journal. The supervision stream is told why it ends. While it serves it answers <see cref="IEntityMessage"/>s, whatever it is.
+/// The base class of all persistent actors. Each has a name, uses its group's journal, and stops if a write is rejected or fails.
+/// It reports the cause to the supervision stream.
+/// The keeper's next wake message restarts the actor, which then recovers what the journal really holds.
+/// Repeated failures delay the restart (<see cref="RestartPauses"/>).
+/// While it serves, the actor handles every <see cref="IEntityMessage"/>.
 /// </summary>
 public abstract class JournaledActor : ReceivePersistentActor
 {
@@ -23,25 +25,25 @@ public abstract class JournaledActor : ReceivePersistentActor
 
     public override string PersistenceId { get; }
 
-    /// <summary>Of this incarnation and no other: what was begun in one may end in the next.</summary>
+    /// <summary>The unique id of this incarnation. Work begun in one incarnation may complete during the next.</summary>
     protected string Incarnation { get; } = Guid.NewGuid().ToString("n");
 
-    /// <summary>At which this entity ends in order, as where it moves to another node.</summary>
+    /// <summary>The message that stops this entity gracefully, as when it moves to another node.</summary>
     protected virtual object EndMessage => PoisonPill.Instance;
 
-    /// <summary>How it is, in a sentence for people. Asked for while it serves.</summary>
+    /// <summary>Describes the entity's status in a human-readable sentence. Called while the entity serves.</summary>
     protected virtual string Describe() => "";
 
-    /// <summary>Ends this actor because of a failure; whoever keeps it starts it again.</summary>
+    /// <summary>Stops this actor because of a failure. Its keeper starts it again.</summary>
     protected void StopBecause(Exception cause)
     {
         TellEnd(cause);
         Context.Stop(Self);
     }
 
-    /// <summary>Asks the shard to stop this idle entity until somebody wants it; messages for it wait meanwhile.</summary>
-    /// <param name="stopMessage">What this entity stops itself at.</param>
-    /// <param name="why">In words; may be empty.</param>
+    /// <summary>Asks the shard to stop this idle entity until it is needed again. The shard buffers messages meanwhile.</summary>
+    /// <param name="stopMessage">The message that makes this entity stop itself.</param>
+    /// <param name="why">A human-readable reason, which may be empty.</param>
     protected void Passivate(object stopMessage, string why = "")
     {
         var path = Self.Path.ToStringWithoutAddress();

@@ -7,11 +7,11 @@ using Vivim.Actors.Supervision;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// Tells the supervision stream of each shard that another strategy gives to another node than it was on before. It runs on the node of the
-/// coordinator; after that has moved, a shard's place before is known from the first rebalancing on.
+/// Reports to the supervision stream whenever the wrapped strategy moves a shard to another node. It runs on the coordinator's node.
+/// After the coordinator moves, the shards' previous locations are unknown until the first rebalance.
 /// </summary>
 /// <param name="region">The type of the shard region.</param>
-/// <param name="node">Whose event stream is told.</param>
+/// <param name="node">The actor system whose event stream receives the reports.</param>
 public sealed class ObservedAllocation(string region, IShardAllocationStrategy placed, ActorSystem node)
     : IActorSystemDependentAllocationStrategy
 {

@@ -4,25 +4,25 @@ using Akka.Actor;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// How long an entity that fails again and again waits before it begins anew. Its keepers, and everybody who has a message for it, wake it
-/// at once; on a database that refuses writes it would fail several times a second. Thread-safe.
+/// Delays the restart of an entity that fails repeatedly. Its keepers and any other sender wake it immediately.
+/// Without a delay, it would fail several times a second on a database that refuses writes. Thread-safe.
 /// </summary>
 public sealed class RestartPauses(TimeProvider clock) : IExtension
 {
-    /// <summary>No pause is longer. The recovery-event-timeout of the journals leaves room for it.</summary>
+    /// <summary>The longest pause. The recovery-event-timeout of the journals leaves room for it.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
-    /// <summary>An entity that has lived for this long begins anew at once when it fails.</summary>
+    /// <summary>An entity that has run this long without a failure restarts immediately after its next failure.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, Failures> failed = new(StringComparer.Ordinal);
 
     private readonly record struct Failures(int InRow, long Last);
 
-    /// <summary>Those of the actor system.</summary>
+    /// <summary>Returns the actor system's instance.</summary>
     public static RestartPauses Of(ActorSystem system) => system.WithExtension<RestartPauses, Provider>();
 
-    /// <summary>An entity ends because of a failure.</summary>
+    /// <summary>Records that an entity stopped because of a failure.</summary>
     public void Failed(string persistenceId)
     {
         var now = clock.GetTimestamp();
@@ -34,7 +34,9 @@ public sealed class RestartPauses(TimeProvider clock) : IExtension
         failed.AddOrUpdate(persistenceId, new Failures(1, now), (_, before) => new Failures(before.InRow + 1, now));
     }
 
-    /// <summary>How long an entity that begins now has still to wait: nothing after one failure, then 1 s, 2 s, and so on.</summary>
+    /// <summary>
+    /// Returns the remaining pause of a starting entity. There is no pause after the first failure, then 1 s, 2 s, and so on.
+    /// </summary>
     public TimeSpan Left(string persistenceId)
     {
         if (!failed.TryGetValue(persistenceId, out var failures) || failures.InRow < 2) return TimeSpan.Zero;

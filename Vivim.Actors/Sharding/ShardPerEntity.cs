@@ -3,10 +3,10 @@ using Akka.Cluster.Sharding;
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
-/// Gives every entity a shard of its own, of the entity's name: for few entities whose place matters. Each also gets what all entities understand
-/// (<see cref="IEntityMessage"/>).
+/// Gives each entity its own shard, named after the entity. Use this for a few entities whose location matters.
+/// It also routes the messages common to all entities (<see cref="IEntityMessage"/>).
 /// </summary>
-/// <param name="entityId">The entity a message of the region's own is for; null for another message.</param>
+/// <param name="entityId">Returns the target entity of a region-specific message, or null for any other message.</param>
 public sealed class ShardPerEntity(Func<object, string?> entityId) : IMessageExtractor
 {
     public string EntityId(object message) => (message is IEntityMessage common ? common.Entity : entityId(message))!;

@@ -12,8 +12,8 @@ public static class ShardRegions
         ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node).WithSupervisorStrategy(new ObservedStrategy());
 
     /// <summary>
-    /// A shard region, for as long as the node does not stop.
-    /// A stopping region would keep new messages for shards that get no place, and so would delay the stop.
+    /// Returns a shard region, or dead letters once the node is stopping.
+    /// A stopping region would buffer messages for shards that are never allocated, and so delay the shutdown.
     /// </summary>
     public static IActorRef WhileRunning(ActorSystem system, string name) =>
         CoordinatedShutdown.Get(system).ShutdownReason is null ? ClusterSharding.Get(system).ShardRegion(name) : system.DeadLetters;

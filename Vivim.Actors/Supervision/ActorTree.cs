@@ -2,17 +2,17 @@ using Akka.Actor;
 
 namespace Vivim.Actors.Supervision;
 
-/// <summary>The actors of this node, as their cells have them now.</summary>
+/// <summary>Lists this node's current actors by walking their actor cells.</summary>
 public static class ActorTree
 {
-    /// <summary>Paths that are told at most.</summary>
+    /// <summary>The maximum number of paths returned.</summary>
     public const int MaxPaths = 10_000;
 
-    /// <summary>The paths from an actor on, without addresses, in ordinal order.</summary>
+    /// <summary>Returns the paths of an actor and its descendants, without addresses, in ordinal order.</summary>
     /// <param name="start">A path, e.g. <c>/user</c>; <c>/</c> for all.</param>
-    /// <param name="depth">How many levels below it; 0 for all.</param>
+    /// <param name="depth">The number of levels to descend, or 0 for all.</param>
     /// <param name="isCut">True when there are more than <see cref="MaxPaths"/>.</param>
-    /// <returns>Null where there is no such actor.</returns>
+    /// <returns>Null if there is no such actor.</returns>
     public static IReadOnlyList<string>? Read(ActorSystem system, string start, int depth, out bool isCut)
     {
         isCut = false;
@@ -40,7 +40,7 @@ public static class ActorTree
     private static IEnumerable<IActorRef> ChildrenOf(IActorRef actor, ActorSystem system)
     {
         var provider = ((ExtendedActorSystem)system).Provider;
-        // The root's own children are its two guardians, which it does not list among them.
+        // The root does not list its two guardians as children.
         if (actor.Equals(provider.RootGuardian)) return [provider.Guardian, provider.SystemGuardian];
         return actor is ActorRefWithCell cell ? cell.Children : [];
     }

@@ -3,15 +3,16 @@ using Akka.Actor;
 namespace Vivim.Actors.Supervision;
 
 /// <summary>
-/// An actor has failed, and what is done about it. Published on the node's event stream by its supervisor's <see cref="ObservedStrategy"/>, or by
-/// the actor itself where it ends by its own decision; before it is done.
+/// Reports an actor's failure and the chosen directive on the node's event stream, before the directive is applied.
+/// The supervisor's <see cref="ObservedStrategy"/> publishes it, or the actor does if it stops itself.
 /// </summary>
-/// <param name="Then">Of a restart that the strategy does not permit any more, a stop follows.</param>
+/// <param name="Then">The directive. A restart becomes a stop if the strategy permits no more restarts.</param>
 public sealed record ActorFailed(IActorRef Actor, Exception Cause, Directive Then) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// One for one, telling the supervision stream of each decision. It restarts what fails, and stops what cannot start or was killed, as Akka's own
-/// default does; another decider can be given.
+/// A one-for-one strategy that reports each decision to the supervision stream.
+/// Like Akka's default, it restarts a failed actor, and stops an actor that cannot start or was killed.
+/// The caller may supply another decider.
 /// </summary>
 public sealed class ObservedStrategy : OneForOneStrategy
 {
@@ -32,7 +33,10 @@ public sealed class ObservedStrategy : OneForOneStrategy
     }
 }
 
-/// <summary>Makes <see cref="ObservedStrategy"/> the strategy of all that is made under /user; named in akka.actor.guardian-supervisor-strategy.</summary>
+/// <summary>
+/// Applies <see cref="ObservedStrategy"/> to the actors created under /user.
+/// The setting akka.actor.guardian-supervisor-strategy names this class.
+/// </summary>
 public sealed class ObservedGuardian : SupervisorStrategyConfigurator
 {
     public override SupervisorStrategy Create() => new ObservedStrategy();

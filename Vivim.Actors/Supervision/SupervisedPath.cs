@@ -3,7 +3,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Supervision;
 
-/// <summary>What an actor's path says of the actor: whether its comings and goings are news, and which entity it is.</summary>
+/// <summary>Derives from an actor's path which entity it is, and whether its starts and stops are worth recording.</summary>
 [Deterministic]
 public static class SupervisedPath
 {
@@ -18,9 +18,9 @@ public static class SupervisedPath
     private const int TypePart = 3, EntityPart = 5;
 
     /// <summary>
-    /// Whether an actor's start and stop are news: those of the actors that the node makes under /user, of shards and of their entities. Stages of
-    /// streams, requests on the bus and the replicator's errands come and go with every call and write. An inbox comes and goes with its worker,
-    /// whose own start and stop are told. Of all these only failures are news.
+    /// Whether to record an actor's start and stop. True for the node's actors under /user, for shards and for their entities.
+    /// Stream stages, bus requests and the replicator's temporary actors start and stop with every call or write.
+    /// An inbox starts and stops with its worker, which is already recorded. For these actors, only failures are recorded.
     /// </summary>
     public static bool IsLasting(string path) =>
         path.StartsWith("/user/", StringComparison.Ordinal) ? !IsErrand(path)
@@ -30,7 +30,7 @@ public static class SupervisedPath
     private static bool IsErrand(string path) =>
         ErrandPrefixes.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>The type of the shard region and the entity, each empty where the path has none.</summary>
+    /// <summary>The type of the shard region and the entity, each empty if the path has none.</summary>
     public static (string Region, string Entity) Sharded(string path)
     {
         if (!path.StartsWith(Sharding, StringComparison.Ordinal)) return ("", "");

@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Supervision;
 
-/// <summary>What can happen to an actor, a shard or a member. A number is for ever: it goes over the wire.</summary>
+/// <summary>What can happen to an actor, a shard or a member. The numbers go over the wire and must never change.</summary>
 public enum SupervisionKind
 {
     /// <summary>An actor or a shard has started, for the first time or after a stop.</summary>
@@ -9,19 +9,19 @@ public enum SupervisionKind
     /// <summary>An actor has failed, and its supervisor has started it again in place, with its mailbox.</summary>
     Restarted = 2,
 
-    /// <summary>An actor or a shard has stopped; with a cause where it did so because of a failure.</summary>
+    /// <summary>An actor or a shard has stopped. The event has a cause if a failure led to the stop.</summary>
     Stopped = 3,
 
-    /// <summary>An actor has failed, and its supervisor has left it to its own supervisor.</summary>
+    /// <summary>An actor has failed, and its supervisor has passed the failure to its own supervisor.</summary>
     Escalated = 4,
 
-    /// <summary>An actor has failed, and its supervisor lets it go on with its state.</summary>
+    /// <summary>An actor has failed, and its supervisor lets it continue with its state.</summary>
     Resumed = 5,
 
-    /// <summary>An entity that has ended waits for its keeper to wake it.</summary>
+    /// <summary>A stopped entity is waiting for its keeper to wake it.</summary>
     BackedOff = 6,
 
-    /// <summary>An idle entity has asked to be stopped until somebody wants it.</summary>
+    /// <summary>An idle entity has asked to be stopped until it is needed again.</summary>
     Passivated = 7,
 
     /// <summary>A shard has been given to another node.</summary>
@@ -42,11 +42,13 @@ public enum SupervisionKind
     /// <summary>A member is gone.</summary>
     MemberRemoved = 13,
 
-    /// <summary>A service worker has gone from one state of its life to another; with a cause where it has failed.</summary>
+    /// <summary>A service worker has changed its lifecycle state. The event has a cause if the worker failed.</summary>
     WorkerChanged = 14,
 }
 
-/// <summary>The failure behind an event: the exception's type and message, of bounded length and on one line. Both empty where there is none.</summary>
+/// <summary>
+/// The type and message of the exception behind an event, each a single line of limited length. Both are empty if there was no failure.
+/// </summary>
 public readonly record struct FailureCause(string Type, string Message)
 {
     private const int MaxType = 128;
@@ -58,11 +60,12 @@ public readonly record struct FailureCause(string Type, string Message)
     /// <summary>Whether there is a failure.</summary>
     public bool Exists => Type.Length > 0;
 
-    /// <summary>Of an exception; what it merely wraps comes through.</summary>
+    /// <summary>Derives the cause from an exception, unwrapping exceptions that only wrap another.</summary>
     public static FailureCause Of(Exception? exception)
     {
         if (exception is null) return None;
-        while (exception is AggregateException { InnerExceptions.Count: 1 } or System.Reflection.TargetInvocationException or TypeLoadException
+        while (exception is AggregateException { InnerExceptions.Count: 1 }
+                or System.Reflection.TargetInvocationException or TypeLoadException
             && exception.InnerException is { } inner)
             exception = inner;
         return new FailureCause(
@@ -71,24 +74,24 @@ public readonly record struct FailureCause(string Type, string Message)
 }
 
 /// <summary>One entry of a node's supervision log.</summary>
-/// <param name="Sequence">Its place in the node's log, from 1 on without a gap; 0 before it is in a log.</param>
+/// <param name="Sequence">The event's position in the node's log, counted from 1 without gaps. It is 0 until the event is stored.</param>
 /// <param name="AtMs">Unix milliseconds, by the node's clock.</param>
-/// <param name="Path">The actor or shard without an address, e.g. <c>/user/ledger</c>; of a member its address.</param>
-/// <param name="Region">The type of the shard region, e.g. <c>pool</c>; empty where there is none.</param>
-/// <param name="Entity">The sharded entity; empty where there is none.</param>
-/// <param name="Detail">What else there is to say, as words; may be empty.</param>
+/// <param name="Path">The path of the actor or shard without an address, e.g. <c>/user/ledger</c>. For a member, its address.</param>
+/// <param name="Region">The type of the shard region, e.g. <c>pool</c>, or empty if there is none.</param>
+/// <param name="Entity">The sharded entity, or empty if there is none.</param>
+/// <param name="Detail">Human-readable details, which may be empty.</param>
 public sealed record SupervisionEvent(
     ulong Sequence, SupervisionKind Kind, long AtMs, string Path, string Region, string Entity, FailureCause Cause, string Detail)
 {
     private const int MaxPath = 512;
     private const int MaxDetail = 256;
 
-    /// <summary>
-    /// True for what happens all day without anything being wrong: an actor starts, stops or rests, a worker comes up with its node.
-    /// </summary>
+    /// <summary>True for events of normal operation: an actor starts, stops or passivates, or a worker starts with its node.</summary>
     public bool IsRoutine { get; init; }
 
-    /// <summary>An event that is in no log yet. Texts are cut to their bounds; region and entity are read from the path.</summary>
+    /// <summary>
+    /// Creates an event that is not stored yet. Truncates strings to their limits, and reads the region and entity from the path.
+    /// </summary>
     public static SupervisionEvent Of(SupervisionKind kind, long at, string path, FailureCause cause, string detail = "")
     {
         var (region, entity) = SupervisedPath.Sharded(path);
@@ -96,7 +99,7 @@ public sealed record SupervisionEvent(
             0, kind, at, Clip(path, MaxPath), Clip(region, MaxPath), Clip(entity, MaxPath), cause, Clip(detail, MaxDetail));
     }
 
-    /// <summary>A text on one line, no longer than the bound; a cut shows.</summary>
+    /// <summary>Puts text on one line and truncates it to the limit, marking a cut with an ellipsis.</summary>
     internal static string Clip(string text, int bound)
     {
         var line = text.ReplaceLineEndings(" ");

@@ -3,18 +3,21 @@ using Akka.Actor;
 
 namespace Vivim.Actors.Supervision;
 
-/// <summary>One thing for a watcher: an event of a node, or how many events of that node it has lost.</summary>
-/// <param name="Event">Null where events were lost.</param>
+/// <summary>One item of a supervision feed: a node's event, or the number of that node's events that the watcher missed.</summary>
+/// <param name="Event">Null if events were lost.</param>
 public sealed record SupervisionItem(string Node, string Address, SupervisionEvent? Event, ulong Lost) : INoSerializationVerificationNeeded;
 
-/// <summary>Watches the supervision logs of all nodes of the cluster, as <see cref="NodeFeed{TPage}"/> reads them. Events of one node come in their order.</summary>
+/// <summary>
+/// Watches the supervision logs of all nodes of the cluster, as <see cref="NodeFeed{TPage}"/> reads them.
+/// Each node's events arrive in order.
+/// </summary>
 public sealed class SupervisionFeed(ActorSystem system)
 {
     /// <summary>
-    /// The newest events of all nodes in the order of their clocks, then what follows, until cancelled. A node that does not answer is watched from
-    /// its first answer on; one that joins meanwhile from its start on.
+    /// Returns the newest events of all nodes, ordered by timestamp, then streams new events until cancelled.
+    /// An unresponsive node is watched from the time it first answers. A node that joins later is watched from its first event.
     /// </summary>
-    /// <param name="last">Events from before to begin with, over all nodes.</param>
+    /// <param name="last">The number of past events to return, across all nodes.</param>
     /// <param name="node">The name of the only node to watch; null for all.</param>
     public async IAsyncEnumerable<SupervisionItem> Watch(
         SupervisionFilter filter, int last, string? node, [EnumeratorCancellation] CancellationToken cancellation)

@@ -2,19 +2,19 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Supervision;
 
-/// <summary>Which events a reader wants; one that asks for nothing wants all.</summary>
-/// <param name="Kinds">Empty: all.</param>
-/// <param name="PathPrefix">What the path begins with; empty: any.</param>
+/// <summary>Selects supervision events. An empty filter matches every event.</summary>
+/// <param name="Kinds">The kinds to match. Empty matches all kinds.</param>
+/// <param name="PathPrefix">The required prefix of the path. Empty matches any path.</param>
 [Deterministic]
 public sealed record SupervisionFilter(IReadOnlyList<SupervisionKind> Kinds, string PathPrefix)
 {
-    /// <summary>Wants all.</summary>
+    /// <summary>Matches every event.</summary>
     public static readonly SupervisionFilter All = new([], "");
 
-    /// <summary>Wants what a person who looks after the cluster should see.</summary>
+    /// <summary>Matches the events that an operator should see.</summary>
     public static readonly SupervisionFilter News = new([], "") { SkipsRoutine = true };
 
-    /// <summary>Leaves out what <see cref="SupervisionEvent.IsRoutine"/>.</summary>
+    /// <summary>Excludes events marked <see cref="SupervisionEvent.IsRoutine"/>.</summary>
     public bool SkipsRoutine { get; init; }
 
     public bool Wants(SupervisionEvent e) =>
@@ -23,13 +23,13 @@ public sealed record SupervisionFilter(IReadOnlyList<SupervisionKind> Kinds, str
         && e.Path.StartsWith(PathPrefix, StringComparison.Ordinal);
 }
 
-/// <summary>What a reader gets at once.</summary>
-/// <param name="Next">The last event looked at: where to read on.</param>
-/// <param name="Lost">Events, wanted or not, that were dropped before the reader came for them.</param>
+/// <summary>One page of supervision events.</summary>
+/// <param name="Next">The last sequence number examined. The next read continues after it.</param>
+/// <param name="Lost">The number of events, matching or not, that were dropped before they could be read.</param>
 public sealed record SupervisionPage(IReadOnlyList<SupervisionEvent> Events, ulong Next, ulong Lost);
 
 /// <summary>The newest events of a node, in a <see cref="NumberedRing{T}"/>. Not safe for concurrent use.</summary>
-/// <param name="capacity">Events kept; at least 1.</param>
+/// <param name="capacity">The number of events to keep, at least 1.</param>
 [Deterministic]
 public sealed class SupervisionLog(int capacity)
 {

@@ -4,10 +4,10 @@ using Vivim.Actors.Serialization;
 
 namespace Vivim.Actors.Supervision;
 
-/// <summary>The forms of what nodes ask each other of supervision.</summary>
+/// <summary>Serializes the messages with which nodes read each other's supervision logs.</summary>
 public sealed class SupervisionSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Supervision, Forms)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All message forms of this serializer.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
         MessageForm.Of("read-supervision/1", Write, bytes => Read(V1.ReadSupervision.Parser.ParseFrom(bytes))),

@@ -9,6 +9,6 @@ public sealed class SupervisionTally
 
     public void Count(SupervisionKind kind) => Interlocked.Increment(ref counts[(int)kind]);
 
-    /// <summary>All kinds, those of which there was none too.</summary>
+    /// <summary>Returns the count of every kind, including zero counts.</summary>
     public IEnumerable<(SupervisionKind Kind, long Count)> Read() => Kinds.Select(kind => (kind, Interlocked.Read(ref counts[(int)kind])));
 }

@@ -4,16 +4,17 @@ using Akka.Cluster;
 namespace Vivim.Actors.Supervision;
 
 /// <summary>
-/// Keeps the node's <see cref="SupervisionLog"/>. It hears of starts, stops and restarts from the actor cells themselves
-/// (akka.actor.telemetry.enabled), of failures from <see cref="ObservedStrategy"/> and from actors that end themselves, of members from the
-/// cluster, and of the rest by <see cref="SupervisionNotice"/>. Started by <see cref="SupervisionStart"/>.
+/// Keeps the node's <see cref="SupervisionLog"/>. Actor cells report starts, stops and restarts (akka.actor.telemetry.enabled).
+/// Failures come from <see cref="ObservedStrategy"/> and from actors that stop themselves.
+/// The cluster reports membership changes, and all other events arrive as a <see cref="SupervisionNotice"/>.
+/// <see cref="SupervisionStart"/> starts this actor.
 /// </summary>
 public sealed class SupervisionWatch : ReceiveActor
 {
     /// <summary>The actor's name under /user, by which other nodes find it.</summary>
     public const string Name = "supervision";
 
-    /// <summary>Failures whose stop is still to come. More at once only lose their cause.</summary>
+    /// <summary>The maximum number of failures remembered until their actors stop. Further stops are recorded without a cause.</summary>
     private const int MaxPending = 1_024;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -23,8 +24,8 @@ public sealed class SupervisionWatch : ReceiveActor
     private readonly string node;
     private readonly TimeProvider clock;
 
-    /// <param name="log">Outlives a restart of the actor, which alone uses it.</param>
-    /// <param name="node">The node's name; its address where it is null.</param>
+    /// <param name="log">The log, which survives a restart of this actor. Only this actor uses it.</param>
+    /// <param name="node">The node's name, or null to use its address.</param>
     public SupervisionWatch(SupervisionLog log, SupervisionTally tally, string? node, TimeProvider clock)
     {
         this.log = log;
@@ -65,7 +66,7 @@ public sealed class SupervisionWatch : ReceiveActor
 
     protected override void PostStop() => cluster.Unsubscribe(Self);
 
-    /// <summary>Why an actor could not start is what its constructor threw.</summary>
+    /// <summary>If an actor could not start, the cause is the exception that its constructor threw.</summary>
     private static FailureCause CauseOf(Exception? exception) =>
         FailureCause.Of((exception as ActorInitializationException)?.InnerException ?? exception);
 
@@ -82,7 +83,7 @@ public sealed class SupervisionWatch : ReceiveActor
                 Record(SupervisionKind.Resumed, PathOf(failed.Actor), CauseOf(failed.Cause));
                 break;
             default:
-                // What comes of it the actor's cell tells: a restart, or a stop, which does not know why.
+                // The actor's cell reports the resulting restart or stop. A stop carries no cause, so remember the cause here.
                 if (pending.Count < MaxPending) pending[failed.Actor] = failed.Cause;
                 break;
         }

@@ -2,10 +2,10 @@ using Cronos;
 
 namespace Vivim.Actors.Tasks;
 
-/// <summary>At the times of a cron expression of five fields, in UTC: minute, hour, day of month, month, day of week.</summary>
+/// <summary>The times of a five-field cron expression, in UTC: minute, hour, day of month, month, day of week.</summary>
 public sealed record CronTimes : ScheduleTimes
 {
-    /// <summary>An expression can name times that never come, like the 31st of February; nobody waits longer.</summary>
+    /// <summary>Limits the search, because an expression can name a date that never occurs, such as 31 February.</summary>
     private static readonly TimeSpan Horizon = TimeSpan.FromDays(5 * 366);
 
     private static readonly TimeSpan FirstLook = TimeSpan.FromMinutes(1);
@@ -13,7 +13,7 @@ public sealed record CronTimes : ScheduleTimes
     private readonly string expression;
     private readonly CronExpression times;
 
-    /// <exception cref="FormatException">It is no cron expression.</exception>
+    /// <exception cref="FormatException">The text is not a valid cron expression.</exception>
     public CronTimes(string expression)
     {
         this.expression = expression;
@@ -31,7 +31,9 @@ public sealed record CronTimes : ScheduleTimes
 
     public override long? NextAfter(long time) => Next(time, time + (long)Horizon.TotalMilliseconds);
 
-    /// <remarks>Looks back in steps that grow, so that a year away from a schedule of minutes costs no half million steps.</remarks>
+    /// <remarks>
+    /// Searches backwards in growing steps. Otherwise a year's gap in a per-minute schedule would cost half a million steps.
+    /// </remarks>
     public override long? LatestBetween(long after, long now)
     {
         for (var look = (long)FirstLook.TotalMilliseconds; ; look *= 8)

@@ -1,4 +1,4 @@
 namespace Vivim.Actors.Tasks;
 
-/// <summary>What <see cref="Workers.WorkerSerializer"/> has a form for.</summary>
+/// <summary>Marks the messages that <see cref="Workers.WorkerSerializer"/> serializes.</summary>
 public interface IWorkerForm;

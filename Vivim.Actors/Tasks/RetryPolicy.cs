@@ -1,10 +1,12 @@
 namespace Vivim.Actors.Tasks;
 
-/// <summary>How often something is tried, and how long the pauses between are: each twice the one before, up to a bound, shortened by chance.</summary>
-/// <param name="Attempts">In all, the first included; 1 to 100.</param>
+/// <summary>Limits attempts and sets the pauses between them. Each pause doubles up to a maximum, and random jitter shortens it.</summary>
+/// <param name="Attempts">The total number of attempts, including the first, from 1 to 100.</param>
 /// <param name="First">The pause after the first attempt, before jitter.</param>
-/// <param name="Longest">No pause is longer.</param>
-/// <param name="JitterPercent">By how much of itself a pause may be shorter, 0 to 100, so that those who failed together do not come back together.</param>
+/// <param name="Longest">The maximum pause.</param>
+/// <param name="JitterPercent">
+/// How much a pause may be shortened, from 0 to 100 percent. Jitter keeps callers that failed together from retrying together.
+/// </param>
 public sealed record RetryPolicy(int Attempts, TimeSpan First, TimeSpan Longest, int JitterPercent)
 {
     public const int MaxAttempts = 100;
@@ -12,8 +14,8 @@ public sealed record RetryPolicy(int Attempts, TimeSpan First, TimeSpan Longest,
     private const int MaxDoublings = 40;
 
     /// <summary>The pause after this many failed attempts.</summary>
-    /// <param name="failed">From 1; any number, so that a pause can also be had where attempts are not bounded.</param>
-    /// <param name="chance">From 0 (no jitter) to 1.</param>
+    /// <param name="failed">At least 1. There is no upper limit, so callers with unlimited attempts can use this method too.</param>
+    /// <param name="chance">A random value from 0 (no jitter) to 1.</param>
     public TimeSpan DelayAfter(int failed, double chance)
     {
         var doublings = Math.Clamp(failed - 1, 0, MaxDoublings);

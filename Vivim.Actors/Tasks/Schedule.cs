@@ -2,26 +2,26 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Tasks;
 
-/// <summary>What becomes of runs that passed while nobody was there to do them. Several missed runs are never done more than once.</summary>
+/// <summary>How to handle runs that came due while the worker was unavailable. Several missed runs lead to at most one run.</summary>
 public enum MissedRuns
 {
-    /// <summary>The newest of them is done late.</summary>
+    /// <summary>The newest missed run is executed late.</summary>
     RunOnce = 1,
 
-    /// <summary>They are left out, and the next is done at its time.</summary>
+    /// <summary>Missed runs are skipped, and the next run starts on time.</summary>
     Skip = 2,
 }
 
-/// <summary>A kind of task that a worker does again and again. A run waits while the one before is not over.</summary>
-/// <param name="Name">Unique among a worker's schedules. A task is named after it and its run.</param>
-/// <param name="When">Its times.</param>
+/// <summary>A job that a worker runs repeatedly. A run waits until the previous run has finished.</summary>
+/// <param name="Name">Unique among a worker's schedules. A task's id consists of this name and the time of the run.</param>
+/// <param name="When">The times at which the job runs.</param>
 public sealed record Schedule(string Name, string Job, string Argument, ScheduleTimes When, MissedRuns Missed)
 {
-    /// <summary>A run later than this is missed.</summary>
+    /// <summary>A run counts as missed if it is late by more than this.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 }
 
-/// <summary>When a schedule runs. Two of the same text are the same.</summary>
+/// <summary>When a schedule runs. Two instances with the same text are equal.</summary>
 public abstract record ScheduleTimes
 {
     private protected ScheduleTimes()
@@ -31,13 +31,13 @@ public abstract record ScheduleTimes
     /// <summary>The form that <see cref="Parse"/> reads: <c>every 30s</c> or <c>cron 0 4 * * *</c>.</summary>
     public abstract string Text { get; }
 
-    /// <summary>The first time after this one; null where there is none. Unix milliseconds.</summary>
+    /// <summary>Returns the first run after the given time, or null if there is none. Times are Unix milliseconds.</summary>
     public abstract long? NextAfter(long time);
 
-    /// <summary>The last time after <paramref name="after"/> up to <paramref name="now"/>; null where there is none.</summary>
+    /// <summary>The last time after <paramref name="after"/> up to <paramref name="now"/>, or null if there is none.</summary>
     public abstract long? LatestBetween(long after, long now);
 
-    /// <exception cref="FormatException">It is no such text; the message says what is allowed.</exception>
+    /// <exception cref="FormatException">The text is not a valid schedule. The message lists the allowed formats.</exception>
     public static ScheduleTimes Parse(string text)
     {
         if (text.StartsWith("cron ", StringComparison.Ordinal)) return new CronTimes(text["cron ".Length..].Trim());
@@ -56,12 +56,12 @@ public abstract record ScheduleTimes
     public sealed override string ToString() => Text;
 }
 
-/// <summary>At even distances from when the schedule was first declared.</summary>
+/// <summary>Runs at a fixed interval, counted from when the schedule was first declared.</summary>
 /// <param name="IntervalMs">Milliseconds.</param>
 [Deterministic]
 public sealed record IntervalTimes(long IntervalMs) : ScheduleTimes
 {
-    /// <summary>Longest first; the last fits everything.</summary>
+    /// <summary>The units, longest first. The last unit divides every interval.</summary>
     internal static readonly (string Name, long Length)[] Units = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
     public override string Text

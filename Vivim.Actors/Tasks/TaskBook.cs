@@ -2,22 +2,22 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Tasks;
 
-/// <summary>A worker's tasks and schedules as its journal has them: the sum of its events, in which only the transitions of the protocol exist.</summary>
+/// <summary>A worker's tasks and schedules, built from its journal events. Only the transitions of the task protocol are allowed.</summary>
 public sealed class TaskBook
 {
-    /// <summary>Tasks kept after they are over, the newest.</summary>
+    /// <summary>The number of most recently finished tasks to keep.</summary>
     public const int History = 200;
 
     private readonly Dictionary<string, WorkerTask> open = new(StringComparer.Ordinal);
     private readonly LinkedList<WorkerTask> over = [];
     private readonly SortedDictionary<string, ScheduleState> schedules = new(StringComparer.Ordinal);
 
-    /// <summary>The transitions of a task; null is before it was intended.</summary>
+    /// <summary>The allowed transitions of a task. Null means that the task does not exist yet.</summary>
     public static IReadOnlySet<(TaskPhase? From, TaskPhase To)> Transitions { get; } = new HashSet<(TaskPhase?, TaskPhase)>
     {
         (null, TaskPhase.Intended),
         (TaskPhase.Intended, TaskPhase.Started),
-        // Of an earlier life, done again under the same key.
+        // A task that an earlier incarnation started runs again under the same key.
         (TaskPhase.Started, TaskPhase.Started),
         (TaskPhase.Started, TaskPhase.Done),
         (TaskPhase.Started, TaskPhase.InDoubt),
@@ -28,27 +28,27 @@ public sealed class TaskBook
         (TaskPhase.Failed, TaskPhase.Intended),
     };
 
-    /// <summary>Counts the lives of the worker.</summary>
+    /// <summary>The number of the worker's latest incarnation.</summary>
     public ulong Incarnation { get; private set; }
 
-    /// <summary>Whether the last life ended as it should; true before the first.</summary>
+    /// <summary>Whether the last incarnation stopped gracefully. True before the first incarnation.</summary>
     public bool EndedInOrder { get; private set; } = true;
 
-    /// <summary>Lives that did not.</summary>
+    /// <summary>The number of incarnations that did not stop gracefully.</summary>
     public ulong Crashes { get; private set; }
 
-    /// <summary>Tasks done since the beginning.</summary>
+    /// <summary>The total number of completed tasks.</summary>
     public ulong Done { get; private set; }
 
-    /// <summary>Tasks given up since the beginning.</summary>
+    /// <summary>The total number of tasks given up as failed.</summary>
     public ulong Failed { get; private set; }
 
-    /// <summary>Bytes that the open tasks are counted with.</summary>
+    /// <summary>The total accounted size of the open tasks.</summary>
     public long OpenBytes { get; private set; }
 
     public IReadOnlyCollection<WorkerTask> Open => open.Values;
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The finished tasks, oldest first.</summary>
     public IReadOnlyCollection<WorkerTask> Over => over;
 
     public IReadOnlyCollection<ScheduleState> Schedules => schedules.Values;
@@ -57,10 +57,10 @@ public sealed class TaskBook
         Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over],
         [.. schedules.Values]);
 
-    /// <summary>The task of this id that is open or kept; null where there is none.</summary>
+    /// <summary>Returns the open or retained task with this id, or null if there is none.</summary>
     public WorkerTask? Find(string id) => open.TryGetValue(id, out var task) ? task : over.FirstOrDefault(t => t.Id == id);
 
-    /// <exception cref="InvalidOperationException">The event cannot follow what was before.</exception>
+    /// <exception cref="InvalidOperationException">The event is not allowed in the current state.</exception>
     public void Apply(ITaskEvent e)
     {
         switch (e)

@@ -2,9 +2,9 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Tasks;
 
-/// <summary>What bounds a worker's tasks.</summary>
-/// <param name="MaxOpen">Tasks that are not over.</param>
-/// <param name="MaxBytes">What they are counted with, <see cref="WorkerTask.Size"/>.</param>
+/// <summary>The limits on a worker's tasks.</summary>
+/// <param name="MaxOpen">The maximum number of unfinished tasks.</param>
+/// <param name="MaxBytes">The maximum total <see cref="WorkerTask.Size"/> of the unfinished tasks.</param>
 /// <param name="Timeout">How long a lease lasts.</param>
 public sealed record TaskLimits(int MaxOpen, long MaxBytes, TimeSpan Timeout, RetryPolicy Retry);
 
@@ -14,14 +14,14 @@ public enum AttemptEnd
     /// <summary>The effect has taken place.</summary>
     Succeeded,
 
-    /// <summary>It has not, for sure.</summary>
+    /// <summary>The effect has certainly not taken place.</summary>
     NothingDone,
 
-    /// <summary>It may have.</summary>
+    /// <summary>The effect may have taken place.</summary>
     Unknown,
 }
 
-/// <summary>Why a task was not taken, or not decided about.</summary>
+/// <summary>Why a task, or a decision about a task, was refused.</summary>
 public enum TaskRefusal
 {
     None = 0,
@@ -37,14 +37,14 @@ public enum TaskRefusal
 /// <summary>An operator's decision about a task.</summary>
 public enum TaskDecision
 {
-    /// <summary>Its effect has taken place.</summary>
+    /// <summary>The task's effect has taken place.</summary>
     Done = 1,
 
-    /// <summary>It has not, or it does no harm twice.</summary>
+    /// <summary>Run the task again, because its effect has not taken place or is harmless to repeat.</summary>
     Again = 2,
 }
 
-/// <summary>What is to be journalled, or why nothing is.</summary>
+/// <summary>The events to journal, or the reason for a refusal.</summary>
 public sealed record TaskVerdict(TaskRefusal Refusal, string Message, IReadOnlyList<ITaskEvent> Events)
 {
     internal static TaskVerdict Refuse(TaskRefusal refusal, string message) => new(refusal, message, []);
@@ -53,23 +53,27 @@ public sealed record TaskVerdict(TaskRefusal Refusal, string Message, IReadOnlyL
 }
 
 /// <summary>
-/// The protocol of durable tasks, <c>intended -> started (key, epoch) -> done | in doubt</c>: each method says which events are to be journalled.
-/// Only once they are, and applied to <see cref="Book"/>, may what they say be done. Times are Unix milliseconds, of a clock that may be set back: what waits
-/// for longer than these rules let anything wait was written by a clock that was ahead, and does not wait.
+/// The protocol of durable tasks: <c>intended -> started (key, incarnation) -> done | in doubt</c>.
+/// Each method returns the events to journal.
+/// The caller may act on the events only after journalling them and applying them to <see cref="Book"/>.
+/// Times are Unix milliseconds from a clock that may be set back.
+/// A wait longer than these rules allow must come from a clock that was ahead, so that wait is skipped.
 /// </summary>
 /// <param name="worker">The worker's id: the first part of every key.</param>
-/// <param name="jobs">The kinds of tasks that the worker takes.</param>
+/// <param name="jobs">The jobs that the worker can run.</param>
 public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job> jobs)
 {
     private string owner = "";
 
     public TaskBook Book { get; } = new();
 
-    /// <summary>The key by which an effect is recognised: the same in every attempt and every life.</summary>
+    /// <summary>The key that identifies a task's effect. It stays the same across attempts and incarnations.</summary>
     public string KeyOf(WorkerTask task) => $"{worker}/{task.Id}";
 
-    /// <summary>A new life begins. What an earlier one has started is in doubt, unless it can be done again.</summary>
-    /// <param name="node">Who carries out the tasks of this life.</param>
+    /// <summary>
+    /// Begins a new incarnation. Tasks that an earlier incarnation left started are now in doubt, unless they are idempotent.
+    /// </summary>
+    /// <param name="node">The node that runs this incarnation's tasks.</param>
     public IReadOnlyList<ITaskEvent> Begin(string node, IReadOnlyList<Schedule> declared, long now)
     {
         owner = node;
@@ -88,10 +92,10 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         return events;
     }
 
-    /// <summary>A life ends in order; nothing may be started any more.</summary>
+    /// <summary>Ends the incarnation gracefully. No task may start afterwards.</summary>
     public IReadOnlyList<ITaskEvent> End() => Book.EndedInOrder ? [] : [new IncarnationEnded(Book.Incarnation)];
 
-    /// <summary>Takes a task. The same again is taken without any event.</summary>
+    /// <summary>Accepts a task. Resubmitting the same task succeeds without producing an event.</summary>
     public TaskVerdict Submit(string id, string job, string argument, long dueAtMs, long now)
     {
         if (id.Length is 0 or > WorkerTask.MaxName)
@@ -117,7 +121,8 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
             ? TaskVerdict.Accept(new TaskRecorded(task))
             : TaskVerdict.Refuse(
                 TaskRefusal.QueueFull,
-                $"{worker} has {Book.Open.Count} open tasks of {Book.OpenBytes} bytes, and takes at most {limits.MaxOpen} of {limits.MaxBytes}: send again when some are over");
+                $"{worker} has {Book.Open.Count} open tasks of {Book.OpenBytes} bytes, "
+                + $"and takes at most {limits.MaxOpen} of {limits.MaxBytes}: send again when some are over");
     }
 
     /// <summary>The runs of schedules that are due.</summary>
@@ -145,7 +150,7 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
                 IntendedAtMs = now,
                 DueAtMs = run,
             };
-            // A clock that was ahead may have had this very run.
+            // This run may already have happened while the clock was ahead.
             if (Book.Find(task.Id) is not null) events.Add(new ScheduleRecorded(schedule, run));
             else if (schedule.Missed == MissedRuns.Skip && now - run > Schedule.Grace.TotalMilliseconds)
                 events.Add(new ScheduleRecorded(schedule, run));
@@ -156,7 +161,10 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
     }
 
     /// <summary>The next task to be started, if one is ready and none is under way.</summary>
-    /// <returns>The task as it is to be journalled: started, or failed when too many lives have ended over it; null for none.</returns>
+    /// <returns>
+    /// The event to journal, or null if no task can start.
+    /// The task is marked started, or failed if too many incarnations died while running it.
+    /// </returns>
     public TaskRecorded? Next(long now)
     {
         if (!IsReady(now)) return null;
@@ -178,11 +186,11 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         });
     }
 
-    /// <summary>Whether <see cref="Next"/> has one.</summary>
+    /// <summary>Whether <see cref="Next"/> would return a task.</summary>
     public bool IsReady(long now) => !Book.Open.Any(IsUnderWay) && Book.Open.Any(task => IsReady(task, now));
 
-    /// <summary>An attempt has ended.</summary>
-    /// <param name="chance">From 0 to 1, for the jitter of a pause.</param>
+    /// <summary>Returns the event that records an attempt's outcome.</summary>
+    /// <param name="chance">A random value from 0 to 1, for the jitter of the retry pause.</param>
     /// <returns>Null when the attempt is not the current one.</returns>
     public TaskRecorded? Finish(string id, ulong incarnation, AttemptEnd end, string outcome, long now, double chance)
     {
@@ -199,7 +207,7 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
             : new TaskRecorded(ended with { Phase = TaskPhase.Failed, EndedAtMs = now });
     }
 
-    /// <summary>An operator decides what became of a task in doubt, or that a failed one is to be tried again.</summary>
+    /// <summary>Applies an operator's decision, which settles a task in doubt or retries a failed task.</summary>
     public TaskVerdict Resolve(string id, TaskDecision decision, string by, long now) => (Book.Find(id), decision) switch
     {
         (null, _) => TaskVerdict.Refuse(TaskRefusal.UnknownTask, $"{worker} has no task {id}, or keeps it no longer"),
@@ -219,7 +227,9 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         ({ } task, _) => TaskVerdict.Refuse(TaskRefusal.NotInDoubt, $"task {id} of {worker} is {task.Phase}, there is nothing to decide"),
     };
 
-    /// <summary>When there will be something to do; null for never. Times that have passed are those that something else is waited for.</summary>
+    /// <summary>
+    /// Returns when work is next due, or null if never. A time in the past means that the work is waiting for something else.
+    /// </summary>
     public long? WakeAt()
     {
         var schedules = Book.Schedules.Where(state => !HasOpenRun(state.Schedule))
@@ -258,7 +268,9 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         _ => false,
     };
 
-    /// <summary>A node's former process is gone when the next one writes; another node may still be at work.</summary>
+    /// <summary>
+    /// A node need not wait for its own lease, because its previous process is gone. Another node may still be running the task.
+    /// </summary>
     private long ReadyAt(TaskLease lease) => lease.Owner == owner ? 0 : lease.UntilMs;
 
     private Job? JobOf(string job) => jobs.FirstOrDefault(known => known.Name == job);

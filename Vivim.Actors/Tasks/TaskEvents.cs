@@ -1,37 +1,39 @@
 namespace Vivim.Actors.Tasks;
 
-/// <summary>What a worker's journal holds. Each event carries what is new as a whole, so that a journal reads the same however often it was compacted.</summary>
+/// <summary>
+/// An event in a worker's journal. Each event carries the complete new value, so compaction never changes the recovered state.
+/// </summary>
 public interface ITaskEvent : IWorkerForm;
 
-/// <summary>A worker has begun another life; what earlier ones had started is nobody's any more.</summary>
+/// <summary>A worker began a new incarnation. Tasks that earlier incarnations started no longer have an owner.</summary>
 /// <param name="AtMs">Unix milliseconds.</param>
 public sealed record IncarnationBegun(string Owner, ulong Incarnation, long AtMs) : ITaskEvent;
 
-/// <summary>A worker has ended its life in order.</summary>
+/// <summary>A worker's incarnation stopped gracefully.</summary>
 public sealed record IncarnationEnded(ulong Incarnation) : ITaskEvent;
 
-/// <summary>A task is new, or has moved on; as it is now.</summary>
+/// <summary>A task was created or changed. The event holds the task's current state.</summary>
 public sealed record TaskRecorded(WorkerTask Task) : ITaskEvent;
 
-/// <summary>A schedule is new, has changed, or has left out missed runs.</summary>
-/// <param name="LastMs">The run up to which nothing is to be done any more; Unix milliseconds.</param>
+/// <summary>A schedule was created, was changed, or skipped missed runs.</summary>
+/// <param name="LastMs">No run up to this time remains to be done. Unix milliseconds.</param>
 public sealed record ScheduleRecorded(Schedule Schedule, long LastMs) : ITaskEvent;
 
-/// <summary>A worker has a schedule no longer.</summary>
+/// <summary>A schedule was removed from the worker.</summary>
 public sealed record ScheduleDropped(string Name) : ITaskEvent;
 
-/// <summary>Tasks that were over before this are forgotten.</summary>
+/// <summary>Removes the tasks that finished before the given time.</summary>
 /// <param name="BeforeMs">Unix milliseconds.</param>
 public sealed record TasksForgotten(long BeforeMs) : ITaskEvent;
 
-/// <summary>Everything, so that all events before are needed no longer.</summary>
+/// <summary>The complete state, which makes all earlier events unnecessary.</summary>
 public sealed record TaskBookSaved(TaskBookState State) : ITaskEvent;
 
-/// <summary>A schedule and how far it is.</summary>
+/// <summary>A schedule and its progress.</summary>
 public sealed record ScheduleState(Schedule Schedule, long LastMs);
 
-/// <summary>All that a worker's journal amounts to.</summary>
-/// <param name="Over">Oldest first.</param>
+/// <summary>The complete state that results from a worker's journal.</summary>
+/// <param name="Over">The finished tasks, oldest first.</param>
 public sealed record TaskBookState(
     ulong Incarnation,
     bool EndedInOrder,

@@ -10,14 +10,14 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Telemetry;
 
 /// <summary>
-/// The SQL journal, with its writes measured: the queue to the database and the database, not the way of a message to the journal's mailbox and of
-/// the answer back. akka.conf names it as every journal's class. It lets an entity that fails again and again begin after a pause
-/// (<see cref="RestartPauses"/>). Where the journal is a file, the setting <c>held-file</c> names it: what is written after somebody has deleted or
-/// replaced it has failed.
+/// The SQL journal with timed writes, which akka.conf names as the class of every journal.
+/// The time covers the database and its queue, but not message delivery to and from the journal actor.
+/// The journal also delays the recovery of an entity that fails repeatedly (<see cref="RestartPauses"/>).
+/// If the journal is a file, the setting <c>held-file</c> names it. Writes fail once that file has been deleted or replaced.
 /// </summary>
 public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
 {
-    // The actor is named as its plugin is, vivim-journals.GROUP.
+    // The actor is named after its plugin, vivim-journals.GROUP.
     private readonly string journal = Context.Self.Path.Name.Split('.')[^1];
     private readonly HeldFile? file = config.GetString("held-file", "") is { Length: > 0 } path ? HeldFile.OfDatabase(path) : null;
 

@@ -3,13 +3,13 @@ using System.Diagnostics.Metrics;
 
 namespace Vivim.Actors.Telemetry;
 
-/// <summary>The figures of one node at /metrics.</summary>
+/// <summary>The metrics of one node at /metrics.</summary>
 public sealed class NodeMeter() : Meter("Vivim")
 {
     private readonly ConcurrentQueue<Func<Task>> refreshes = new();
 
-    /// <summary>Makes a gauge whose value an actor must be asked for. A node that nobody watches asks nothing.</summary>
-    /// <param name="ask">Answers within a few seconds; null leaves the figure out.</param>
+    /// <summary>Creates a gauge whose value must be requested from an actor. No request is sent unless the metrics are read.</summary>
+    /// <param name="ask">Must answer within a few seconds. Null omits the metric.</param>
     public void CreateAskedGauge(string name, Func<Task<long?>> ask, string? unit, string description)
     {
         Measurement<long>[] last = [];
@@ -17,6 +17,6 @@ public sealed class NodeMeter() : Meter("Vivim")
         CreateObservableGauge<long>(name, () => last, unit, description);
     }
 
-    /// <summary>Asks for the values of those gauges, before the figures are read.</summary>
+    /// <summary>Requests the values of the actor-backed gauges. Call this before reading the metrics.</summary>
     public Task Refresh() => Task.WhenAll(refreshes.Select(refresh => refresh()));
 }

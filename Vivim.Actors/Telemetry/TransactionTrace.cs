@@ -3,8 +3,9 @@ using System.Diagnostics;
 namespace Vivim.Actors.Telemetry;
 
 /// <summary>
-/// Spans of what actors do for one transaction. What travels with a message is the W3C traceparent of the span before, as text; nothing else of a trace
-/// leaves a node but by its exporter. A span is made when it is over, so that no actor's thread is ever inside one.
+/// Records spans for the work that actors do on one transaction. A message carries the previous span's W3C traceparent as text.
+/// All other trace data leaves a node only through its exporter.
+/// A span is created after its work finishes, so an actor's thread never runs inside a span.
 /// </summary>
 public static class TransactionTrace
 {
@@ -21,17 +22,17 @@ public static class TransactionTrace
     /// <summary>Whether this node makes spans at all.</summary>
     public static bool IsOn => Source.HasListeners();
 
-    /// <summary>Now, as the start of a span; nothing where none is made.</summary>
+    /// <summary>Returns the current time as a span's start, or the default value if tracing is off.</summary>
     public static DateTimeOffset Begin() => IsOn ? DateTimeOffset.UtcNow : default;
 
-    /// <summary>What a message may carry on: a traceparent, else nothing.</summary>
+    /// <summary>Returns the text if it is a valid traceparent, and an empty string otherwise.</summary>
     public static string Checked(string parent) =>
         parent.Length == ParentLength && ActivityContext.TryParse(parent, null, out _) ? parent : "";
 
-    /// <summary>Whether the trace is one that is recorded.</summary>
+    /// <summary>Whether the trace is sampled for recording.</summary>
     public static bool IsSampled(string parent) => parent.Length == ParentLength && (parent[^1] & 1) == 1;
 
-    /// <summary>A traceparent with its sampled flag taken away.</summary>
+    /// <summary>A traceparent with its sampled flag cleared.</summary>
     public static string Unsampled(string parent) =>
         parent.Length == ParentLength ? string.Concat(parent.AsSpan(0, ParentLength - 2), "00") : "";
 
@@ -39,8 +40,8 @@ public static class TransactionTrace
     public static string CorrelationOf(string parent) => parent.Length == ParentLength ? parent.Substring(TraceIdStart, TraceIdLength) : "";
 
     /// <summary>Makes a span that ends now.</summary>
-    /// <param name="parent">The traceparent of the span before.</param>
-    /// <returns>Its own traceparent; <paramref name="parent"/> where no span was made.</returns>
+    /// <param name="parent">The traceparent of the previous span.</param>
+    /// <returns>The new span's traceparent, or <paramref name="parent"/> if no span was created.</returns>
     public static string Record(string name, string parent, DateTimeOffset start, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         if (!IsOn || !IsSampled(parent) || !ActivityContext.TryParse(parent, null, out var context)) return parent;

@@ -3,7 +3,9 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>Stands in for a worker that is bound to a node which is not there: says so, and touches nothing of it.</summary>
+/// <summary>
+/// Stands in for a host-bound worker whose node is absent. It reports the absence and leaves the worker's data untouched.
+/// </summary>
 public sealed class AwayWorker : ReceiveActor
 {
     public AwayWorker(string id, string host)

@@ -3,13 +3,14 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Workers;
 
 /// <summary>
-/// A share of one processor's time, measured: what a worker spends on its tasks is drawn from a budget that fills with time, and while the budget
-/// is overdrawn the next task waits. Over a window at most the share is used, plus the one task that overdrew it.
+/// Limits a worker to a share of one processor's time. Tasks draw their measured time from a budget that refills steadily.
+/// While the budget is overdrawn, the next task waits.
+/// Over a window, a worker uses at most its share plus the one task that overdrew the budget.
 /// </summary>
 [Deterministic]
 public sealed class CpuBudget
 {
-    /// <summary>Up to the share of this much time may be saved up.</summary>
+    /// <summary>A worker can save up at most its share of this period.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     private readonly int percent;
@@ -27,14 +28,14 @@ public sealed class CpuBudget
 
     private double Most => Window.TotalMilliseconds * percent / 100;
 
-    /// <summary>A task has taken this long.</summary>
+    /// <summary>Charges a task's duration to the budget.</summary>
     public void Spend(TimeSpan used, long now)
     {
         Fill(now);
         left -= used.TotalMilliseconds;
     }
 
-    /// <summary>How long the next task must wait; nothing with 100 percent.</summary>
+    /// <summary>How long the next task must wait. Always zero at 100 percent.</summary>
     public TimeSpan DelayAt(long now)
     {
         Fill(now);
@@ -43,7 +44,7 @@ public sealed class CpuBudget
 
     private void Fill(long now)
     {
-        // A clock that was set back gives nothing, and does not take either.
+        // Setting the clock back neither adds to the budget nor reduces it.
         if (now > asOf) left = Math.Min(Most, left + ((now - asOf) * percent / 100.0));
         asOf = now;
     }

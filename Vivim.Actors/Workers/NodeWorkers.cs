@@ -7,12 +7,12 @@ using Vivim.Actors.Sharding;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>The service workers: the types that this version has, and those of them that this node hosts.</summary>
+/// <summary>The service workers: the types that this version knows, and the workers that this node hosts.</summary>
 public sealed class NodeWorkers
 {
     private const string RegionName = "workers";
 
-    /// <summary>Also the pause before a worker is back whose actor has ended.</summary>
+    /// <summary>The interval between wake messages, and so the pause before a worker's stopped actor restarts.</summary>
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ScaleAnswerLimit = TimeSpan.FromSeconds(2);
@@ -31,13 +31,13 @@ public sealed class NodeWorkers
 
     public WorkerRegistry Registry { get; }
 
-    /// <summary>On which workers, and the node itself, talk.</summary>
+    /// <summary>The bus on which the workers and the node exchange messages.</summary>
     public WorkerBus Bus { get; }
 
     /// <summary>Reaches every worker of the cluster.</summary>
     public IActorRef Region { get; }
 
-    /// <summary>The ids of all workers that should be there; of a type whose scale does not answer, none.</summary>
+    /// <summary>Returns the ids of all workers that should exist. Omits a scalable type if its scaling actor does not answer.</summary>
     public async Task<IReadOnlyList<string>> Ids(CancellationToken cancellationToken)
     {
         var scaled = await Task.WhenAll(Registry.Scalable.Select(async type =>
@@ -54,7 +54,7 @@ public sealed class NodeWorkers
         return [.. Registry.Ids(Hosts()), .. scaled.SelectMany(ids => ids)];
     }
 
-    /// <summary>Hosts workers from now on.</summary>
+    /// <summary>Starts hosting workers.</summary>
     public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, TimeProvider clock)
     {
         var turns = system.ActorOf(Props.Create(() => new WorkerTurns(Math.Max(1, Environment.ProcessorCount - 1))), "worker-turns");
@@ -68,7 +68,7 @@ public sealed class NodeWorkers
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
             new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, host => NodeRoles.HostPrefix + host)),
             new LeaveWorker());
-        // Nobody but the node itself wakes what is bound to it; a type that is scaled wakes its workers itself.
+        // Only this node wakes the workers bound to it. A scalable type wakes its own workers.
         var ids = registry.Ids([registry.Host]);
         var wake = ids.Concat(registry.Scalable).Select(object (id) => new WakeWorker(id)).ToList();
         system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), "worker-keeper");
@@ -77,7 +77,8 @@ public sealed class NodeWorkers
     }
 
     /// <summary>
-    /// Ends when every worker has answered, or soon: the first wake messages of a node that stops at once have found their places then.
+    /// Waits briefly for every worker to answer.
+    /// This lets the first wake messages reach their shards if the node stops right after starting.
     /// </summary>
     private static async Task<Done> Placed(IActorRef region, IReadOnlyList<string> ids)
     {
@@ -89,7 +90,7 @@ public sealed class NodeWorkers
             }
             catch (AskTimeoutException)
             {
-                // Its node may be gone.
+                // The worker's node may be gone.
             }
         }));
         return Done.Instance;
@@ -102,7 +103,7 @@ public sealed class NodeWorkers
         return Props.Create(() => new WorkerActor(id, settings));
     }
 
-    /// <summary>The nodes that are there.</summary>
+    /// <summary>The names of the nodes that are up.</summary>
     private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(
         member => member.Roles)
         .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..])

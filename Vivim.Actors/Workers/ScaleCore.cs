@@ -2,27 +2,29 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>Between which bounds, and when, a type of workers grows and shrinks.</summary>
-/// <param name="Least">Workers that always accept tasks, from 1.</param>
-/// <param name="Most">Workers at most.</param>
+/// <summary>The bounds and thresholds for scaling a worker type.</summary>
+/// <param name="Least">The minimum number of workers that accept tasks, at least 1.</param>
+/// <param name="Most">The maximum number of workers.</param>
 public sealed record ScaleLimits(int Least, int Most)
 {
-    /// <summary>Workers of a type at most.</summary>
+    /// <summary>The upper limit on the workers of any type.</summary>
     public const int MaxWorkers = 1_000;
 
-    /// <summary>Above this mean load (mission §3.3) there are too few workers.</summary>
+    /// <summary>Above this mean load, there are too few workers.</summary>
     public double GrowAbove { get; init; } = 0.8;
 
-    /// <summary>Below this mean load (mission §3.3) there are too many.</summary>
+    /// <summary>Below this mean load, there are too many workers.</summary>
     public double ShrinkBelow { get; init; } = 0.2;
 
-    /// <summary>So many samples in a row, before one more accepts tasks.</summary>
+    /// <summary>The number of consecutive high samples before a worker is added.</summary>
     public int GrowAfterSamples { get; init; } = 3;
 
-    /// <summary>So many samples in a row, before one fewer does: ending work is slower to be regretted than beginning it.</summary>
+    /// <summary>
+    /// The number of consecutive low samples before a worker is removed. Scaling down is deliberately slower than scaling up.
+    /// </summary>
     public int ShrinkAfterSamples { get; init; } = 12;
 
-    /// <exception cref="WorkerConfigException">Something is not possible.</exception>
+    /// <exception cref="WorkerConfigException">A limit is invalid.</exception>
     internal void Validate()
     {
         if (Least < 1 || Least > Most || Most > MaxWorkers)
@@ -34,19 +36,20 @@ public sealed record ScaleLimits(int Least, int Most)
     }
 }
 
-/// <summary>How many workers a type has, in the journal: each entry is the whole state.</summary>
-/// <param name="Count">Partitions 0 to this accept tasks.</param>
-/// <param name="IsFixed">An operator has said so, and load changes nothing.</param>
-/// <param name="MostEver">Workers it has had at most.</param>
-/// <param name="Draining">Partitions that accept no tasks any more, but have, or may have, some that are not over.</param>
+/// <summary>A journal entry that records how many workers a type has. Each entry holds the complete state.</summary>
+/// <param name="Count">The number of workers that accept tasks. Their partitions are numbered from 0.</param>
+/// <param name="IsFixed">Whether an operator has fixed the count, so that load does not change it.</param>
+/// <param name="MostEver">The highest count that the type has ever had.</param>
+/// <param name="Draining">Partitions that no longer accept tasks but may still have unfinished tasks.</param>
 /// <param name="AtMs">Unix milliseconds.</param>
-/// <param name="Cause">Why it changed.</param>
+/// <param name="Cause">Why the scale changed.</param>
 public sealed record ScaleRecorded(int Count, bool IsFixed, int MostEver, IReadOnlyList<int> Draining, long AtMs, string Cause)
     : IWorkerForm;
 
 /// <summary>
-/// Decides how many workers of a type accept tasks: one more or one fewer at a time, after the mean load has stayed beyond a threshold for some
-/// samples, and not while an operator has fixed the number.
+/// Decides how many workers of a type accept tasks.
+/// The count changes by one after the mean load stays beyond a threshold for several samples.
+/// It does not change while an operator has fixed it.
 /// </summary>
 public sealed class ScaleCore(ScaleLimits limits)
 {
@@ -55,14 +58,14 @@ public sealed class ScaleCore(ScaleLimits limits)
 
     public ScaleRecorded State { get; private set; } = new(limits.Least, false, limits.Least, [], 0, "");
 
-    /// <summary>The journal has this. Bounds that were changed since hold from the next change on.</summary>
+    /// <summary>Applies a journalled state. Bounds that were reconfigured since then apply from the next change.</summary>
     public void Apply(ScaleRecorded recorded)
     {
         State = recorded;
         (above, below) = (0, 0);
     }
 
-    /// <summary>What follows from a sample of the mean load, from 0 to 1; null where nothing does.</summary>
+    /// <summary>Evaluates a sample of the mean load, from 0 to 1. Returns the new state, or null if nothing changes.</summary>
     public ScaleRecorded? Judge(double load, long now)
     {
         above = load > limits.GrowAbove ? above + 1 : 0;
@@ -75,13 +78,15 @@ public sealed class ScaleCore(ScaleLimits limits)
         return null;
     }
 
-    /// <summary>An operator fixes the number, or with 0 leaves it to the load; null where that is not possible.</summary>
+    /// <summary>
+    /// Fixes the count for an operator, or restores scaling by load if the count is 0. Returns null if the count is out of bounds.
+    /// </summary>
     public ScaleRecorded? Set(int count, string by, long now) =>
         count == 0 ? With(State.Count, false, now, $"left to the load by {by}")
         : count < limits.Least || count > limits.Most ? null
         : With(count, true, now, $"fixed by {by}");
 
-    /// <summary>A worker that was draining has nothing left to do; null where it is not draining.</summary>
+    /// <summary>Removes a worker that has finished draining. Returns null if the worker was not draining.</summary>
     public ScaleRecorded? Retire(int partition, long now) => State.Draining.Contains(partition)
         ? State with { Draining = [.. State.Draining.Where(p => p != partition)], AtMs = now, Cause = $"partition {partition} has ended" }
         : null;

@@ -2,31 +2,33 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>End for now, if nothing is left to do: then answered by <see cref="WorkerRetired"/>, otherwise not at all.</summary>
+/// <summary>Asks a worker to stop if it has no open tasks. It replies with <see cref="WorkerRetired"/> only if it stops.</summary>
 public sealed record RetireWorker(string Worker) : IWorkerMessage;
 
-/// <summary>Answer to <see cref="RetireWorker"/>: it has no task that is not over, and stops until somebody wants it.</summary>
+/// <summary>The reply to <see cref="RetireWorker"/>. The worker has no open tasks and stops until it is needed again.</summary>
 public sealed record WorkerRetired(string Worker) : IWorkerForm;
 
-/// <summary>What do you know of this task? Answered by <see cref="TaskAnswer"/>, without a task where it knows none.</summary>
+/// <summary>Looks up a task. The reply is a <see cref="TaskAnswer"/>, whose task is null if the worker does not know the id.</summary>
 public sealed record FindTask(string Worker, string Id) : IWorkerMessage;
 
-/// <summary>How many workers does this type have? Answered by <see cref="ScaleReport"/>.</summary>
-/// <param name="Worker">The type.</param>
+/// <summary>Requests the number of workers of a type. The reply is <see cref="ScaleReport"/>.</summary>
+/// <param name="Worker">The worker type.</param>
 public sealed record ReadScale(string Worker) : IWorkerMessage;
 
-/// <summary>So many workers of this type are to accept tasks; answered by <see cref="ScaleReport"/> when that is durable, or refused.</summary>
-/// <param name="Worker">The type.</param>
-/// <param name="Count">0 leaves it to the load.</param>
-/// <param name="By">Who wants it.</param>
+/// <summary>
+/// Sets how many workers of a type accept tasks. The reply is <see cref="ScaleReport"/>, sent once the change is durable or refused.
+/// </summary>
+/// <param name="Worker">The worker type.</param>
+/// <param name="Count">The number of workers, or 0 to scale by load.</param>
+/// <param name="By">The requester.</param>
 public sealed record SetScale(string Worker, int Count, string By) : IWorkerMessage;
 
 /// <summary>Answer to <see cref="ReadScale"/> and <see cref="SetScale"/>.</summary>
 /// <param name="Load">The mean load of the last sample, from 0 to 1.</param>
-/// <param name="Refusal">Why nothing has changed; empty where it has, or nothing was asked for.</param>
+/// <param name="Refusal">Why the change was refused. Empty if it succeeded or no change was requested.</param>
 public sealed record ScaleReport(ScaleRecorded State, int Least, int Most, double Load, string Refusal) : IWorkerForm
 {
-    /// <summary>The workers that are there: those that accept tasks, then those that drain.</summary>
+    /// <summary>Returns the ids of the workers that accept tasks, then the ids of the draining workers.</summary>
     public IEnumerable<string> Workers(string type) =>
         Enumerable.Range(0, State.Count).Concat(State.Draining).Select(partition => new WorkerId(type, partition).ToString());
 }

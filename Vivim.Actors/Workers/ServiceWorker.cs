@@ -4,18 +4,21 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>One attempt at a task.</summary>
-/// <param name="Key">By which the effect is recognised: the same in every attempt.</param>
-/// <param name="Incarnation">Grows with every life of the worker: whoever keeps effects apart by it refuses the lower one.</param>
-/// <param name="Number">From 1.</param>
+/// <param name="Key">Identifies the task's effect, and stays the same across attempts.</param>
+/// <param name="Incarnation">
+/// Increases with each incarnation of the worker. A system that uses it as a fencing token rejects lower numbers.
+/// </param>
+/// <param name="Number">The attempt's number, counted from 1.</param>
 public sealed record TaskAttempt(string Key, ulong Incarnation, int Number, string Job, string Argument);
 
-/// <summary>Thrown by a job that has failed before it has done anything: it is tried again, even if it is not idempotent.</summary>
+/// <summary>A job throws this if it failed before having any effect. The task is retried even if the job is not idempotent.</summary>
 public sealed class NothingDoneException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// What a worker does; <see cref="WorkerActor"/> runs it. An instance has one life: initialize, start, work, stop. The calls come one after
-/// another, but for <see cref="CheckHealth"/>, which comes beside others, <see cref="Receive"/>, which comes beside tasks, and <see cref="Stop"/>,
-/// which after a failure may come while a job still runs. No call is on an actor's thread.
+/// The logic of a worker, run by <see cref="WorkerActor"/>. An instance serves one incarnation: initialize, start, work, stop.
+/// Calls are sequential unless stated otherwise.
+/// <see cref="CheckHealth"/> can overlap other calls, and <see cref="Receive"/> can overlap tasks.
+/// After a failure, <see cref="Stop"/> may be called while a job is still running. No call runs on an actor's thread.
 /// </summary>
 public abstract class ServiceWorker
 {
@@ -24,60 +27,62 @@ public abstract class ServiceWorker
     /// <summary>The type of a message that every worker answers, with the same payload.</summary>
     public const string Ping = "ping";
 
-    /// <summary>The kinds of tasks it takes. A worker without any only tells how something is.</summary>
+    /// <summary>The jobs that the worker can run. A worker without jobs only reports status.</summary>
     public virtual IReadOnlyList<Job> Jobs => [];
 
-    /// <summary>What it does again and again.</summary>
+    /// <summary>The schedules of the worker's recurring jobs.</summary>
     public virtual IReadOnlyList<Schedule> Schedules => [];
 
-    /// <summary>Completes when the worker cannot go on.</summary>
+    /// <summary>Completes when the worker cannot continue.</summary>
     internal Task<Exception> Broken => broken.Task;
 
-    /// <summary>Gets what it needs. An exception makes the worker fail, and be tried again.</summary>
+    /// <summary>Acquires the worker's resources. If this method throws, the worker fails and is restarted.</summary>
     public virtual Task Initialize(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Begins what it does beside its tasks. An exception makes the worker fail, and be tried again.</summary>
+    /// <summary>Starts the worker's background activity. If this method throws, the worker fails and is restarted.</summary>
     public virtual Task Start(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Lets go of everything; also after a failure at any point before.</summary>
+    /// <summary>Releases all resources. Also called after a failure at any earlier point.</summary>
     public virtual Task Stop(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Does a task. It should end soon after it is cancelled, which is when its time is over or the worker's: one that does not is left to itself,
-    /// and may then be done again beside itself if it is idempotent.
+    /// Runs a task. The token is cancelled when the task times out or the incarnation ends, and the method should then return promptly.
+    /// Otherwise the attempt is abandoned, and a retry of an idempotent task may run concurrently with it.
     /// </summary>
-    /// <returns>What came of it, for people.</returns>
-    /// <exception cref="NothingDoneException">It has failed, and has done nothing. With any other exception its effect may have taken place.</exception>
+    /// <returns>A human-readable outcome.</returns>
+    /// <exception cref="NothingDoneException">
+    /// The task failed without any effect. After any other exception, the effect may have taken place.
+    /// </exception>
     public virtual Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
         throw new NothingDoneException("it takes no tasks");
 
     /// <summary>
-    /// Handles a message of the bus, while the worker runs and beside its tasks, one after another by their priority; what it returns is the answer,
-    /// where one is asked for.
+    /// Handles a bus message while the worker is running, and returns the answer if the message is a request.
+    /// Messages are handled one at a time by priority, concurrently with tasks.
     /// </summary>
-    /// <exception cref="NotSupportedException">It knows no messages of this type.</exception>
+    /// <exception cref="NotSupportedException">The worker does not handle this message type.</exception>
     public virtual Task<ReadOnlyMemory<byte>> Receive(WorkerMessage message, CancellationToken cancellationToken) => message.Type == Ping
         ? Task.FromResult(message.Payload)
         : throw new NotSupportedException($"it knows no messages of type {message.Type}");
 
-    /// <summary>Tries what the worker really depends on.</summary>
+    /// <summary>Checks the worker's health by exercising its real dependencies.</summary>
     public abstract Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Makes what lives beside the worker begin anew, where an operator wants the worker restarted: called once, after the former instance's
-    /// <see cref="Stop"/> and before this one's <see cref="Initialize"/>, and awaited. An exception makes the worker fail, and be tried again without it.
-    /// Does nothing by default.
+    /// Restarts the components that the worker looks after, when an operator restarts the worker.
+    /// It is called once and awaited, between the previous instance's <see cref="Stop"/> and this instance's <see cref="Initialize"/>.
+    /// If it throws, the worker fails and is restarted without this call. Does nothing by default.
     /// </summary>
-    /// <param name="by">Who wants it.</param>
+    /// <param name="by">The requester.</param>
     public virtual Task Renew(string by, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Makes what lives beside the worker fail as well, where an operator wants the worker to fail: called once, beside other calls and not awaited.
-    /// Does nothing by default.
+    /// Crashes the components that the worker looks after, when an operator crashes the worker.
+    /// It is called once, may overlap other calls, and is not awaited. Does nothing by default.
     /// </summary>
-    /// <param name="by">Who wants it.</param>
+    /// <param name="by">The requester.</param>
     public virtual Task Crash(string by, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>For what runs beside the tasks: says that the worker cannot go on, and is to be started anew.</summary>
+    /// <summary>Lets background activity report that the worker cannot continue and must be restarted.</summary>
     protected void Break(Exception cause) => broken.TrySetResult(cause);
 }

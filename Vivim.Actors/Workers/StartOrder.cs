@@ -2,23 +2,24 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>Worker types depend on each other in a way that lets them never start.</summary>
+/// <summary>Worker types have dependencies that can never be met.</summary>
 public sealed class DependencyException(string message) : Exception(message);
 
-/// <summary>In which order types start: each after all it depends on.</summary>
+/// <summary>Orders worker types so that each starts after its dependencies.</summary>
 [Deterministic]
 public static class StartOrder
 {
-    /// <summary>The types in order; those that may start at the same time by name.</summary>
+    /// <summary>Returns the types in start order, breaking ties by name.</summary>
     /// <param name="dependencies">What each type depends on.</param>
-    /// <exception cref="DependencyException">One is missing, or some need each other; the message names them.</exception>
+    /// <exception cref="DependencyException">A dependency is missing or circular. The message names the types involved.</exception>
     public static IReadOnlyList<string> Of(IReadOnlyDictionary<string, IReadOnlyList<string>> dependencies)
     {
         foreach (var (type, needed) in dependencies.OrderBy(d => d.Key, StringComparer.Ordinal))
         {
             if (needed.FirstOrDefault(name => !dependencies.ContainsKey(name)) is { } missing)
                 throw new DependencyException(
-                    $"{type} depends on {missing}, which does not exist; there are: {string.Join(", ", dependencies.Keys.Order(StringComparer.Ordinal))}");
+                    $"{type} depends on {missing}, which does not exist; "
+                    + $"there are: {string.Join(", ", dependencies.Keys.Order(StringComparer.Ordinal))}");
         }
 
         var order = new List<string>();

@@ -6,13 +6,13 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Workers;
 
 /// <summary>
-/// Which worker of a scalable type takes a task, by its id: jump consistent hashing (Lamping and Veach 2014, figure 1), by which one more worker
-/// takes an even share from the others, and nothing moves among those.
+/// Assigns a task to a worker of a scalable type by the task's id. It uses jump consistent hashing (Lamping and Veach 2014, figure 1).
+/// A new worker takes an even share from the existing workers, and no id moves between existing workers.
 /// </summary>
 [Deterministic]
 public static class TaskPlacement
 {
-    /// <summary>The partition among so many workers, from 0.</summary>
+    /// <summary>Returns the task's partition for the given number of workers, counted from 0.</summary>
     public static int Of(string taskId, int workers)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
@@ -34,7 +34,10 @@ public static class TaskPlacement
         return (int)place;
     }
 
-    /// <summary>The partitions at which the task can have been placed while there were up to so many workers: about their logarithm.</summary>
+    /// <summary>
+    /// Returns every partition that the task could have had with up to this many workers.
+    /// The list grows roughly logarithmically with the number of workers.
+    /// </summary>
     public static IReadOnlyList<int> Ever(string taskId, int workers) =>
         [.. Enumerable.Range(1, workers).Select(count => Of(taskId, count)).Distinct()];
 }

@@ -3,10 +3,11 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Workers;
 
 /// <summary>
-/// Who works next, where more workers want to than may at once: stride scheduling. Each worker's pass grows by what it used divided by its
-/// priority, and the lowest pass goes first, so that time is shared in proportion to priority and nobody starves.
+/// Chooses the next worker by stride scheduling when workers compete for slots.
+/// A worker's pass grows by the time it used divided by its priority, and the lowest pass goes first.
+/// Time is therefore shared in proportion to priority, and no worker starves.
 /// </summary>
-/// <param name="atOnce">How many may work at the same time.</param>
+/// <param name="atOnce">The number of workers that may work at the same time.</param>
 [Deterministic]
 public sealed class TurnShares(int atOnce)
 {
@@ -16,16 +17,16 @@ public sealed class TurnShares(int atOnce)
 
     private double reached;
 
-    /// <summary>Takes the place of a worker's earlier wish.</summary>
+    /// <summary>Requests a turn, replacing the worker's earlier request.</summary>
     public void Ask(string worker, int priority)
     {
         if (working.ContainsKey(worker)) return;
         waiting[worker] = priority;
-        // Who comes new, or was away, starts where the others are: idle time is not saved up.
+        // A new or returning worker starts level with the other workers, so it cannot save up idle time.
         passes[worker] = Math.Max(passes.GetValueOrDefault(worker), reached);
     }
 
-    /// <summary>The next to work; null while nobody wants to or enough do.</summary>
+    /// <summary>Returns the next worker to run, or null if no worker is waiting or all slots are taken.</summary>
     public string? Grant()
     {
         if (working.Count >= atOnce || waiting.Count == 0) return null;
@@ -36,13 +37,13 @@ public sealed class TurnShares(int atOnce)
         return next;
     }
 
-    /// <summary>A worker is done with its turn.</summary>
+    /// <summary>Ends a worker's turn.</summary>
     public void Return(string worker, TimeSpan used)
     {
         if (working.Remove(worker, out var priority)) passes[worker] += Math.Max(used.TotalMilliseconds, 1) / priority;
     }
 
-    /// <summary>A worker is gone, with its turn or its wish.</summary>
+    /// <summary>Removes a worker, along with its turn or pending request.</summary>
     public void Forget(string worker)
     {
         working.Remove(worker);

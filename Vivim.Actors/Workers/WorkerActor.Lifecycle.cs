@@ -5,10 +5,12 @@ using Vivim.Actors.Supervision;
 
 namespace Vivim.Actors.Workers;
 
-/// <content>The worker's life: starting after what it depends on, failing and coming back, stopping after what it has begun.</content>
+/// <content>
+/// The worker's lifecycle: starting after its dependencies, restarting after a failure, and finishing current work before stopping.
+/// </content>
 public sealed partial class WorkerActor
 {
-    /// <summary>How long a worker that others need may take to say how it is.</summary>
+    /// <summary>The timeout for a dependency to report its state.</summary>
     private static readonly TimeSpan DependencyLimit = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan DependencyPause = TimeSpan.FromMilliseconds(250);
@@ -22,14 +24,14 @@ public sealed partial class WorkerActor
 
     private sealed record CheckDependenciesDue : INoSerializationVerificationNeeded;
 
-    /// <param name="Missing">The first that does not run, and why; null when all do.</param>
+    /// <param name="Missing">The first dependency that is not running, and why. Null if all are running.</param>
     private sealed record DependenciesChecked(string? Missing) : INoSerializationVerificationNeeded;
 
     private sealed record Renewed : INoSerializationVerificationNeeded;
 
     private sealed record Launched : INoSerializationVerificationNeeded;
 
-    /// <summary>What comes before a worker runs: renewing what lives beside it, initializing, starting.</summary>
+    /// <summary>A step in progress before the worker runs: renewing the components it looks after, initializing or starting.</summary>
     private sealed record LaunchUnderWay(CancellationTokenSource Cancellation);
 
     private sealed record LaunchFailed(Exception Cause) : INoSerializationVerificationNeeded;
@@ -44,7 +46,7 @@ public sealed partial class WorkerActor
 
     private sealed record Probed(ServiceWorker Worker, WorkerHealth Health) : INoSerializationVerificationNeeded;
 
-    /// <summary>Follows a transition, if there is one.</summary>
+    /// <summary>Applies the signal's transition, if there is one.</summary>
     private bool Signal(WorkerSignal signal, string cause)
     {
         if (WorkerLifecycle.Next(state, signal) is not { } next) return false;
@@ -75,7 +77,7 @@ public sealed partial class WorkerActor
     private void Retry() =>
         Timers.StartSingleTimer(nameof(RetryDue), new RetryDue(), config.RetryPolicy.DelayAfter(++failuresInRow, settings.Chance()));
 
-    /// <summary>Another life begins: in the journal first.</summary>
+    /// <summary>Begins a new incarnation, journalling it first.</summary>
     private void Launch()
     {
         health = new WorkerHealth(HealthStatus.Unknown, "not probed yet");
@@ -159,7 +161,7 @@ public sealed partial class WorkerActor
     {
         var isOfLaunch = launch is not null;
         EndLaunch();
-        // Its stop was under way already, and may have been why.
+        // The worker was already stopping, which may have caused the failure.
         if (isOfLaunch && state == WorkerState.Stopping) StopIfDrained();
         else Fail(FailureCause.Of(cause).Message);
     }
@@ -169,12 +171,12 @@ public sealed partial class WorkerActor
         if (ReferenceEquals(message.Worker, worker)) Fail(message.Cause.Message);
     }
 
-    /// <summary>The worker cannot go on: what it was at is cancelled, and after a pause another instance begins another life.</summary>
+    /// <summary>Fails the worker and cancels its current work. After a pause, a new instance begins the next incarnation.</summary>
     private void Fail(string cause)
     {
         var wasRunning = state == WorkerState.Running;
         if (!Signal(WorkerSignal.Fail, cause)) return;
-        // A life that worked for a while is not held against it.
+        // An incarnation that completed a task resets the back-off.
         if (wasRunning && core.Book.Done > doneAtFailure) failuresInRow = 0;
         doneAtFailure = core.Book.Done;
         Timers.Cancel(nameof(ProbeDue));
@@ -228,7 +230,7 @@ public sealed partial class WorkerActor
         }
 
         Timers.StartSingleTimer(nameof(LeaveLimitReached), new LeaveLimitReached(), settings.LeaveLimit);
-        // What it waits for may be going too.
+        // The launch may be waiting for something that is stopping too.
         launch?.Cancellation.Cancel();
         if (Signal(WorkerSignal.Stop, "it moves, or its node stops")) AfterStopSignal();
     }
@@ -237,7 +239,7 @@ public sealed partial class WorkerActor
     {
         Timers.Cancel(nameof(ProbeDue));
         Timers.Cancel(nameof(RetryDue));
-        // From failed there is nothing to drain.
+        // A failed worker has nothing to drain.
         if (state == WorkerState.Stopped) AfterStop();
         else StopIfDrained();
     }
@@ -271,7 +273,7 @@ public sealed partial class WorkerActor
         restartedBy = null;
     }
 
-    /// <summary>What lives beside the worker first, then itself.</summary>
+    /// <summary>Restarts the components that the worker looks after, then the worker itself.</summary>
     private void Renew(string by)
     {
         var renewed = worker;
@@ -289,7 +291,7 @@ public sealed partial class WorkerActor
         else Launch();
     }
 
-    /// <summary>What was begun takes too long: it is cancelled, and the next life finds it started.</summary>
+    /// <summary>Cancels a task that delays leaving for too long. The next incarnation finds the task still started.</summary>
     private void OnLeaveLimit()
     {
         log.Warning("worker {0} leaves before its task is over", Id);
@@ -318,7 +320,7 @@ public sealed partial class WorkerActor
         Publish();
     }
 
-    /// <summary>Lets the instance go; nobody waits for it.</summary>
+    /// <summary>Stops the worker instance without waiting for it.</summary>
     private void LetGo()
     {
         var former = worker;
@@ -341,7 +343,7 @@ public sealed partial class WorkerActor
         }
     }
 
-    /// <summary>A call of the worker: on no actor's thread, and as long as one may take.</summary>
+    /// <summary>Calls the worker off the actor's thread, with the configured timeout.</summary>
     private Task<T> Within<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellation = default)
     {
         var (limit, clock) = (config.Timeout, settings.Clock);

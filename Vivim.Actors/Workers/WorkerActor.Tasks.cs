@@ -4,10 +4,10 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <content>The worker's tasks: one at a time, within its share of the processor, and when it is its turn.</content>
+/// <content>Runs the worker's tasks one at a time, during its turns and within its processor share.</content>
 public sealed partial class WorkerActor
 {
-    /// <summary>Clocks may be set: nobody sleeps longer.</summary>
+    /// <summary>Limits a sleep, because the clock may be adjusted meanwhile.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(10);
@@ -20,10 +20,10 @@ public sealed partial class WorkerActor
 
     private sealed record AttemptOver(Attempt Attempt, AttemptEnd End, string Outcome, TimeSpan Used) : INoSerializationVerificationNeeded;
 
-    /// <summary>A job that runs.</summary>
+    /// <summary>A running attempt at a task.</summary>
     private sealed record Attempt(string TaskId, ulong Incarnation, long BegunTimestamp, CancellationTokenSource Cancellation);
 
-    /// <summary>Does what is due, and sleeps until something is.</summary>
+    /// <summary>Starts work that is due, or sleeps until work is due.</summary>
     private void Step()
     {
         if (state != WorkerState.Running) return;
@@ -80,13 +80,13 @@ public sealed partial class WorkerActor
         });
     }
 
-    /// <summary>Carries out what the journal says is started.</summary>
+    /// <summary>Runs a task that has been journalled as started.</summary>
     private void Run(WorkerTask task)
     {
         var running = attempt = new Attempt(
             task.Id, core.Book.Incarnation, settings.Clock.GetTimestamp(), new CancellationTokenSource(config.Timeout, settings.Clock));
         var order = new TaskAttempt(core.KeyOf(task), running.Incarnation, task.Attempts, task.Job, task.Argument);
-        // A thread of its own for what does not wait but works.
+        // Use a dedicated thread, because a job may work synchronously.
         var job = worker;
         Task.Factory
             .StartNew(() => Attempted(job, running, order), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)

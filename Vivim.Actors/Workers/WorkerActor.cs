@@ -7,37 +7,41 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>What a worker's actor needs of its node.</summary>
+/// <summary>What a worker's actor needs from its node.</summary>
 /// <param name="Turns">The node's <see cref="WorkerTurns"/>.</param>
-/// <param name="Bus">The node's.</param>
+/// <param name="Bus">The node's worker bus.</param>
 /// <param name="Region">Reaches every worker of the cluster by messages.</param>
-/// <param name="Chance">From 0 to 1, for jitter.</param>
+/// <param name="Chance">Returns a random value from 0 to 1, for jitter.</param>
 public sealed record WorkerSettings(
     WorkerRegistry Registry, IActorRef Turns, WorkerBus Bus, Func<IActorRef> Region, TimeProvider Clock, Func<double> Chance)
 {
-    /// <summary>Tasks of one worker that are not over.</summary>
+    /// <summary>The maximum number of unfinished tasks per worker.</summary>
     public int MaxOpenTasks { get; init; } = 1_000;
 
-    /// <summary>From one probe of a worker's health to the next, and how long one may take.</summary>
+    /// <summary>The interval between a worker's health checks, and also their timeout.</summary>
     public TimeSpan HealthInterval { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long a worker that moves may take to end what it has begun; shorter than the hand-over of shards and the phase of a stop in which it comes (10 s).</summary>
+    /// <summary>
+    /// How long a moving worker may take to finish its current work.
+    /// This is shorter than the shard hand-over and the shutdown phase that contains it (10 s).
+    /// </summary>
     public TimeSpan LeaveLimit { get; init; } = TimeSpan.FromSeconds(8);
 
-    /// <summary>From one sample of a scalable type's load to the next.</summary>
+    /// <summary>The interval between load samples of a scalable type.</summary>
     public TimeSpan ScaleInterval { get; init; } = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>
-/// The shell of one worker: runs a <see cref="ServiceWorker"/> through the states of <see cref="WorkerLifecycle"/>, and its durable tasks by
-/// <see cref="TaskCore"/>. It journals, then acts: a task is journalled as started before its job is called, and its end before anybody hears of it.
+/// The actor that hosts one worker.
+/// It drives a <see cref="ServiceWorker"/> through the states of <see cref="WorkerLifecycle"/>, and runs durable tasks with
+/// <see cref="TaskCore"/>. It journals a task's start before calling the job, and journals the outcome before reporting it.
 /// </summary>
 public sealed partial class WorkerActor : JournaledActor, IWithTimers
 {
     /// <summary>The journal of all workers' tasks.</summary>
     public const string JournalGroup = "tasks";
 
-    /// <summary>So many events are journalled before all is saved as one.</summary>
+    /// <summary>After this many events, the complete state is saved as one event.</summary>
     private const int SaveIntervalEvents = 256;
 
     private const int MaxChanges = 20;
@@ -93,7 +97,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         attempt?.Cancellation.Cancel();
         launch?.Cancellation.Cancel();
         inbox?.Dispose();
-        // Whatever the journal says happens next happens to another instance; this one only lets go.
+        // The next instance continues from the journal. This instance only releases its resources.
         LetGo();
         Context.System.EventStream.Publish(new WorkerGone(Id));
         base.PostStop();
@@ -140,11 +144,11 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
             return;
         }
 
-        // Its former life has ended without saying so: the process was killed, the journal failed, or the node is gone.
+        // The previous incarnation journalled no stop: the process was killed, the journal failed, or the node is gone.
         if (Signal(WorkerSignal.Fail, $"its incarnation {core.Book.Incarnation} ended without a stop")) Retry();
     }
 
-    /// <summary>Journals events, applies each, and then goes on.</summary>
+    /// <summary>Journals events, applies each, and then runs the continuation.</summary>
     private void Record(IReadOnlyList<ITaskEvent> events, Action then)
     {
         if (events.Count == 0)
@@ -167,7 +171,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         eventsSinceSave = e is TaskBookSaved ? 0 : eventsSinceSave + 1;
     }
 
-    /// <summary>Where the journal has grown long, replaces it by what it amounts to.</summary>
+    /// <summary>Compacts a long journal into one event that holds the complete state.</summary>
     private void SaveIfLong()
     {
         if (eventsSinceSave < SaveIntervalEvents) return;

@@ -2,21 +2,21 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>A worker's configuration is not possible.</summary>
+/// <summary>A worker's configuration is invalid.</summary>
 public sealed class WorkerConfigException(string field, string value, string allowed)
     : Exception($"{field} = {value} is not possible; allowed: {allowed}")
 {
-    /// <summary>The field, as <see cref="WorkerConfig"/> has it.</summary>
+    /// <summary>The name of the invalid field in <see cref="WorkerConfig"/>.</summary>
     public string Field { get; } = field;
 }
 
-/// <summary>What a worker is and what it may use. <see cref="Validate"/> says whether it is possible.</summary>
+/// <summary>A worker's identity and resource limits. <see cref="Validate"/> checks them.</summary>
 public sealed record WorkerConfig
 {
-    /// <summary>Priorities go from 1 to this.</summary>
+    /// <summary>The highest priority. The lowest is 1.</summary>
     public const int MaxPriority = 10;
 
-    /// <summary>A worker holds at least one task of any size.</summary>
+    /// <summary>The lowest memory limit, which leaves room for one task of any allowed size.</summary>
     public const long MinMemoryBytes = 64 << 10;
 
     private const int MaxIdLength = 100;
@@ -29,25 +29,27 @@ public sealed record WorkerConfig
     /// <summary>The name of its <see cref="WorkerType"/>.</summary>
     public required string WorkerType { get; init; }
 
-    /// <summary>1 to 10: its share of the node's turns to work, where more want one than there are.</summary>
+    /// <summary>The worker's weight, from 1 to 10, when workers compete for the node's turns.</summary>
     public int Priority { get; init; } = 5;
 
-    /// <summary>Bytes of the tasks that wait: one that would exceed them is refused.</summary>
+    /// <summary>The maximum total size of open tasks. A task that would exceed it is refused.</summary>
     public long MaxMemoryBytes { get; init; } = 16 << 20;
 
-    /// <summary>Percent of one processor's time, 1 to 100: after a task the next waits until what was used fits.</summary>
+    /// <summary>
+    /// The worker's share of one processor's time, from 1 to 100. The next task waits until usage is back within this share.
+    /// </summary>
     public int MaxCpuPercent { get; init; } = 100;
 
-    /// <summary>How long a task may take, and a lease lasts.</summary>
+    /// <summary>The timeout of a task, and also the duration of a lease.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>For failed tasks; its pauses are also those between restarts.</summary>
+    /// <summary>The policy for failed tasks. Its pauses also apply between restarts of the worker.</summary>
     public RetryPolicy RetryPolicy { get; init; } = new(5, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), 20);
 
-    /// <summary>Types of which every worker must run before this one starts.</summary>
+    /// <summary>The types whose workers must all be running before this worker starts.</summary>
     public IReadOnlyList<string> Dependencies { get; init; } = [];
 
-    /// <exception cref="WorkerConfigException">Something is not possible; it names the first such field.</exception>
+    /// <exception cref="WorkerConfigException">A field is invalid. The exception names the first invalid field.</exception>
     public void Validate()
     {
         Require(IsName(WorkerId), nameof(WorkerId), WorkerId, $"1 to {MaxIdLength} letters, digits, '-', '_' and '.'");

@@ -9,11 +9,13 @@ public readonly record struct WorkerId(string Type, string Partition)
     {
     }
 
-    /// <summary>The partition as a number; null where it is none in its one spelling.</summary>
+    /// <summary>The partition as a number, or null if it is not a number in canonical form.</summary>
     public int? Number => int.TryParse(Partition, out var number) && $"{number}" == Partition ? number : null;
 
-    /// <summary>Reads the id of a worker of a known type. Types and node names may both have dashes, so the text alone is ambiguous.</summary>
-    /// <returns>An empty partition, which no worker has, where the text is of another type.</returns>
+    /// <summary>
+    /// Reads the id of a worker of a known type. Types and node names may both have dashes, so the text alone is ambiguous.
+    /// </summary>
+    /// <returns>The id. If the text belongs to another type, the partition is empty and matches no worker.</returns>
     public static WorkerId Parse(string text, string type) =>
         new(type, text.StartsWith($"{type}-", StringComparison.Ordinal) ? text[(type.Length + 1)..] : "");
 

@@ -6,35 +6,43 @@ namespace Vivim.Actors.Workers;
 /// <summary>A message for one worker.</summary>
 public interface IWorkerMessage : IWorkerForm
 {
-    /// <summary>Its id, <c>type-partition</c>.</summary>
+    /// <summary>The worker's id, <c>type-partition</c>.</summary>
     string Worker { get; }
 }
 
-/// <summary>Be there; from the keeper.</summary>
+/// <summary>The keeper sends this message to start a worker that is not running.</summary>
 public sealed record WakeWorker(string Worker) : IWorkerMessage;
 
-/// <summary>Do this; answered by <see cref="TaskAnswer"/> when it is durable. The same again is answered with what is known of it, as long as that is kept.</summary>
-/// <param name="DueAtMs">Not before; Unix milliseconds.</param>
+/// <summary>
+/// Submits a task. The reply is <see cref="TaskAnswer"/>, sent once the task is durable.
+/// Resubmitting a task returns its current state, as long as the worker retains the task.
+/// </summary>
+/// <param name="DueAtMs">The earliest start time, in Unix milliseconds.</param>
 public sealed record SubmitTask(string Worker, string Id, string Job, string Argument, long DueAtMs) : IWorkerMessage;
 
 /// <summary>Answer to <see cref="SubmitTask"/> and <see cref="ResolveTask"/>.</summary>
-/// <param name="Message">A sentence, where it was refused.</param>
-/// <param name="Task">As it is now; null where it was refused.</param>
+/// <param name="Message">The explanation, if the request was refused.</param>
+/// <param name="Task">The task's current state, or null if the request was refused.</param>
 public sealed record TaskAnswer(TaskRefusal Refusal, string Message, WorkerTask? Task) : IWorkerForm;
 
-/// <summary>How are you? Answered by <see cref="WorkerReport"/>.</summary>
+/// <summary>Requests a worker's status. The reply is <see cref="WorkerReport"/>.</summary>
 public sealed record ReadWorker(string Worker) : IWorkerMessage;
 
-/// <summary>Stop, after what is begun, and start again; answered by <see cref="WorkerReport"/> at once.</summary>
-/// <param name="By">Who wants it.</param>
+/// <summary>
+/// Asks a worker to finish its current work, stop, and start again. It replies immediately with <see cref="WorkerReport"/>.
+/// </summary>
+/// <param name="By">The requester.</param>
 public sealed record RestartWorker(string Worker, string By) : IWorkerMessage;
 
-/// <summary>Fail, as if by a fault of your own: what follows is supervision's. Answered by <see cref="WorkerReport"/>, as it was before.</summary>
-/// <param name="By">Who wants it.</param>
+/// <summary>
+/// Makes a worker fail as if it had a fault, so that supervision takes over.
+/// The reply is the <see cref="WorkerReport"/> from before the crash.
+/// </summary>
+/// <param name="By">The requester.</param>
 public sealed record CrashWorker(string Worker, string By) : IWorkerMessage;
 
-/// <summary>Which tasks are there? Answered by <see cref="TaskList"/>: in the order of their ids.</summary>
-/// <param name="Phase">Only those; null for all.</param>
+/// <summary>Lists a worker's tasks, ordered by id. The reply is <see cref="TaskList"/>.</summary>
+/// <param name="Phase">The phase to list, or null for all phases.</param>
 /// <param name="After">Only ids after this one.</param>
 public sealed record ListTasks(string Worker, TaskPhase? Phase, string After, int Limit) : IWorkerMessage
 {
@@ -47,46 +55,48 @@ public sealed record TaskList(IReadOnlyList<WorkerTask> Tasks, bool More) : IWor
 /// <summary>An operator's decision about a task in doubt; answered by <see cref="TaskAnswer"/> when it is durable.</summary>
 public sealed record ResolveTask(string Worker, string Id, TaskDecision Decision, string By) : IWorkerMessage;
 
-/// <summary>Hand over: end what is begun, then stop.</summary>
+/// <summary>Asks a worker to finish its current work and stop for a hand-over.</summary>
 public sealed record LeaveWorker : INoSerializationVerificationNeeded;
 
-/// <summary>How well a worker is. The numbers are on the wire.</summary>
+/// <summary>A worker's health. The numbers are on the wire.</summary>
 public enum HealthStatus
 {
     /// <summary>Not probed yet.</summary>
     Unknown = 0,
     Healthy = 1,
 
-    /// <summary>It works, less well.</summary>
+    /// <summary>The worker is working, but impaired.</summary>
     Degraded = 2,
 
-    /// <summary>It cannot do its work.</summary>
+    /// <summary>The worker cannot do its work.</summary>
     Unhealthy = 3,
 }
 
 /// <summary>What a probe has found.</summary>
-/// <param name="Message">A sentence for people.</param>
+/// <param name="Message">A human-readable description.</param>
 public sealed record WorkerHealth(HealthStatus Status, string Message);
 
-/// <summary>What a worker has done. Counts of tasks are of all its lives, times of this one.</summary>
+/// <summary>
+/// A worker's metrics. Task counts cover all incarnations, while times cover only the time since the worker's actor started.
+/// </summary>
 /// <param name="InDoubt">Tasks that wait for an operator now.</param>
 /// <param name="Waiting">Open tasks that are not in doubt: the depth of its durable mailbox.</param>
-/// <param name="Crashes">Failures it has come back from, in all its lives, crashes of its node included.</param>
+/// <param name="Crashes">The failures that the worker has recovered from across all incarnations, including crashes of its node.</param>
 public sealed record WorkerMetrics(
     ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes);
 
 /// <summary>A change of state; published on the node's event stream as well.</summary>
 /// <param name="AtMs">Unix milliseconds.</param>
-/// <param name="Cause">Empty where there is none beyond the usual.</param>
+/// <param name="Cause">The reason for the change, or empty for a routine change.</param>
 public sealed record WorkerChange(WorkerState From, WorkerState To, long AtMs, string Cause);
 
 /// <summary>Published on the node's event stream at each change of state.</summary>
 public sealed record WorkerStateChanged(string Worker, WorkerChange Change) : INoSerializationVerificationNeeded;
 
-/// <summary>All about a worker. Published on the node's event stream too, when something of it has changed.</summary>
-/// <param name="SinceMs">When it came into this state; Unix milliseconds.</param>
-/// <param name="Note">Why it is in this state or what it waits for; empty for nothing.</param>
-/// <param name="Changes">The last changes of state in this life, oldest first.</param>
+/// <summary>A worker's full status. It is also published on the node's event stream when it changes.</summary>
+/// <param name="SinceMs">When the worker entered this state, in Unix milliseconds.</param>
+/// <param name="Note">Why the worker is in this state, or what it is waiting for. May be empty.</param>
+/// <param name="Changes">The latest state changes since the worker's actor started, oldest first.</param>
 public sealed record WorkerReport(
     WorkerConfig Config,
     string Node,
@@ -99,5 +109,5 @@ public sealed record WorkerReport(
     IReadOnlyList<ScheduleState> Schedules,
     IReadOnlyList<WorkerChange> Changes) : IWorkerForm;
 
-/// <summary>Published on the node's event stream when a worker is here no longer.</summary>
+/// <summary>Published on the node's event stream when a worker no longer runs on this node.</summary>
 public sealed record WorkerGone(string Worker) : INoSerializationVerificationNeeded;

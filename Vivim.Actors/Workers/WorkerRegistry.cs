@@ -1,9 +1,9 @@
 namespace Vivim.Actors.Workers;
 
-/// <summary>A kind of worker that exists.</summary>
-/// <param name="Template">The configuration of each, but for the id.</param>
-/// <param name="Partitions">How many there are in the cluster; 0 for one on every node, bound to it.</param>
-/// <param name="Create">Makes what a worker of this configuration does, for one life.</param>
+/// <summary>Defines a type of worker.</summary>
+/// <param name="Template">The configuration of each worker, except for its id.</param>
+/// <param name="Partitions">The number of workers in the cluster, or 0 for one host-bound worker on every node.</param>
+/// <param name="Create">Creates the worker instance for one incarnation.</param>
 public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<WorkerConfig, ServiceWorker> Create)
 {
     public string Name => Template.WorkerType;
@@ -13,22 +13,26 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
     /// <summary>The number of the first partition; 0 for a type that is scaled.</summary>
     public int FirstPartition { get; init; }
 
-    /// <summary>The role of the member on which the worker of a partition runs while that is up; null where it runs on any.</summary>
+    /// <summary>
+    /// Maps a partition to the role of its home, where the worker runs while that member is up. Null if workers may run anywhere.
+    /// </summary>
     public Func<int, string>? HomeOf { get; init; }
 
-    /// <summary>Within which bounds the load, or an operator, says how many of the partitions there are; null for all of them, always.</summary>
+    /// <summary>
+    /// The bounds within which load or an operator sets the number of active partitions. Null if all partitions always run.
+    /// </summary>
     public ScaleLimits? Scale { get; init; }
 }
 
-/// <summary>The types of workers that exist, checked: no name twice, dependencies that exist and can be met.</summary>
+/// <summary>The known worker types. The registry checks that names are unique, and that dependencies exist and can be met.</summary>
 public sealed class WorkerRegistry
 {
     private readonly Dictionary<string, WorkerType> types;
 
-    /// <param name="host">The name of this node among the hosts of host-bound workers.</param>
-    /// <exception cref="WorkerConfigException">A template is not possible.</exception>
+    /// <param name="host">This node's name, as used by host-bound workers.</param>
+    /// <exception cref="WorkerConfigException">A template is invalid.</exception>
     /// <exception cref="DependencyException">Dependencies cannot be met.</exception>
-    /// <exception cref="ArgumentException">A name is there twice.</exception>
+    /// <exception cref="ArgumentException">Two types have the same name.</exception>
     public WorkerRegistry(string host, IReadOnlyList<WorkerType> types)
     {
         Host = host;
@@ -51,21 +55,21 @@ public sealed class WorkerRegistry
 
     public string Host { get; }
 
-    /// <summary>The types, each after those it depends on.</summary>
+    /// <summary>The types, each listed after its dependencies.</summary>
     public IReadOnlyList<WorkerType> Order { get; }
 
-    /// <summary>The ids of all workers whose number is fixed, in the order of their types.</summary>
-    /// <param name="hosts">The nodes that are there.</param>
+    /// <summary>The ids of all workers of non-scalable types, in the start order of their types.</summary>
+    /// <param name="hosts">The names of the nodes that are up.</param>
     public IReadOnlyList<string> Ids(IReadOnlyList<string> hosts) =>
         [.. Order.Where(type => type.Scale is null).SelectMany(type => Ids(type, hosts))];
 
-    /// <summary>The types that grow and shrink.</summary>
+    /// <summary>The names of the scalable types.</summary>
     public IEnumerable<string> Scalable => Order.Where(type => type.Scale is not null).Select(type => type.Name);
 
-    /// <summary>The bounds of a type that grows and shrinks; null where it does not, or there is none.</summary>
+    /// <summary>The bounds of a scalable type, or null if the type is unknown or not scalable.</summary>
     public ScaleLimits? ScaleOf(string type) => types.GetValueOrDefault(type)?.Scale;
 
-    /// <summary>The configuration of the worker with this id; null where there is none of such a type, or it has no such partition.</summary>
+    /// <summary>The configuration of the worker with this id, or null if its type or partition does not exist.</summary>
     public WorkerConfig? ConfigOf(string id)
     {
         if (TypeOf(id) is not { } type) return null;
@@ -73,27 +77,30 @@ public sealed class WorkerRegistry
         return exists ? type.Template with { WorkerId = id } : null;
     }
 
-    /// <summary>The type of the worker with this id; null where no type fits.</summary>
+    /// <summary>The type of the worker with this id, or null if no type fits.</summary>
     public WorkerType? TypeOf(string id) => Order.FirstOrDefault(type => WorkerId.Parse(id, type.Name).Partition.Length > 0);
 
-    /// <summary>The node to which a worker is bound; null where it may run anywhere.</summary>
+    /// <summary>The node to which a worker is bound, or null if it may run anywhere.</summary>
     public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } type ? WorkerId.Parse(id, type.Name).Partition : null;
 
-    /// <summary>The role of the member on which a worker runs while that is up; empty where it may run anywhere.</summary>
-    /// <param name="hostRole">The role of a node to which workers are bound, by its name.</param>
+    /// <summary>The role of a worker's home, where the worker runs while that member is up. Empty if the worker may run anywhere.</summary>
+    /// <param name="hostRole">Maps a node's name to the role that its host-bound workers use.</param>
     public string HomeOf(string id, Func<string, string> hostRole) =>
         HostOf(id) is { } host
             ? hostRole(host)
             : TypeOf(id) is { HomeOf: { } home } type && NumberOf(type, id) is { } partition ? home(partition) : "";
 
-    /// <summary>Makes what a worker does.</summary>
+    /// <summary>Creates a worker instance.</summary>
     public ServiceWorker Create(WorkerConfig config) => types[config.WorkerType].Create(config);
 
-    /// <summary>The workers that must run before one starts: of a host-bound type the one on the same node, of a scalable one those it always has.</summary>
+    /// <summary>
+    /// The workers that must be running before this worker starts. For a host-bound type, that is the worker on the same node.
+    /// For a scalable type, it is the minimum set of workers.
+    /// </summary>
     public IReadOnlyList<string> DependenciesOf(WorkerConfig config) =>
         [.. config.Dependencies.SelectMany(name => Ids(types[name], [Host]))];
 
-    /// <summary>The number of a worker's partition; null where its type has no such partition, or none at all.</summary>
+    /// <summary>The number of a worker's partition, or null if its type has no such partition, or none at all.</summary>
     private static int? NumberOf(WorkerType type, string id) =>
         WorkerId.Parse(id, type.Name).Number is { } number && number >= type.FirstPartition
             && number < type.FirstPartition + type.Partitions

@@ -6,14 +6,15 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>
-/// All workers of a scalable type, under the type's name: takes tasks for it and places each at one worker, measures their load, and has them
-/// grow and shrink. A worker that is to go accepts nothing new, ends what it has, and only then stops: no task is lost, and none is moved.
-/// The same task sent again is found wherever it was placed; this is exact as long as this actor and its workers reach each other in order, that is
-/// but for a submission that is still under way from a node which has just died.
+/// Manages all workers of a scalable type, and is addressed by the type's name.
+/// It assigns each task to a worker, measures the load, and adjusts the number of workers.
+/// A retiring worker gets no new tasks and finishes its open tasks before stopping, so no task is lost or moved.
+/// A resubmitted task is found wherever it was placed, provided that messages between this actor and its workers arrive in order.
+/// The only exception is a submission still in flight from a node that has just died.
 /// </summary>
 public sealed class WorkerScale : JournaledActor, IWithTimers
 {
-    /// <summary>So many entries are journalled before those before the last are deleted.</summary>
+    /// <summary>After this many journal entries, all but the last are deleted.</summary>
     private const int KeepEntries = 64;
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
@@ -52,17 +53,17 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
 
     private long Now => settings.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>What a worker had done by the last sample.</summary>
+    /// <summary>A worker's total busy time at the last sample.</summary>
     private readonly record struct Sample(ulong Incarnation, TimeSpan Busy, long AtMs);
 
     private sealed record SampleDue : INoSerializationVerificationNeeded;
 
-    /// <param name="Reports">Of the workers that have answered.</param>
+    /// <param name="Reports">The reports of the workers that answered.</param>
     private sealed record Sampled(IReadOnlyList<WorkerReport> Reports) : INoSerializationVerificationNeeded;
 
-    /// <param name="Count">By which the place was chosen, and the former places were looked for.</param>
-    /// <param name="Known">The task as one of them knows it.</param>
-    /// <param name="Silent">Which did not answer; null where all did.</param>
+    /// <param name="Count">The worker count used to choose the partition and to search earlier partitions.</param>
+    /// <param name="Known">The answer of a worker that already knows the task.</param>
+    /// <param name="Silent">The worker that did not answer, or null if all answered.</param>
     private sealed record Placed(SubmitTask Submit, IActorRef ReplyTo, int Count, TaskAnswer? Known, string? Silent)
         : INoSerializationVerificationNeeded;
 
@@ -131,7 +132,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     {
         if (isSampling) return;
         isSampling = true;
-        // Whom a failure has ended is also woken by being asked.
+        // The request also wakes any worker that a failure has stopped.
         var workers = Enumerable.Range(0, core.State.Count).Select(IdOf).ToList();
         foreach (var partition in core.State.Draining) settings.Region().Tell(new RetireWorker(IdOf(partition)), self);
         Ask(workers, settings.Region()).PipeTo(self);
@@ -158,13 +159,15 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         isSampling = false;
         var loads = sampled.Reports.Where(report => report.State == WorkerState.Running).Select(LoadOf).OfType<double>().ToList();
         foreach (var gone in samples.Keys.Except(sampled.Reports.Select(report => report.Config.WorkerId)).ToList()) samples.Remove(gone);
-        // A mean without those who say nothing, or do not run, would be a guess.
+        // A mean that omits unresponsive or stopped workers would be a guess.
         if (loads.Count < core.State.Count) return;
         load = loads.Average();
         if (core.Judge(load, Now) is { } changed) Record(changed, () => { });
     }
 
-    /// <summary>The part of the time since the last sample in which the worker was at work or held back; null where there is none of the same life.</summary>
+    /// <summary>
+    /// The fraction of time since the last sample that the worker was busy or throttled. Null if this incarnation has no earlier sample.
+    /// </summary>
     private double? LoadOf(WorkerReport report)
     {
         var (id, busy, now) = (report.Config.WorkerId, report.Metrics.Processing + report.Metrics.Throttled, Now);

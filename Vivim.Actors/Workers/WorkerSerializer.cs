@@ -5,10 +5,13 @@ using Vivim.Actors.Tasks;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>The forms of every message of workers that leaves a node or enters a journal. A manifest is for ever: a changed message gets a new one.</summary>
+/// <summary>
+/// Serializes every worker message that leaves a node or enters a journal.
+/// A manifest never changes, so a changed message needs a new manifest.
+/// </summary>
 public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Workers, Forms)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All message forms of this serializer.</summary>
     public static readonly IReadOnlyList<MessageForm> Forms =
     [
         Form<IncarnationBegun, V1.IncarnationBegun>(

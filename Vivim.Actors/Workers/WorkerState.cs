@@ -2,7 +2,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>Where a worker is in its life. The numbers are in journals and on the wire.</summary>
+/// <summary>A worker's lifecycle state. The numbers are in journals and on the wire.</summary>
 public enum WorkerState
 {
     Initialized = 1,
@@ -14,53 +14,57 @@ public enum WorkerState
     Restarting = 7,
 }
 
-/// <summary>What happens to a worker.</summary>
+/// <summary>An input that changes a worker's state.</summary>
 public enum WorkerSignal
 {
-    /// <summary>It is to run.</summary>
+    /// <summary>The worker should start.</summary>
     Start,
 
-    /// <summary>It is ready to take tasks.</summary>
+    /// <summary>The worker is ready to accept tasks.</summary>
     Ready,
 
-    /// <summary>It is to stop, after what it has begun.</summary>
+    /// <summary>The worker should stop after finishing its current work.</summary>
     Stop,
 
-    /// <summary>What it had begun is over, and it has let go of what it held.</summary>
+    /// <summary>The worker has finished its work and released its resources.</summary>
     Drained,
 
-    /// <summary>It cannot go on.</summary>
+    /// <summary>The worker cannot continue.</summary>
     Fail,
 
     /// <summary>The pause after a failure is over.</summary>
     Retry,
 }
 
-/// <summary>The life of a worker: the transitions that exist, and no others.</summary>
+/// <summary>The state machine of a worker's lifecycle.</summary>
 [Deterministic]
 public static class WorkerLifecycle
 {
-    /// <summary>Every transition there is. A life begins as <see cref="WorkerState.Initialized"/>, and fails at once where the one before crashed.</summary>
-    public static IReadOnlyDictionary<(WorkerState State, WorkerSignal Signal), WorkerState> Transitions { get; } = new Dictionary<(WorkerState, WorkerSignal), WorkerState>
-    {
-        [(WorkerState.Initialized, WorkerSignal.Start)] = WorkerState.Starting,
-        [(WorkerState.Initialized, WorkerSignal.Fail)] = WorkerState.Failed,
-        [(WorkerState.Starting, WorkerSignal.Ready)] = WorkerState.Running,
-        [(WorkerState.Starting, WorkerSignal.Fail)] = WorkerState.Failed,
-        [(WorkerState.Starting, WorkerSignal.Stop)] = WorkerState.Stopping,
-        [(WorkerState.Running, WorkerSignal.Stop)] = WorkerState.Stopping,
-        [(WorkerState.Running, WorkerSignal.Fail)] = WorkerState.Failed,
-        [(WorkerState.Stopping, WorkerSignal.Drained)] = WorkerState.Stopped,
-        [(WorkerState.Stopping, WorkerSignal.Fail)] = WorkerState.Failed,
-        [(WorkerState.Stopped, WorkerSignal.Start)] = WorkerState.Starting,
-        [(WorkerState.Failed, WorkerSignal.Retry)] = WorkerState.Restarting,
-        [(WorkerState.Failed, WorkerSignal.Stop)] = WorkerState.Stopped,
-        [(WorkerState.Restarting, WorkerSignal.Ready)] = WorkerState.Running,
-        [(WorkerState.Restarting, WorkerSignal.Fail)] = WorkerState.Failed,
-        [(WorkerState.Restarting, WorkerSignal.Stop)] = WorkerState.Stopping,
-    };
+    /// <summary>
+    /// All allowed transitions.
+    /// A worker begins as <see cref="WorkerState.Initialized"/>, and fails immediately if its previous incarnation crashed.
+    /// </summary>
+    public static IReadOnlyDictionary<(WorkerState State, WorkerSignal Signal), WorkerState> Transitions { get; } =
+        new Dictionary<(WorkerState, WorkerSignal), WorkerState>
+        {
+            [(WorkerState.Initialized, WorkerSignal.Start)] = WorkerState.Starting,
+            [(WorkerState.Initialized, WorkerSignal.Fail)] = WorkerState.Failed,
+            [(WorkerState.Starting, WorkerSignal.Ready)] = WorkerState.Running,
+            [(WorkerState.Starting, WorkerSignal.Fail)] = WorkerState.Failed,
+            [(WorkerState.Starting, WorkerSignal.Stop)] = WorkerState.Stopping,
+            [(WorkerState.Running, WorkerSignal.Stop)] = WorkerState.Stopping,
+            [(WorkerState.Running, WorkerSignal.Fail)] = WorkerState.Failed,
+            [(WorkerState.Stopping, WorkerSignal.Drained)] = WorkerState.Stopped,
+            [(WorkerState.Stopping, WorkerSignal.Fail)] = WorkerState.Failed,
+            [(WorkerState.Stopped, WorkerSignal.Start)] = WorkerState.Starting,
+            [(WorkerState.Failed, WorkerSignal.Retry)] = WorkerState.Restarting,
+            [(WorkerState.Failed, WorkerSignal.Stop)] = WorkerState.Stopped,
+            [(WorkerState.Restarting, WorkerSignal.Ready)] = WorkerState.Running,
+            [(WorkerState.Restarting, WorkerSignal.Fail)] = WorkerState.Failed,
+            [(WorkerState.Restarting, WorkerSignal.Stop)] = WorkerState.Stopping,
+        };
 
-    /// <summary>The state that follows; null where the signal means nothing in this state, which then stays.</summary>
+    /// <summary>Returns the next state, or null if the signal does not apply and the state stays unchanged.</summary>
     public static WorkerState? Next(WorkerState state, WorkerSignal signal) =>
         Transitions.TryGetValue((state, signal), out var next) ? next : null;
 }

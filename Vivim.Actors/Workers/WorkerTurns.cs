@@ -2,19 +2,19 @@ using Akka.Actor;
 
 namespace Vivim.Actors.Workers;
 
-/// <summary>A worker wants to work; answered by <see cref="TurnGranted"/> when it is its turn.</summary>
+/// <summary>Requests a turn for a worker. The reply is <see cref="TurnGranted"/>, sent when the turn begins.</summary>
 internal sealed record AskTurn(string Worker, int Priority) : INoSerializationVerificationNeeded;
 
-/// <summary>It may work, until <see cref="ReturnTurn"/>.</summary>
+/// <summary>Allows a worker to work until it sends <see cref="ReturnTurn"/>.</summary>
 internal sealed class TurnGranted : INoSerializationVerificationNeeded
 {
     public static readonly TurnGranted Instance = new();
 }
 
-/// <summary>It has worked, or had nothing to do after all.</summary>
+/// <summary>Ends a worker's turn, whether or not the worker used it.</summary>
 internal sealed record ReturnTurn(string Worker, TimeSpan Used) : INoSerializationVerificationNeeded;
 
-/// <summary>The turns to work on a node, <see cref="TurnShares"/>. Those of an actor that has ended are free again.</summary>
+/// <summary>Grants turns to a node's workers using <see cref="TurnShares"/>. When an actor terminates, its turn is released.</summary>
 public sealed class WorkerTurns : ReceiveActor
 {
     private readonly TurnShares shares;
@@ -52,7 +52,7 @@ public sealed class WorkerTurns : ReceiveActor
     {
         var known = workers.GetValueOrDefault(worker);
         if (Sender.Equals(known)) return;
-        // Its former actor took its turn along.
+        // Release any turn that the worker's previous actor still held.
         if (known is not null) shares.Forget(worker);
         workers[worker] = Sender;
         Context.Watch(Sender);

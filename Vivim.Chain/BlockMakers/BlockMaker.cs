@@ -17,9 +17,9 @@ namespace Vivim.Chain.BlockMakers;
 public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSpan ReapDeadline);
 
 /// <summary>
-/// Makes a validator's proposals: reaps all partitions, lets the ledger choose what may be included, stores the block, and only then gives it
-/// away, so that a restarted proposer proposes the same block again. It also keeps what others have proposed and this validator votes for. Of
-/// the newest height all is kept, of others nothing.
+/// Builds a validator's proposals: it reaps all partitions and lets the ledger select the transactions. It stores each block before handing
+/// it out, so that a restarted proposer proposes the same block again. It also stores other proposers' blocks that this validator votes
+/// for. It keeps all blocks of the newest height and no others.
 /// </summary>
 public sealed class BlockMaker : JournaledActor
 {
@@ -113,7 +113,10 @@ public sealed class BlockMaker : JournaledActor
         return new Assembled(replyTo, block, TracedIn(block, reaped), begun);
     }
 
-    /// <summary>One of each partition after another, so that no partition fills a block while another has transactions. Within a partition the order stays.</summary>
+    /// <summary>
+    /// Takes one transaction from each partition in turn, so that no partition fills a block while another has transactions. The order
+    /// within a partition is preserved.
+    /// </summary>
     internal static IEnumerable<TransactionEnvelope> InTurns(IReadOnlyList<Reaped> reaped)
     {
         var longest = reaped.Max(partition => partition.Transactions.Count);
@@ -161,7 +164,7 @@ public sealed class BlockMaker : JournaledActor
     private void Trace(Assembled assembled)
     {
         if (assembled.Traced.Count == 0) return;
-        // From the first followed transaction on: a block maker that follows none need not hear of commits.
+        // Subscribe at the first traced transaction: a block maker that traces none does not need commit notifications.
         if (!hearsOfCommits) Context.System.EventStream.Subscribe<BlockCommitted>(Self);
         hearsOfCommits = true;
         proposed.Include(assembled.Block, assembled.Traced, assembled.Begun);

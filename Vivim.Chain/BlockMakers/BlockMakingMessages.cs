@@ -11,7 +11,10 @@ public interface IBlockMakerMessage
     PublicKey Validator { get; }
 }
 
-/// <summary>Make and store a block on the tip; answered by <see cref="BlockBuilt"/>. Asked again for the same height and round, the same block is given.</summary>
+/// <summary>
+/// Requests that a block be built on the tip and stored. The reply is <see cref="BlockBuilt"/>. A repeated request for the same height and
+/// round returns the same block.
+/// </summary>
 /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
 /// <param name="Evidence">What may be included of it is.</param>
 public sealed record BuildBlock(PublicKey Validator, ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence)

@@ -7,7 +7,10 @@ using Vivim.Protocol.Blocks;
 
 namespace Vivim.Chain.BlockMakers;
 
-/// <summary>Tells, in traces and in the log, of the followed transactions in a block maker's own blocks: that they are in one, and that it is committed. Memory only.</summary>
+/// <summary>
+/// Reports to traces and the log when a traced transaction enters one of the block maker's own blocks, and when that block commits. Its
+/// state is in memory only.
+/// </summary>
 internal sealed class ProposedTransactions(ILoggingAdapter log)
 {
     // Of the newest height: a block that others have outvoted is not committed, and what was in it is proposed again.

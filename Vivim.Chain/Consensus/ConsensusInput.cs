@@ -13,7 +13,9 @@ public abstract record ConsensusInput
     /// <summary>The height is to begin with round 0.</summary>
     public sealed record Start : ConsensusInput;
 
-    /// <summary>The height goes on where the signer's row says that this validator was; its own messages are fed in again after this.</summary>
+    /// <summary>
+    /// Resumes the height at the position recorded in the signer row. The validator's own messages are replayed afterwards.
+    /// </summary>
     public sealed record Resume(uint Round, Step Step, RoundValue Locked, RoundValue Valid) : ConsensusInput;
 
     /// <summary>The block asked for by <see cref="ConsensusOutput.GetValue"/> is made and stored.</summary>

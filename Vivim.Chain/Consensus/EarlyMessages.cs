@@ -5,8 +5,8 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Chain.Consensus;
 
 /// <summary>
-/// Messages for the next height from validators that are ahead, kept until this node has committed the block in between: of each validator its
-/// first proposal and a few votes, and the blocks of the first proposals.
+/// Buffers messages for the next height, from validators that are ahead, until this node has committed the current block. It keeps each
+/// validator's first proposal and a few votes, and the blocks of the first proposals.
 /// </summary>
 internal sealed class EarlyMessages
 {

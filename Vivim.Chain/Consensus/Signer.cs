@@ -5,8 +5,8 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Chain.Consensus;
 
 /// <summary>
-/// Signs proposals and votes, each with the row that records it. A message may leave only after its row is durable. This, not the cluster, is
-/// what prevents equivocation.
+/// Signs proposals and votes, and returns each with the row that records it. A message may be sent only after its row is durable. This
+/// rule, not the cluster, prevents equivocation.
 /// </summary>
 public sealed class Signer(string chainId, IConsensusKey key, SignerRow row)
 {

@@ -7,8 +7,8 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Chain.Consensus;
 
 /// <summary>
-/// Ends a node that commits nothing for too long, with the last that its validators said of themselves: a node that hangs is started again by
-/// whoever supervises it, and an operator reads why.
+/// Makes the node exit if it commits nothing for too long, and reports its validators' last status. The process supervisor can then restart
+/// a hung node, and an operator can read the reason.
 /// </summary>
 public sealed class StallWatch : ReceiveActor, IWithTimers
 {
@@ -16,7 +16,9 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
     private readonly Dictionary<PublicKey, string> reports = [];
     private int quietTicks;
 
-    /// <param name="limit">How long nothing may be committed. Counted in ticks, so that a process that was stopped and goes on is given its time.</param>
+    /// <param name="limit">
+    /// The longest time allowed without a commit. It is counted in timer ticks, so that a suspended process gets its time after it resumes.
+    /// </param>
     public StallWatch(TimeSpan limit)
     {
         const int ticks = 20;
@@ -31,7 +33,8 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
                 : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{r.Key.ToString()[..8]}: {r.Value}"));
             Context.System.EventStream.Publish(
                 new NodeFault(
-                    $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): see that more than two thirds of the validators run and reach each other, then start the node again"));
+                    $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): "
+                    + "see that more than two thirds of the validators run and reach each other, then start the node again"));
         });
     }
 

@@ -4,8 +4,8 @@ using Vivim.Protocol.Consensus;
 namespace Vivim.Chain.Consensus;
 
 /// <summary>
-/// The votes of one step of a round, counted by power. A validator's first vote counts; another one is evidence, and counts for its block only
-/// where more than a third of the power has voted for it first (docs/decisions/0006). So the memory stays bounded.
+/// The votes of one step of a round, counted by power. A validator's first vote counts, and a second vote is evidence. The second vote
+/// counts only if its block has first votes from more than a third of the power (docs/decisions/0006). This rule bounds memory.
 /// </summary>
 internal sealed class StepVotes(ValidatorSet validators)
 {

@@ -72,8 +72,9 @@ public sealed class TendermintCore
     public Proposal? ProposalOf(uint round) => proposals.GetValueOrDefault(round);
 
     /// <summary>
-    /// Whether a proposal would count. A round's first one is the one that is prevoted. Another one counts only when the votes have settled on
-    /// its block: a proposer who tells each of us something else can neither hide from us what the others decide, nor fill the memory.
+    /// Whether a proposal would count. The validator prevotes on a round's first proposal. A later proposal counts only when the votes have
+    /// settled on its block. A proposer that sends conflicting proposals can therefore neither hide the other validators' decision nor
+    /// exhaust memory.
     /// </summary>
     public bool Wants(Proposal proposal) =>
         !validity.ContainsKey((proposal.Round, proposal.BlockId))
@@ -98,7 +99,7 @@ public sealed class TendermintCore
         _ => true,
     };
 
-    /// <summary>The height begins when its time has come, or when others show that it has: by a proposal, or by votes of more than a third.</summary>
+    /// <summary>Begins the height when it is due, or when a proposal or votes from over a third of the power show it has begun.</summary>
     private void Begin(ConsensusInput input)
     {
         switch (input)
@@ -213,7 +214,10 @@ public sealed class TendermintCore
         }
     }
 
-    /// <summary>Re-evaluates every rule that news of <paramref name="round"/> can make true, in this fixed order, so that a replay gives the same outputs.</summary>
+    /// <summary>
+    /// Re-evaluates every rule that new input for <paramref name="round"/> can make true. The order is fixed so that a replay gives the
+    /// same outputs.
+    /// </summary>
     private void Evaluate(uint round)
     {
         if (TryDecide(round)) return;

@@ -25,8 +25,8 @@ public sealed record ValidatorSettings(
     IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock);
 
 /// <summary>
-/// The shell of a <see cref="ValidatorCore"/>: feeds it messages, timers and the ledger's news, and does what it wants in order. A failure restarts
-/// it, and it goes on from the signer's row and the ledger.
+/// The shell of a <see cref="ValidatorCore"/>. It feeds the core messages, timers and ledger notifications, and carries out the outputs in
+/// order. After a failure it restarts and resumes from the signer row and the ledger.
 /// </summary>
 public sealed class ValidatorActor : JournaledActor, IWithTimers
 {
@@ -106,7 +106,9 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         Stash.UnstashAll();
     }
 
-    /// <summary>Uses the signer store. When that fails the validator ends, and its keeper starts it again on what the store holds by then.</summary>
+    /// <summary>
+    /// Calls the signer store. If the call fails, the validator stops, and its keeper restarts it from the row stored by then.
+    /// </summary>
     /// <returns>The row, or null when it failed.</returns>
     private SignerRow? TryUseStore(Func<ISignerStore, SignerRow> use, string failure)
     {

@@ -6,7 +6,7 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain.Consensus;
 
-// What others send, and what they are sent when they lack something: delivery is at most once (DESIGN §7).
+// Handles messages from other validators, and resends the messages they lack, because delivery is at most once.
 public sealed partial class ValidatorCore
 {
     /// <summary>Ticks from one gossip of evidence to the next.</summary>

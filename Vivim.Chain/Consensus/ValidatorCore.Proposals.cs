@@ -18,7 +18,7 @@ public sealed partial class ValidatorCore
     /// <summary>How long a proposal may travel, in milliseconds.</summary>
     private const long MessageDelayMs = 2_000;
 
-    /// <summary>What the delay grows by with every round, so that a bound that is too tight slows the chain down but does not stop it.</summary>
+    /// <summary>The increase in the allowed delay per round, so that too tight a bound slows the chain but does not stop it.</summary>
     private const long MessageDelayPerRoundMs = 500;
 
     private readonly Dictionary<Hash256, KnownBlock> blocks = [];
@@ -68,7 +68,10 @@ public sealed partial class ValidatorCore
         return null;
     }
 
-    /// <summary>One proposal of a round waits, and others only when the votes have settled on them; see <see cref="TendermintCore.Wants"/>.</summary>
+    /// <summary>
+    /// One proposal per round may wait. Further proposals may wait only if the votes have settled on them (see
+    /// <see cref="TendermintCore.Wants"/>).
+    /// </summary>
     private bool MayWait(Proposal proposal) =>
         Engine.Wants(proposal)
             && (Engine.HasQuorum(proposal.Round, proposal.BlockId) || !waiting.Keys.Any(key => key.Round == proposal.Round));
@@ -101,8 +104,8 @@ public sealed partial class ValidatorCore
     }
 
     /// <summary>
-    /// Whether a new block fits its round: made in it, and at a time that was near ours when its proposal came. A block proposed again keeps its
-    /// header, and neither is asked of it.
+    /// Whether a new block was built in its round, with a time close to the local time at which its proposal arrived. A re-proposed block
+    /// keeps its header and is exempt from both checks.
     /// </summary>
     private bool IsTimely(WaitingProposal item, Block? block)
     {
@@ -110,7 +113,7 @@ public sealed partial class ValidatorCore
         var header = block.Header;
         var delay = MessageDelayMs + MessageDelayPerRoundMs * header.Round;
         var isNear = item.ReceivedAtMs >= header.TimeMs - PrecisionMs && item.ReceivedAtMs <= header.TimeMs + delay + PrecisionMs;
-        // The chain's time is ahead of this clock: only the earliest time that may follow lets the clocks overtake it (decision 23).
+        // If the chain's time is ahead of this clock, only the earliest valid block time lets the clocks catch up (docs/decisions/0023).
         var isEarliest = item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1;
         return header.Round == item.Proposal.Round && (isNear || isEarliest);
     }

@@ -107,7 +107,8 @@ public sealed partial class ValidatorCore
                 + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
         var count = Tip.Validators.Count;
         var ahead = Tip.AheadOf(now);
-        return $"height {Height}, round {Round}, step {Step}: {Held(VoteType.Prevote)} prevotes and {Held(VoteType.Precommit)} precommits of {count} validators, "
+        return $"height {Height}, round {Round}, step {Step}: "
+            + $"{Held(VoteType.Prevote)} prevotes and {Held(VoteType.Precommit)} precommits of {count} validators, "
             + (Engine.ProposalOf(Round) is null ? "no proposal" : "a proposal")
             + (ahead > ClockTolerance ? $"; the chain's time is {ahead.TotalSeconds:N0} s ahead of this clock" : "");
 
@@ -149,7 +150,8 @@ public sealed partial class ValidatorCore
             if (Tip.Validators.Count == 1)
                 outputs.Add(
                     new ValidatorOutput.Fault(
-                        $"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: blocks were lost; restore the chain database, it must not be older than the signer's"));
+                        $"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: "
+                        + "blocks were lost; restore the chain database, it must not be older than the signer's"));
             return;
         }
 
@@ -178,7 +180,8 @@ public sealed partial class ValidatorCore
             engine = null;
             outputs.Add(
                 new ValidatorOutput.Fault(
-                    $"a block that this validator has proposed at height {Height} is not in its journal: put the journal back, it must not be older than the signer's row"));
+                    $"a block that this validator has proposed at height {Height} is not in its journal: "
+                    + "put the journal back, it must not be older than the signer's row"));
             return;
         }
 
@@ -188,7 +191,9 @@ public sealed partial class ValidatorCore
         Drain();
     }
 
-    /// <summary>Blocks follow each other at the interval while there is work, or a state to certify; else at the interval of empty blocks.</summary>
+    /// <summary>
+    /// Schedules the next block at the block interval if there is work or a state to certify. Otherwise the empty-block interval applies.
+    /// </summary>
     private void ScheduleBlock()
     {
         var parameters = Tip.System.Parameters;

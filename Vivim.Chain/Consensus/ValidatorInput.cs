@@ -42,7 +42,10 @@ public abstract record ValidatorInput
     /// <summary>Answer to <see cref="ValidatorOutput.Build"/>: the block is made and stored durably.</summary>
     public sealed record Built(uint Round, Block Block) : ValidatorInput;
 
-    /// <summary>Answer to <see cref="ValidatorOutput.Judge"/>: null when the block may follow the tip and is stored durably, else why not.</summary>
+    /// <summary>
+    /// The reply to <see cref="ValidatorOutput.Judge"/>. The problem is null if the block is valid on the tip and stored durably. Otherwise
+    /// it gives the reason.
+    /// </summary>
     public sealed record Judged(ulong Height, Hash256 BlockId, string? Problem) : ValidatorInput;
 
     /// <summary>The pool has transactions that the next block could include.</summary>
@@ -59,7 +62,10 @@ public abstract record ValidatorOutput
     {
     }
 
-    /// <summary>Make the signer's row durable, if the stored one is still of the version before. Where it is not, another incarnation of this validator is running: stop.</summary>
+    /// <summary>
+    /// Makes the signer row durable if the stored row still has the previous version. Otherwise another incarnation of this validator is
+    /// running, and this incarnation must stop.
+    /// </summary>
     public sealed record Record(SignerRow Row) : ValidatorOutput;
 
     /// <summary>Send to all other validators of the height under way.</summary>
@@ -75,7 +81,9 @@ public abstract record ValidatorOutput
     /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
     public sealed record Build(ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence) : ValidatorOutput;
 
-    /// <summary>Judge a proposed block against the tip, and store it where it is valid; answered by <see cref="ValidatorInput.Judged"/>.</summary>
+    /// <summary>
+    /// Judges a proposed block against the tip, and stores it if it is valid. The reply is <see cref="ValidatorInput.Judged"/>.
+    /// </summary>
     public sealed record Judge(Block Block) : ValidatorOutput;
 
     /// <summary>Find the blocks stored for a height; answered by <see cref="ValidatorInput.Recovered"/>.</summary>

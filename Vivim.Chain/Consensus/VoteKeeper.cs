@@ -4,8 +4,8 @@ using Vivim.Protocol.Consensus;
 namespace Vivim.Chain.Consensus;
 
 /// <summary>
-/// The votes of one height. Of each validator only the highest two rounds beyond the next one are kept: enough to learn that others have gone on
-/// (L55), and a flood of votes for future rounds takes no memory.
+/// The votes of one height. Beyond the next round, it keeps only each validator's two highest rounds. That is enough to detect that other
+/// validators have moved on (L55), and a flood of future votes cannot fill memory.
 /// </summary>
 internal sealed class VoteKeeper(ValidatorSet validators)
 {

@@ -46,7 +46,8 @@ internal sealed class CatchUp(ActorSystem system, ChainActors actors, bool hasPe
         var next = $"{behind}, and no other node keeps block {progress.Height + 1} any more";
         if (!snapshots.Fetches) return $"{next}: set vivim.state-sync.enabled = true on this node, so that it takes a snapshot";
         return snapshots.Phase is StateSyncPhase.Asking or StateSyncPhase.Ended
-            ? $"{next}: it waits for a snapshot, which the others make after their next block unless vivim.state-sync.every-heights is 0 there"
+            ? $"{next}: it waits for a snapshot, which the others make after "
+                + "their next block unless vivim.state-sync.every-heights is 0 there"
             : $"{next}: it gets a snapshot, {snapshots.Missing} chunks to come";
     }
 

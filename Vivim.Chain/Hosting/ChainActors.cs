@@ -16,7 +16,7 @@ using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;
 
-/// <summary>The chain's actors that run on every node, and the signals by which queries follow their commits.</summary>
+/// <summary>The chain's actors that run on every node, and the signals that notify queries of commits.</summary>
 internal sealed class ChainActors
 {
     private volatile ChainParameters parameters;

@@ -137,7 +137,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             };
     }
 
-    /// <summary>Makes the node's life and health depend on its entities; returns when each probe has answered once.</summary>
+    /// <summary>Makes the node's lifetime and health depend on its entities. Returns when each probe has answered once.</summary>
     public Task Watch()
     {
         node.DependOn("regions", [.. Regions.Select(Sharding.ShardRegion)]);

@@ -9,7 +9,7 @@ using Vivim.Storage.Backups;
 
 namespace Vivim.Chain.Hosting;
 
-/// <summary>The chain's figures. Commits are counted as they happen; the rest is read when somebody asks.</summary>
+/// <summary>The chain's metrics. Commits are counted as they happen, and the other values are read on demand.</summary>
 internal static class ChainMetrics
 {
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(2);

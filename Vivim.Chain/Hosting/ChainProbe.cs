@@ -33,7 +33,8 @@ internal sealed class ChainProbe(
         var due = TimeSpan.FromMilliseconds(parameters().EmptyBlockIntervalMs);
         var stands = clock.GetElapsedTime(since);
         return stands > due + Patience
-            ? $"the chain stands at height {height}: no block for {stands.TotalSeconds:N0} s, though one is due every {due.TotalSeconds:N0} s"
+            ? $"the chain stands at height {height}: "
+                + $"no block for {stands.TotalSeconds:N0} s, though one is due every {due.TotalSeconds:N0} s"
             : null;
     }
 }

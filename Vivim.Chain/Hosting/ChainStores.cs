@@ -13,7 +13,7 @@ namespace Vivim.Chain.Hosting;
 
 /// <summary>The chain's files and signer rows, opened.</summary>
 /// <param name="Scanned">
-/// The same blocks as <paramref name="Reader"/>, by another connection: a scan keeps nobody else from reading.
+/// Reads the same blocks as <paramref name="Reader"/> through a separate connection, so that a scan does not block other readers.
 /// </param>
 internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLedger Ledger, IChainReader Reader, IChainReader Scanned)
 {
@@ -57,7 +57,8 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         {
             if (File.Exists(folder.ChainDatabase))
                 throw new StartException(
-                    $"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: put it back, or start in an empty data folder");
+                    $"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: "
+                    + "put it back, or start in an empty data folder");
             CreateNetwork(settings, signers, node.Clock);
         }
 
@@ -68,7 +69,8 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
             var log = node.Loggers.CreateLogger<ChainStores>();
             foreach (var key in silent)
                 log.LogWarning(
-                    "the validator {Validator} has no signer row in {Place} and does not sign: what it signed after the backup nobody knows; replace its key",
+                    "the validator {Validator} has no signer row in {Place} and does not sign: "
+                    + "what it signed after the backup nobody knows; replace its key",
                     key,
                     signerPlace);
             if (restored.Validators.Count == 0)

@@ -17,7 +17,9 @@ public sealed class HeightSignal
         }
     }
 
-    /// <summary>Completes when a height above <paramref name="known"/> is committed; fails with the reason of <see cref="Close"/>.</summary>
+    /// <summary>
+    /// Completes when a height above <paramref name="known"/> is committed, or fails with the reason passed to <see cref="Close"/>.
+    /// </summary>
     public async Task WaitAbove(ulong known, CancellationToken cancellation)
     {
         while (true)

@@ -13,12 +13,12 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Chain.Ledger;
 
 /// <summary>
-/// The node's one ledger, on a thread of its own: executes decided blocks, judges proposed ones, answers reads. A write that fails leaves memory
-/// and disk apart, so the node stops instead of going on.
+/// The node's single ledger, which runs on its own thread. It executes decided blocks, judges proposed blocks and answers reads. A failed
+/// write leaves memory and disk inconsistent, so the node then stops.
 /// </summary>
 public sealed class LedgerActor : ReceiveActor
 {
-    /// <summary>The pinned dispatcher it runs on.</summary>
+    /// <summary>The dispatcher that gives the ledger its own thread.</summary>
     public const string Dispatcher = "vivim-dispatchers.ledger";
 
     /// <summary>How often old blocks are dropped, in heights, where the node does not keep all.</summary>
@@ -32,7 +32,9 @@ public sealed class LedgerActor : ReceiveActor
     private bool isFlushing;
 
     /// <param name="keepBlocks">Heights to keep; 0 keeps all.</param>
-    /// <param name="snapshotEvery">The state is flushed at every multiple of this height too, so that a snapshot can be cut there; 0 for none.</param>
+    /// <param name="snapshotEvery">
+    /// The state is also flushed at every multiple of this height, so that a snapshot can be taken there. 0 disables these flushes.
+    /// </param>
     public LedgerActor(NodeLedger ledger, VerifiedSignatures verified, ulong keepBlocks, ulong snapshotEvery = 0)
     {
         this.ledger = ledger;
@@ -115,7 +117,8 @@ public sealed class LedgerActor : ReceiveActor
         catch (Exception e)
         {
             Fail(
-                $"the snapshot of height {message.Manifest.Height} cannot be installed: {Cause(e)}: start the node again, it begins with an empty chain");
+                $"the snapshot of height {message.Manifest.Height} cannot be installed: "
+                + $"{Cause(e)}: start the node again, it begins with an empty chain");
             throw;
         }
 

@@ -13,7 +13,7 @@ public static class LedgerExtensions
         where T : notnull =>
         (await ledger.Ask<Box<T>>(new ReadLedger(l => new Box<T>(read(l))), AskTimeout, cancellation)).Value;
 
-    /// <summary>Whether a block may follow the tip: null, or why not.</summary>
+    /// <summary>Returns null if the block is valid on the tip, or else the reason why it is not.</summary>
     public static async Task<string?> Judge(this IActorRef ledger, Block block) =>
         (await ledger.Ask<BlockJudged>(new JudgeBlock(block), AskTimeout)).Problem;
 

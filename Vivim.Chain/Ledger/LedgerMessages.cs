@@ -12,13 +12,16 @@ namespace Vivim.Chain.Ledger;
 /// <summary>Runs a read on the ledger's own thread and answers with its result. Never leaves the node.</summary>
 public sealed record ReadLedger(Func<NodeLedger, object> Read) : INoSerializationVerificationNeeded;
 
-/// <summary>May this block follow the tip? Answered by <see cref="BlockJudged"/>.</summary>
+/// <summary>Asks whether a block is valid on the tip. The reply is <see cref="BlockJudged"/>.</summary>
 public sealed record JudgeBlock(Block Block) : INoSerializationVerificationNeeded;
 
 /// <summary>Answer to <see cref="JudgeBlock"/>: null when it may, else why not.</summary>
 public sealed record BlockJudged(string? Problem) : INoSerializationVerificationNeeded;
 
-/// <summary>Execute and store a decided block; answered by <see cref="BlockCommitted"/> when it is durable, and not at all where its height is committed already.</summary>
+/// <summary>
+/// Executes and stores a decided block. The ledger replies with <see cref="BlockCommitted"/> once the block is durable. There is no reply
+/// if the height is already committed.
+/// </summary>
 public sealed record CommitBlock(Block Block, CommitCertificate Certificate) : INoSerializationVerificationNeeded;
 
 /// <summary>A block is final, executed and durable on this node. Also published on the node's event stream.</summary>

@@ -3,8 +3,8 @@ using Vivim.Protocol;
 namespace Vivim.Chain.Metrics;
 
 /// <summary>
-/// When this node took the transactions that are not committed yet: the newest <see cref="Capacity"/> of them, so that what is never committed
-/// makes room in time. Safe for concurrent use.
+/// Records when this node accepted each uncommitted transaction. It keeps only the newest <see cref="Capacity"/>, so transactions that
+/// never commit are eventually evicted. Thread-safe.
 /// </summary>
 public sealed class AcceptedTransactions(TimeProvider clock)
 {

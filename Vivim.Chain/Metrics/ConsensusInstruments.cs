@@ -24,7 +24,8 @@ internal sealed class ConsensusInstruments
         meter.CreateObservableGauge(
             "vivim.consensus.round",
             Highest,
-            description: "The highest round that a validator on this node was in when it last reported, every second or so; 0 is the first");
+            description: "The highest round that a validator on this node was in when it last reported, every second or so; "
+                + "0 is the first");
         meter.CreateObservableGauge(
             "vivim.chain.time.ahead",
             () => tip is { } last

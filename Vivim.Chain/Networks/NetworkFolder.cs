@@ -20,12 +20,13 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
     {
         if (Validators.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
             throw new StartException(
-                $"the signer row of the validator {rowless.PublicKey} is missing from {place}: without it the key could sign twice; put the row back, or replace the validator's key");
+                $"the signer row of the validator {rowless.PublicKey} is missing from {place}: "
+                + "without it the key could sign twice; put the row back, or replace the validator's key");
     }
 
     /// <summary>
-    /// Without the validators that have no row: what they have signed nobody remembers, so they sign no more. Only for a restored node, which may
-    /// have none; elsewhere a missing row is a fault.
+    /// Returns the network without the validators that have no signer row. Nothing records what they signed, so they must not sign again.
+    /// Use this only for a restored node, which may have no rows. On any other node a missing row is a fault.
     /// </summary>
     /// <param name="silent">Those left out.</param>
     public Network OnlyWithRows(ISignerStore signers, out IReadOnlyList<PublicKey> silent)
@@ -43,8 +44,8 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
 }
 
 /// <summary>
-/// The genesis and the keys. A node on its own has them in its data folder; the nodes of a cluster share them, so that any of them can run any of
-/// the validators.
+/// The folder with the genesis and the keys. A standalone node keeps them in its data folder. The nodes of a cluster share them, so that
+/// any node can run any validator.
 /// </summary>
 internal sealed class NetworkFolder(string folder)
 {
@@ -83,14 +84,18 @@ internal sealed class NetworkFolder(string folder)
     }
 
     /// <summary>Reads the genesis, the validators' keys and whose the operator's is.</summary>
-    /// <param name="isRestored">Backups hold no private keys: validators' keys that are not there are left out, and an operator key is made anew.</param>
+    /// <param name="isRestored">
+    /// Whether the node was restored from a backup, which holds no private keys. If so, missing validator keys are skipped and a new
+    /// operator key is created.
+    /// </param>
     /// <exception cref="StartException">They are missing, damaged, or not of this version's kind.</exception>
     public Network Read(GenesisSettings settings, bool isRestored = false)
     {
         var genesis = ReadGenesis();
         if (settings.Validators > 1 && settings.Validators != genesis.Validators.Count)
             throw new StartException(
-                $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: --validators counts at a first start only; leave it out, or start with another --data");
+                $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: "
+                + "--validators counts at a first start only; leave it out, or start with another --data");
         if (isRestored) MakeKeyFolder();
         var numbers = Numbers().Where(number => !isRestored || File.Exists(Path.Combine(path, "keys", ValidatorFile(number))));
         var validators = numbers.Select(number => Key(ValidatorFile(number), mayCreate: false)).ToList();

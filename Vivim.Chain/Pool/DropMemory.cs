@@ -4,8 +4,9 @@ using Vivim.Protocol;
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// Remembers what the pool has dropped, so that whoever waits for it is told. The journal holds it too: what is about to be deleted there is
-/// written again. Holds the newest <see cref="Capacity"/> by the journal: after a restart, what was written again counts from there.
+/// Remembers dropped transactions, so that callers waiting for them can be notified. Drops are also journalled, and are rewritten before
+/// their entries are deleted. It keeps the newest <see cref="Capacity"/> in journal order, so after a restart a rewritten drop counts from
+/// its new position.
 /// </summary>
 internal sealed class DropMemory
 {

@@ -4,10 +4,10 @@ using System.Net.Sockets;
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// Shares something scarce among network addresses by one rule: an address may have another one while more is free than it has. Alone it gets
-/// half, and somebody at another address still finds places. An IPv6 address counts by its network of 48 bits, because one line may have as much.
-/// The addresses of 127.0.0.0/8 other than 127.0.0.1 count as one, because any program of the node's machine may call from each of them.
-/// A deterministic core.
+/// Shares a scarce resource among network addresses. An address may take another unit while more units are free than it holds. A lone
+/// address therefore gets half, which leaves room for other addresses. An IPv6 address counts as its /48 network, because one subscriber
+/// may own that many addresses. The addresses in 127.0.0.0/8 other than 127.0.0.1 count as one, because any local program can call from all
+/// of them. A deterministic core.
 /// </summary>
 internal sealed class OriginShares
 {

@@ -62,8 +62,8 @@ public sealed partial class PoolCore
     }
 
     /// <summary>
-    /// All is read back: what is more than the partition has places for goes. Parked transactions above their own limits stay until somebody
-    /// wants their place, as they do while the partition serves.
+    /// Ends recovery by dropping the transactions that exceed the partition's places. As in normal operation, parked transactions above
+    /// their own limits stay until their places are needed.
     /// </summary>
     /// <returns>What goes, to be journalled before the partition serves.</returns>
     public IReadOnlyList<DroppedTransaction> EndRecovery()
@@ -115,7 +115,9 @@ public sealed partial class PoolCore
         SkipTo(sequenceNr);
     }
 
-    /// <summary>What journal entries up to a number say of remembered drops: to be written again before those entries are deleted.</summary>
+    /// <summary>
+    /// The remembered drops in journal entries up to a sequence number. They must be rewritten before those entries are deleted.
+    /// </summary>
     public IReadOnlyList<DroppedTransaction> DropsUpTo(long sequenceNr) => dropped.UpTo(sequenceNr, Height);
 
     /// <summary>The journal has these in a later entry as well.</summary>
@@ -138,8 +140,8 @@ public sealed partial class PoolCore
         new(queue.Sender, queue.Count, queue.Parked, queue.Places, queue.Bytes, queue.Account.Nonce, queue.WhyLastIsParked);
 
     /// <summary>
-    /// Makes room for a transaction. Parked transactions go first; then the sender with the most places loses its last. A parked transaction
-    /// displaces no other than parked ones.
+    /// Makes room for a transaction. Parked transactions are dropped first. Then the sender with the most places loses its last
+    /// transactions. A parked transaction can displace only other parked transactions.
     /// </summary>
     /// <returns>What is dropped; null where there is no room, and then nothing is.</returns>
     private List<DroppedTransaction>? MakeRoom(Transaction transaction, SenderQueue? queue, bool isParked)

@@ -21,8 +21,8 @@ public readonly record struct Admission(bool Admit, Refusal? Refusal, IReadOnlyL
 }
 
 /// <summary>
-/// One partition of the transaction pool: which transactions wait, by sender and nonce, and who gives way when there is no room. A deterministic
-/// core: it is told of admissions, journal writes and committed blocks, and reads no clock.
+/// One partition of the transaction pool. It tracks waiting transactions by sender and nonce, and chooses which to drop when it is full. It
+/// is a deterministic core: it receives admissions, journal writes and committed blocks, and reads no clock.
 /// </summary>
 /// <param name="tip">The chain as the partition knows it when it starts.</param>
 public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip tip)
@@ -97,7 +97,9 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         SkipTo(sequenceNr);
     }
 
-    /// <summary>Transactions that still wait and are journalled up to a number: written again, they allow those entries to be deleted.</summary>
+    /// <summary>
+    /// The waiting transactions journalled up to a sequence number. Once they are rewritten, those entries can be deleted.
+    /// </summary>
     public IReadOnlyList<Transaction> WaitingUpTo(long sequenceNr) =>
     [
         .. byId.Values.Where(waiting => waiting.SequenceNr > 0 && waiting.SequenceNr <= sequenceNr)
@@ -146,7 +148,10 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         return reaped;
     }
 
-    /// <summary>A block is final: its senders' next nonces are known, what has expired goes, and the next block may include other things.</summary>
+    /// <summary>
+    /// Applies a committed block: updates its senders' next nonces, removes expired transactions, and re-evaluates what the next block may
+    /// include.
+    /// </summary>
     public void OnCommitted(PoolTip committed, IReadOnlyDictionary<Did, ulong> nextNonces)
     {
         if (committed.Height < Height) return;
@@ -177,7 +182,9 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     /// <summary>The senders with waiting transactions.</summary>
     public IReadOnlyCollection<Did> SenderDids => senders.Keys;
 
-    /// <summary>The chain has gone on past blocks that this partition has not heard of one by one: what their senders' accounts are by now.</summary>
+    /// <summary>
+    /// Updates the senders' accounts after the chain has committed blocks that were not reported to this partition individually.
+    /// </summary>
     public void Refresh(IReadOnlyDictionary<Did, AccountRecord> accounts)
     {
         foreach (var (sender, account) in accounts)

@@ -5,7 +5,10 @@ namespace Vivim.Chain.Pool;
 /// <summary>Typed questions to the pool's shard region, wherever in the cluster its partitions are.</summary>
 public static class PoolExtensions
 {
-    /// <summary>What was sent towards a node that has just died, or a partition that moves, is lost: asked again, it finds the partition's new place.</summary>
+    /// <summary>
+    /// The time before a retry. A request to a node that just died, or to a moving partition, is lost. The retry reaches the partition's
+    /// new location.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan CountLimit = TimeSpan.FromSeconds(1);

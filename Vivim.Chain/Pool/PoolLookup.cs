@@ -3,8 +3,8 @@ using Vivim.Protocol;
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// Finds transactions in the pool by their ids, which do not tell the partition: asks all partitions, once for all ids that are wanted at about the
-/// same time. One look is under way at a time; ids that come meanwhile are in the next. Thread-safe.
+/// Finds transactions in the pool by id. An id does not identify its partition, so the lookup asks all partitions and batches concurrent
+/// requests. One lookup runs at a time, and ids that arrive meanwhile join the next batch. Thread-safe.
 /// </summary>
 /// <param name="ask">Asks one partition.</param>
 public sealed class PoolLookup(Func<FindTransactions, Task<TransactionsFound>> ask)

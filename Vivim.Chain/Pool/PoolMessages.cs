@@ -21,7 +21,10 @@ public interface IPoolMessage
     int Partition { get; }
 }
 
-/// <summary>Take these; answered by <see cref="SubmitOutcomes"/> when every accepted one is durable. At most <see cref="MaxTransactions"/>, all of this partition.</summary>
+/// <summary>
+/// Submits at most <see cref="MaxTransactions"/> transactions, all belonging to this partition. The partition replies with
+/// <see cref="SubmitOutcomes"/> once every accepted transaction is durable.
+/// </summary>
 /// <param name="Height">The last height that who sends this may have seen: the partition's node may be behind, and waits for it.</param>
 public sealed record SubmitTransactions(int Partition, IReadOnlyList<TransactionEnvelope> Transactions, ulong Height) : IPoolMessage
 {
@@ -47,13 +50,13 @@ public sealed record SubmitOutcomes(IReadOnlyList<SubmitOutcome> Outcomes);
 /// <summary>Give what a next block could include; answered by <see cref="Reaped"/>. Nothing is removed by it.</summary>
 public sealed record Reap(int Partition, int MaxTransactions, long MaxBytes) : IPoolMessage;
 
-/// <summary>Transactions in an order in which each sender's nonces follow each other.</summary>
+/// <summary>Transactions ordered so that each sender's nonces are consecutive.</summary>
 public sealed record Reaped(IReadOnlyList<TransactionEnvelope> Transactions)
 {
     /// <summary>Traces told at once.</summary>
     public const int MaxTraces = 64;
 
-    /// <summary>Those of them that are followed.</summary>
+    /// <summary>The traced transactions among <c>Transactions</c>.</summary>
     public IReadOnlyList<TracedTransaction> Traced { get; init; } = [];
 }
 
@@ -120,8 +123,8 @@ public sealed record TransactionsDropped(IReadOnlyList<DroppedTransaction> Trans
 }
 
 /// <summary>
-/// Journalled before a partition serves. Of two incarnations that do not know of each other the journal takes the next entry of one only: whatever
-/// the older one was about to write is refused from here on, and it acknowledges nothing more.
+/// A partition journals this event before it serves. If two incarnations run unaware of each other, the journal accepts the next entry from
+/// only one. From this event on, it refuses the older incarnation's writes, so that incarnation acknowledges nothing more.
 /// </summary>
 public sealed record PartitionStarted
 {

@@ -124,8 +124,8 @@ public sealed partial class PoolPartition
     }
 
     /// <summary>
-    /// The receipts of those that are in the chain already. Anybody can send these again, so they are looked up here: the partition has other
-    /// work, and a place under verification bounds how many of one address are looked up at once.
+    /// Finds the receipts of transactions that are already committed. Anyone can resend such transactions, so the lookup runs here and
+    /// leaves the partition free for other work. The verification places limit how many lookups one address can cause at once.
     /// </summary>
     private Dictionary<Hash256, Receipt> Committed(IReadOnlyList<CheckedTransaction> transactions, SenderView view)
     {
@@ -263,7 +263,7 @@ public sealed partial class PoolPartition
         }
     }
 
-    /// <summary>Begins to follow what was admitted, after its acknowledgement: nobody waits for it.</summary>
+    /// <summary>Starts tracing admitted transactions. This runs after the acknowledgement, so no caller waits for it.</summary>
     private void Trace(Answer answer)
     {
         var outcomes = answer.Outcomes.Outcomes;

@@ -19,9 +19,10 @@ namespace Vivim.Chain.Pool;
 public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainReader Chain, PoolLimits Limits, TimeSpan BatchDelay);
 
 /// <summary>
-/// The shell of one <see cref="PoolCore"/>: verifies in batches, journals one <see cref="TransactionsAdmitted"/> per batch and one
-/// <see cref="TransactionsDropped"/> for what goes for it, and only then acknowledges and tells. On restart it reads the journal back and drops
-/// what the chain has settled, and what is more than it may hold.
+/// The shell of one <see cref="PoolCore"/>. It verifies transactions in batches. For each batch it journals one
+/// <see cref="TransactionsAdmitted"/>, and one <see cref="TransactionsDropped"/> for the displaced transactions. Only then does it
+/// acknowledge and report them. On restart it replays the journal and drops transactions that the chain has settled or that exceed its
+/// capacity.
 /// </summary>
 public sealed partial class PoolPartition : JournaledActor, IWithTimers
 {
@@ -32,10 +33,14 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// </summary>
     private const int LongestTail = 4 * TrimIntervalEvents;
 
-    /// <summary>That limit is one entry more for each so many waiting transactions, so that writing them again costs little for each entry.</summary>
+    /// <summary>
+    /// <c>LongestTail</c> is extended by one entry per this many waiting transactions, so that rewriting them costs little per entry.
+    /// </summary>
     private const int WaitingPerEntry = 16;
 
-    /// <summary>Remembered drops for which the journal is trimmed one entry later, so that writing them again costs little for each entry.</summary>
+    /// <summary>
+    /// Trimming is delayed by one journal entry per this many remembered drops, so that rewriting them costs little per entry.
+    /// </summary>
     private const int DropsPerEntry = 16;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -97,7 +102,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     protected override string Describe()
     {
         var (taken, parked) = core.Places;
-        return $"{core.Count} transactions pending at height {core.Height}; {taken} of {settings.Limits.Places} places taken, {parked} by parked ones";
+        return $"{core.Count} transactions pending at height {core.Height}; "
+            + $"{taken} of {settings.Limits.Places} places taken, {parked} by parked ones";
     }
 
     private void ReadBack(TransactionsAdmitted admitted)
@@ -222,8 +228,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     }
 
     /// <summary>
-    /// Journals again what has waited for long, so that one transaction that waits keeps no long journal from being deleted. The older entries
-    /// count until the newer ones are durable.
+    /// Journals long-waiting transactions again, so that a single transaction cannot block the deletion of a long journal. The old entries
+    /// remain valid until the new entries are durable.
     /// </summary>
     private void MoveOldest()
     {
@@ -267,8 +273,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     }
 
     /// <summary>
-    /// Also at every wake message: a validator that has just started, or missed one, hears of it then. Work that becomes possible at a later
-    /// height only is announced with the block before that height; an idle chain gets there by its empty blocks.
+    /// Notifies the validators of available work. It also runs on every wake message, for validators that just started or missed an
+    /// announcement. Work that becomes possible only at a later height is announced with the preceding block. An idle chain reaches that
+    /// height through empty blocks.
     /// </summary>
     private void AnnounceWork()
     {

@@ -1,8 +1,8 @@
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// Who holds how many places of a partition, and who loses some when there are not enough. A queue is taken out of here before it changes and put
-/// back afterwards, so that the senders with the most places are found without a walk.
+/// Tracks how many places each sender holds in a partition, and chooses which sender loses places in a shortage. Callers remove a queue
+/// before changing it and add it back afterwards, so that finding the largest senders needs no scan.
 /// </summary>
 internal sealed class PoolSpace(PoolLimits limits)
 {
@@ -58,14 +58,17 @@ internal sealed class PoolSpace(PoolLimits limits)
     public bool IsOver => Taken > limits.Places;
 
     /// <summary>
-    /// The sender that gives up its last transactions for one of another sender: the one with the most places. It must still have as many as
-    /// the other will have then, so that it cannot take them back. Every parked transaction goes before a ready one does: for a ready
-    /// transaction only ready ones count here.
+    /// Chooses the sender with the most places to give up its last transactions for another sender's transaction. The giver must keep at
+    /// least as many places as the other sender will have, so that it cannot take them back. All parked transactions are dropped before any
+    /// ready one, so only ready places count when the new transaction is ready.
     /// </summary>
     /// <param name="sender">Who needs the places; null for a sender who has none yet.</param>
     /// <param name="places">How many it needs for its transaction.</param>
     /// <param name="missing">How many must become free.</param>
-    /// <returns>The sender and how many of its last transactions go, of its ready ones for a ready one; null where nobody has enough.</returns>
+    /// <returns>
+    /// The giver and how many of its last transactions to drop, counting only ready ones if the new transaction is ready. Null if no sender
+    /// has enough.
+    /// </returns>
     public (SenderQueue Queue, int Count)? GiverFor(SenderQueue? sender, int places, int missing, bool isParked)
     {
         if ((isParked ? byParked.Max : MostReady(missing)) is not { } giver) return null;
@@ -77,7 +80,8 @@ internal sealed class PoolSpace(PoolLimits limits)
         return freed >= stillMissing && has >= wants ? (giver, count) : null;
     }
 
-    // Fewer places than are missing are parked. So one of this many senders with the most places has nothing parked, and nobody behind has more.
+    // Fewer than `missing` places are parked. So one of the `missing` largest senders has nothing parked, and no smaller sender has more
+    // ready places.
     private SenderQueue? MostReady(int missing) =>
         byPlaces.Reverse().Take(missing)
             .MaxBy(queue => queue, Comparer<SenderQueue>.Create(static (a, b) => Compare(a.ReadyPlaces, b.ReadyPlaces, a, b)));

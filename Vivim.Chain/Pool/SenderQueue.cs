@@ -7,8 +7,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Chain.Pool;
 
 /// <summary>
-/// The waiting transactions of one sender by nonce. The first <see cref="Ready"/> of them could be included by the next block, one after
-/// another; the others are parked: a nonce before them is missing, the sender has no actions left in this window, or the rules would not take them now.
+/// One sender's waiting transactions, ordered by nonce. The next block could include the first <see cref="Ready"/> transactions in order,
+/// and the rest are parked. A transaction is parked if an earlier nonce is missing, the sender's quota for this window is spent, or the
+/// rules currently refuse it.
 /// </summary>
 internal sealed class SenderQueue
 {
@@ -31,7 +32,7 @@ internal sealed class SenderQueue
 
     public int Count => byNonce.Count;
 
-    /// <summary>How many transactions from the next nonce on follow each other without a gap.</summary>
+    /// <summary>The number of transactions with consecutive nonces, starting at the next nonce.</summary>
     public int Run { get; private set; }
 
     /// <summary>How many of them the next block could include.</summary>
@@ -52,7 +53,7 @@ internal sealed class SenderQueue
     /// <summary>Places of those that are ready.</summary>
     public int ReadyPlaces => Places - ParkedPlaces;
 
-    /// <summary>Why the next block could not include the last transaction; null where it could. As of the last <see cref="Judge"/>.</summary>
+    /// <summary>Why the next block could not include the last transaction, or null if it could. Updated by <see cref="Judge"/>.</summary>
     public RefusalReason? WhyLastIsParked { get; private set; }
 
     /// <summary>Bytes of all.</summary>

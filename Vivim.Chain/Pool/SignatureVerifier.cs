@@ -14,7 +14,9 @@ public readonly record struct CheckedTransaction(Hash256 Id, Transaction? Transa
 /// <summary>Answer to <see cref="CheckTransactions"/>, in order.</summary>
 public sealed record TransactionsChecked(IReadOnlyList<CheckedTransaction> Transactions) : INoSerializationVerificationNeeded;
 
-/// <summary>Decodes transactions and verifies their signatures on the verification dispatcher; a node has one per core behind a router.</summary>
+/// <summary>
+/// Decodes transactions and verifies their signatures on the verification dispatcher. A node runs one verifier per core behind a router.
+/// </summary>
 public sealed class SignatureVerifier : ReceiveActor
 {
     /// <summary>The dispatcher it runs on.</summary>

@@ -2,7 +2,9 @@ using Vivim.Protocol;
 
 namespace Vivim.Chain.Pool;
 
-/// <summary>The waiting transactions of a partition that are traced, or told in the log, at most <see cref="Capacity"/> at a time. In memory only.</summary>
+/// <summary>
+/// A partition's waiting transactions that are traced or logged. It holds at most <see cref="Capacity"/> at a time, in memory only.
+/// </summary>
 internal sealed class TracedTransactions
 {
     /// <summary>Transactions at once.</summary>

@@ -15,18 +15,26 @@ public sealed class CursorInFutureException(EventCursor cursor, ulong newest)
 /// <summary>What a subscription gets: an event, or the cursor before which everything has been looked at. Exactly one is set.</summary>
 public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progress);
 
-/// <summary>Events from a cursor on, in order, at the reader's pace; nothing is skipped in silence. Scans take turns, a slice of work each.</summary>
+/// <summary>
+/// Streams events in order from a cursor, at the reader's pace, and never skips an event silently. Concurrent scans take turns, each doing
+/// one slice of work.
+/// </summary>
 /// <param name="chain">Best with a connection of its own: scans read much.</param>
 /// <param name="known">The heights of other nodes, from which a cursor may come that is ahead of this one.</param>
 public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
-    /// <summary>Blocks without a wanted event after which a reader with a filter is told how far the scan is. It may be told later, never sooner.</summary>
+    /// <summary>
+    /// The number of blocks without a matching event after which a filtered reader gets a progress report. The report may come later, but
+    /// never sooner.
+    /// </summary>
     public const ulong ProgressIntervalHeights = 100;
 
     /// <summary>Work of one turn; the step that passes it ends the turn.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The items, until the newest event, or until cancelled where it follows. No turn is held while the reader takes what was found.</summary>
+    /// <summary>
+    /// Reads items up to the newest event or, when watching, until cancelled. The scan holds no turn while the reader consumes the results.
+    /// </summary>
     /// <param name="caller">Whose turns the scan takes.</param>
     /// <param name="from">Inclusive.</param>
     /// <exception cref="EventsPrunedException">The events at the cursor, or where the scan has come to, are not kept.</exception>

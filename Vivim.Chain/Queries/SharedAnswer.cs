@@ -1,8 +1,8 @@
 namespace Vivim.Chain.Queries;
 
 /// <summary>
-/// An answer that is made once for all who ask at about the same time: it serves until it is too old or there is a newer height, also while it is
-/// being made. Thread-safe.
+/// An answer that is computed once for all concurrent callers. It is reused, even while still being computed, until it is too old or a
+/// newer height exists. Thread-safe.
 /// </summary>
 /// <param name="ask">Makes the answer. It is not cancelled when a caller goes.</param>
 /// <param name="freshFor">How old an answer may be.</param>

@@ -14,7 +14,9 @@ namespace Vivim.Chain.Queries;
 /// <param name="Pool">What the pool knows of it; null where it is in the chain.</param>
 public readonly record struct TransactionOutcome(TransactionPosition? Position, Receipt? Receipt, PoolTransactionState? Pool);
 
-/// <summary>Finds a transaction in the chain or in the pool, and waits for it at little cost: see <see cref="TransactionWaits"/> and <see cref="PoolLookup"/>.</summary>
+/// <summary>
+/// Finds a transaction in the chain or the pool, and waits for it cheaply. See <see cref="TransactionWaits"/> and <see cref="PoolLookup"/>.
+/// </summary>
 public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, TransactionWaits waits, HeightSignal heights, TimeProvider clock)
 {
     /// <summary>How long a transaction is waited for that neither the chain nor the pool knows.</summary>
@@ -24,7 +26,10 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
     public static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
     /// <summary>Where the transaction is.</summary>
-    /// <param name="wait">Answers only when it is committed, expired or dropped, or has been unknown for <see cref="UnknownLimit"/>.</param>
+    /// <param name="wait">
+    /// If true, the call returns only when the transaction is committed, expired or dropped, or has been unknown for
+    /// <see cref="UnknownLimit"/>.
+    /// </param>
     /// <exception cref="CallRefusedException">POOL_SILENT.</exception>
     public async Task<TransactionOutcome> Find(Hash256 id, bool wait, CancellationToken cancellation)
     {

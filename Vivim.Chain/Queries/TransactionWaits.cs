@@ -4,8 +4,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Queries;
 
 /// <summary>
-/// The transactions that somebody waits for. Each block is looked through once for all of them, by the receipts that its commit tells of; nothing is
-/// read for it. Thread-safe.
+/// The transactions that callers are waiting for. Each block is checked once for all waiters, using the receipts in its commit
+/// notification, so no storage is read. Thread-safe.
 /// </summary>
 public sealed class TransactionWaits
 {

@@ -11,9 +11,10 @@ using Vivim.Storage.Snapshots;
 namespace Vivim.Chain.StateSync;
 
 /// <summary>
-/// Makes snapshots of a node's state and serves them: cuts the state database when it has been flushed at a multiple of the interval, offers the
-/// snapshot as soon as the next header certifies it, and answers a bounded number of requests at once; further ones go unanswered, and those who ask turn elsewhere.
-/// A node that keeps not all blocks and has no snapshot to offer makes one when it is asked: whoever asks may have no other way to come up.
+/// Creates and serves snapshots of a node's state. It cuts the state database into chunks after a flush at a multiple of the interval. It
+/// offers the snapshot as soon as the next header certifies it. It answers a bounded number of concurrent requests and ignores the rest,
+/// whose senders then try other peers. A node that lacks some blocks and has no snapshot creates one on request: the requester may have no
+/// other way to catch up.
 /// </summary>
 internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 {
@@ -146,7 +147,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 
     private void Offer(PeerId to)
     {
-        // What cannot be followed by blocks from here is of no use.
+        // A snapshot is useless if this node cannot serve the blocks after it.
         var oldest = chain.Heights().Oldest;
         List<SnapshotOffer> offers = [.. folder.Offers.Where(offer => offer.Height + 1 >= oldest).Take(SyncMessage.MaxOffers)];
         peers.Send(to, new SyncMessage.Snapshots(offers));

@@ -8,9 +8,9 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Chain.StateSync;
 
 /// <summary>
-/// Gets a snapshot of the state for a node that is far behind: asks who has which, has the manifest proven from the genesis, then asks whoever offers
-/// the same snapshot for its chunks, each proven by itself. Who sends anything else is named and not asked again. A deterministic core
-/// (docs/spec/state-sync.md).
+/// Fetches a state snapshot for a node that is far behind. It asks which snapshots the peers have, and has the manifest verified from the
+/// genesis. It then requests chunks from all peers that offer that snapshot, and each chunk is verified independently. A peer that sends
+/// wrong data is reported and not asked again. A deterministic core (docs/spec/state-sync.md).
 /// </summary>
 /// <param name="genesis">All trust comes from it.</param>
 /// <param name="height">The node's own.</param>

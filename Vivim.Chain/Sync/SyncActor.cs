@@ -29,7 +29,10 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
 
-    /// <param name="stateSync">Takes what is about snapshots; until it has published <see cref="StateSyncEnded"/> no blocks are asked for. Nobody where there are no snapshots.</param>
+    /// <param name="stateSync">
+    /// Receives the snapshot messages. No blocks are requested until it has published <see cref="StateSyncEnded"/>. Pass <c>Nobody</c> if
+    /// there are no snapshots.
+    /// </param>
     /// <param name="known">Is told what the other nodes tell of their heights.</param>
     public SyncActor(IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, IActorRef stateSync, KnownHeights known)
     {

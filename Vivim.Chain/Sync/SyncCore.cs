@@ -7,8 +7,8 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Chain.Sync;
 
 /// <summary>
-/// Brings a node that is behind up to its peers: asks one after another for the blocks it lacks, and has each executed only when its certificate
-/// is signed by a quorum of the validators that its own chain names for that height. A deterministic core (docs/spec/consensus.md).
+/// Catches a node up with its peers by asking one peer after another for the missing blocks. A block is executed only if a quorum has
+/// signed its certificate. The node's own chain determines the validators for that height. A deterministic core (docs/spec/consensus.md).
 /// </summary>
 public sealed class SyncCore(ISignatureScheme scheme)
 {
@@ -74,7 +74,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
     public IEnumerable<KeyValuePair<PeerId, ulong>> PeerHeights =>
         peers.Select(peer => KeyValuePair.Create(new PeerId(peer.Key), peer.Value.Height));
 
-    /// <summary>Others are ahead, and each of them has answered that it does not have the next block: blocks cannot bring the node up.</summary>
+    /// <summary>
+    /// Whether peers are ahead but have all replied that they lack the next block. The node then cannot catch up through blocks.
+    /// </summary>
     private bool IsCutOff
     {
         get

@@ -8,7 +8,9 @@ namespace Vivim.Chain.Sync;
 /// <param name="Height">Its own.</param>
 /// <param name="NetworkHeight">The highest that it has heard of, or its own.</param>
 /// <param name="Peers">How many it has heard of.</param>
-/// <param name="Remaining">When it will have caught up at the pace of the last seconds: zero when it has, null while that cannot be told.</param>
+/// <param name="Remaining">
+/// The time needed to catch up at the rate of the last few seconds. It is zero when caught up, and null while there is no estimate.
+/// </param>
 /// <param name="IsCutOff">No node that is ahead keeps the next block any more: it takes a snapshot of the state to come up.</param>
 public sealed record SyncProgress(ulong Height, ulong NetworkHeight, int Peers, TimeSpan? Remaining, bool IsCutOff)
 {

@@ -1,8 +1,8 @@
 namespace Vivim.Chain.Turns;
 
 /// <summary>
-/// Lets calls that cost much work one after the other instead of all at once: a call works only while it has a turn (<see cref="TurnRing{T}"/>).
-/// How many calls wait is bounded where calls come in. Thread-safe.
+/// Makes expensive calls take turns instead of all running at once. A call works only while it holds a turn (<see cref="TurnRing{T}"/>).
+/// The number of waiting calls is limited where calls enter the node. Thread-safe.
 /// </summary>
 /// <param name="atOnce">Turns at the same time.</param>
 public sealed class CallerTurns(int atOnce)

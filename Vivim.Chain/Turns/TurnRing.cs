@@ -3,8 +3,9 @@ using Vivim.Protocol;
 namespace Vivim.Chain.Turns;
 
 /// <summary>
-/// Whose turn it is, where more want to work than may at once: callers take turns, and the members of one caller take turns among themselves. Who
-/// has a thousand members waiting therefore gets no more turns than who has one. A deterministic core, used by one thread at a time.
+/// Chooses the next member to work when all slots are taken. Callers take turns, and each caller's members take turns among themselves. A
+/// caller with a thousand waiting members therefore gets no more turns than a caller with one. A deterministic core, used by one thread at
+/// a time.
 /// </summary>
 /// <typeparam name="T">A member: one piece of a caller's work, which has turn after turn until it is done.</typeparam>
 /// <param name="atOnce">Turns at the same time.</param>

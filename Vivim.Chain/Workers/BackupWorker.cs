@@ -30,7 +30,8 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
         var made = await backups.Make(attempt.Key, cancellationToken);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, {made.Manifest.Size} bytes, verified by restoring");
+            $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, "
+            + $"{made.Manifest.Size} bytes, verified by restoring");
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)

@@ -11,9 +11,9 @@ namespace Vivim.Chain.Workers;
 internal sealed record ChainEntity(IActorRef Region, string Id, string Name);
 
 /// <summary>
-/// The worker side of an entity of the chain: a partition of the pool, a block maker, a validator. It tells how the entity is, and restarts or
-/// crashes it where an operator says so. The chain does not depend on it: entities are hosted and kept alive without workers, and its stop leaves
-/// them alone.
+/// The worker that represents a chain entity: a pool partition, a block maker or a validator. It reports the entity's health, and restarts
+/// or crashes the entity at an operator's request. The chain does not depend on this worker. Entities are hosted and kept alive without
+/// workers, and stopping the worker does not affect them.
 /// </summary>
 /// <param name="entity">Found when it is first needed.</param>
 internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
@@ -44,10 +44,10 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
             : new WorkerHealth(HealthStatus.Unhealthy, $"{NameOf(checkedOne)} did not answer within {AnswerLimit.TotalSeconds:0.##} s");
     }
 
-    /// <exception cref="TimeoutException">The entity has not begun a new life.</exception>
+    /// <exception cref="TimeoutException">The entity has not started a new incarnation.</exception>
     public override Task Renew(string by, CancellationToken cancellationToken) => InTime("has not begun anew", async renewed =>
     {
-        // Of one that does not answer no life is known, and any in which it does will do.
+        // If the entity does not answer, its incarnation is unknown, so a later answer from any incarnation will do.
         var former = await Check(renewed, cancellationToken);
         renewed.Region.Tell(new RestartEntity(renewed.Id, by));
         await Answer(renewed, former?.Incarnation, cancellationToken);
@@ -76,7 +76,7 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
 
     private static string NameOf(ChainEntity asked) => $"{asked.Name} in {asked.Region.Path.ToStringWithoutAddress()}";
 
-    /// <summary>Waits until the entity answers in another life than the former, or at all.</summary>
+    /// <summary>Waits until the entity answers from a new incarnation, or from any incarnation if the former one is unknown.</summary>
     private async Task Answer(ChainEntity asked, string? former, CancellationToken cancellationToken)
     {
         while (await Check(asked, cancellationToken) is not { } status || status.Incarnation == former)

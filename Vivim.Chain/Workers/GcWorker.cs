@@ -5,8 +5,8 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Chain.Workers;
 
 /// <summary>
-/// Looks after the node's database files, one per node and bound to it. Journals delete what is settled and the ledger drops old blocks by themselves,
-/// but their files never get shorter by that: this gives the space back to the file system. And it reads the files, so that damage is found early.
+/// Maintains the node's database files. Each node has its own gc worker. Journals delete settled entries and the ledger drops old blocks,
+/// but neither shrinks its file. This worker returns the free space to the file system. It also reads the files to find damage early.
 /// </summary>
 /// <param name="files">The node's SQLite databases.</param>
 internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings) : ServiceWorker

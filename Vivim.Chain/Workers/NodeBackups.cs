@@ -29,8 +29,11 @@ internal sealed record BackupSource(
             ? new Dictionary<string, string>(StringComparer.Ordinal)
             : Groups.ToDictionary(group => Path.GetFileName(folder.JournalDatabase(group)), folder.JournalDatabase, StringComparer.Ordinal),
         database is DatabaseSettings.PostgreSql shared
-            ? $"private keys, which are in {Path.GetFullPath(network)}; signers' rows, which are never restored; the journals in the database {shared.Place}, which it backs up itself: pg_dump --clean --if-exists --exclude-table=signer --exclude-table-data='tasks_journal*' -f vivim.sql {shared.Name}"
-            : $"private keys, which are in {Path.Combine(Path.GetFullPath(network), "keys")}; signers' rows, which are never restored; the workers' tasks, which could be done twice");
+            ? $"private keys, which are in {Path.GetFullPath(network)}; signers' rows, which are never restored; "
+                + $"the journals in the database {shared.Place}, which it backs up itself: "
+                + $"pg_dump --clean --if-exists --exclude-table=signer --exclude-table-data='tasks_journal*' -f vivim.sql {shared.Name}"
+            : $"private keys, which are in {Path.Combine(Path.GetFullPath(network), "keys")}; "
+                + "signers' rows, which are never restored; the workers' tasks, which could be done twice");
 }
 
 /// <summary>
@@ -46,7 +49,10 @@ internal sealed class NodeBackups(
     /// <summary>Where they are.</summary>
     public BackupDirectory Directory { get; } = new(settings.Directory, network.Genesis.ChainId, node);
 
-    /// <summary>Makes a backup, restores it to verify it, and deletes what is older than the ones to keep. The same key again finds the same backup.</summary>
+    /// <summary>
+    /// Creates a backup, verifies it by restoring it, and deletes backups older than the ones to keep. A repeated call with the same key
+    /// returns the same backup.
+    /// </summary>
     /// <exception cref="BackupException">It cannot be made, or not be restored; then it is gone again.</exception>
     public async Task<BackupFolder> Make(string key, CancellationToken cancellation)
     {
@@ -85,7 +91,8 @@ internal sealed class NodeBackups(
             var state = databases[BackupFolder.State] = new SqliteSnapshot(source.State);
             // The journals first: what is settled leaves them only when it is in the chain, so that every transaction is in one of both.
             foreach (var name in source.Journals.Keys) databases[name].Begin();
-            // The chain and the state on the ledger's thread, where no commit and no end of a flush comes between: the change sets reach from the state to the tip.
+            // Capture the chain and the state on the ledger's thread, so that no commit or flush completion can intervene. The change sets
+            // then reach from the state to the tip.
             var tip = await ledger.Read(
                 l =>
                 {

@@ -6,8 +6,8 @@ using Vivim.Chain.StateSync;
 namespace Vivim.Chain.Workers;
 
 /// <summary>
-/// The worker side of state sync, one per node and bound to it. The sync itself runs at the node's start, before workers are hosted, and the serving
-/// beside them (<see cref="StateSyncActor"/>): this tells what came of the one and how far the other is.
+/// The worker that represents state sync. Each node has its own. <see cref="StateSyncActor"/> syncs at startup, before workers are hosted,
+/// and later serves snapshots alongside the workers. This worker reports the result of the sync and the progress of the serving.
 /// </summary>
 internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
 {
@@ -51,14 +51,16 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
             ? ""
             : $", {status.Refused.Count} peers refused: {string.Join(", ", status.Refused.Select(r => r.Peer))}";
         return status.Result is { } result
-            ? $"came up from height {result.Height} in {result.Took.TotalSeconds:F1} s: {result.Chunks} chunks, {result.Reused} of them from before, {result.Bytes} bytes received{refused}"
+            ? $"came up from height {result.Height} in {result.Took.TotalSeconds:F1} s: "
+                + $"{result.Chunks} chunks, {result.Reused} of them from before, {result.Bytes} bytes received{refused}"
             : $"came up by blocks: {status.Ended ?? "not yet"}{refused}";
     }
 
     private static string Offers(StateSyncStatus status) =>
         status.EveryHeights == 0 ? "offers no snapshots: there are no other nodes, or state-sync.every-heights is 0"
         : status.Newest is not { } newest ? $"offers none yet: the first is made at a multiple of {status.EveryHeights}"
-        : $"offers height {newest.Height} ({newest.Chunks} chunks, {newest.Bytes} bytes), {status.Behind} heights ago; served {status.ChunksServed} chunks, {status.BytesServed} bytes";
+        : $"offers height {newest.Height} ({newest.Chunks} chunks, {newest.Bytes} bytes), {status.Behind} heights ago; "
+            + $"served {status.ChunksServed} chunks, {status.BytesServed} bytes";
 
     private Task<StateSyncStatus> Read(CancellationToken cancellationToken) =>
         stateSync.Ask<StateSyncStatus>(new ReadStateSync(), AnswerLimit, cancellationToken);

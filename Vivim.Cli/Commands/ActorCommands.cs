@@ -15,7 +15,8 @@ internal static class ActorCommands
             Description = "The path to start at, e.g. /user; the root where it is left out",
             HelpName = "PATH",
         };
-        var hierarchy = ClusterCommands.Operate(vivim, "hierarchy", "List the paths of the node's actors", async (operation, context, cancellationToken) =>
+        const string description = "List the paths of the node's actors";
+        var hierarchy = ClusterCommands.Operate(vivim, "hierarchy", description, async (operation, context, cancellationToken) =>
         {
             var answer = await operation.GetActorHierarchyAsync(
                 context.Arguments.GetValue(depth), context.Arguments.GetValue(start) ?? "", cancellationToken);
@@ -36,8 +37,12 @@ internal static class ActorCommands
             HelpName = "TYPE",
             Required = true,
         };
-        var stats = ClusterCommands.Operate(vivim, "region-stats", "Show where the shards of a type are, and how many entities each has", async (operation, context, cancellationToken) =>
-            Show(context.Terminal, await operation.GetRegionStatsAsync(context.Arguments.GetRequiredValue(type), cancellationToken)));
+        var stats = ClusterCommands.Operate(
+            vivim,
+            "region-stats",
+            "Show where the shards of a type are, and how many entities each has",
+            async (operation, context, cancellationToken) =>
+                Show(context.Terminal, await operation.GetRegionStatsAsync(context.Arguments.GetRequiredValue(type), cancellationToken)));
         stats.Options.Add(type);
         return new Command("cluster-sharding", "The shards of a cluster, for its operators") { stats };
     }

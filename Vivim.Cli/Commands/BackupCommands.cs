@@ -43,7 +43,8 @@ internal static class BackupCommands
             Description = "The name of the node to back up; not needed where only one makes backups",
             HelpName = "NAME",
         };
-        return vivim.Run(new Command("create", "Have a running node make a backup now and verify it by restoring (for operators)") { on }, async (context, cancellationToken) =>
+        var command = new Command("create", "Have a running node make a backup now and verify it by restoring (for operators)") { on };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();
             using var client = context.ConnectAsOperator();
@@ -114,7 +115,11 @@ internal static class BackupCommands
     private static Command Verify(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
-        return vivim.Run(new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state") { Backup, trusted, Quick }, (context, cancellationToken) =>
+        var command = new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state")
+        {
+            Backup, trusted, Quick,
+        };
+        return vivim.Run(command, (context, cancellationToken) =>
             UseAsync(context, trusted, (restore, path) =>
             {
                 var temporary = Directory.CreateTempSubdirectory("vivim-verify-");
@@ -138,7 +143,11 @@ internal static class BackupCommands
             HelpName = "FOLDER",
             Required = true,
         };
-        return vivim.Run(new Command("restore", "Restore a backup, verified, as the data folder of a node that is not running") { Backup, to, trusted, Quick }, (context, cancellationToken) =>
+        var command = new Command("restore", "Restore a backup, verified, as the data folder of a node that is not running")
+        {
+            Backup, to, trusted, Quick,
+        };
+        return vivim.Run(command, (context, cancellationToken) =>
         {
             var target = context.Arguments.GetRequiredValue(to);
             return UseAsync(
@@ -183,7 +192,8 @@ internal static class BackupCommands
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         if (target is not null)
             context.Terminal.Remark(
-                $"The node started with this folder signs nothing with a key that has no signer row: see docs/operations.md, \"Back up and restore a node\".");
+                $"The node started with this folder signs nothing with a key that has no signer row: "
+                + $"see docs/operations.md, \"Back up and restore a node\".");
         return ExitCodes.Success;
     }
 

@@ -64,7 +64,8 @@ internal static class ChainCommands
     private static string? Clock(V1.GetStatusResponse status) =>
         status.TimeAheadMs < MostClocksDifferMs
             ? null
-            : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; blocks go on, and it catches up in that time if it is right";
+            : $"the chain's time is {status.TimeAheadMs / 1_000:N0} s ahead of the node's clock; "
+                + "blocks go on, and it catches up in that time if it is right";
 
     private static string Health(V1.GetStatusResponse status) =>
         status.Problems.Count == 0 ? "ready" : $"not ready: {string.Join("; ", status.Problems)}";

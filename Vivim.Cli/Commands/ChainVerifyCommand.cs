@@ -9,7 +9,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim chain verify</c>: downloads every block, checks every signature and rule, and computes receipts, events and state anew.</summary>
+/// <summary>
+/// <c>vivim chain verify</c>: downloads every block, checks every signature and rule, and recomputes receipts, events and state.
+/// </summary>
 internal static class ChainVerifyCommand
 {
     private sealed record Verified(ChainVerifier Chain, long Transactions, string NodeStateRoot);
@@ -17,7 +19,8 @@ internal static class ChainVerifyCommand
     public static Command Build(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
-        var verify = vivim.Run(new Command("verify", "Re-execute the whole chain here and compare the state") { trusted }, async (context, cancellationToken) =>
+        var command = new Command("verify", "Re-execute the whole chain here and compare the state") { trusted };
+        var verify = vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetValue(trusted);
             var genesis = await GenesisCommand.TrustedOrNodesAsync(context, file, cancellationToken);
@@ -58,8 +61,10 @@ internal static class ChainVerifyCommand
         if (status.OldestHeight <= 1) return;
         throw new CommandFailedException(
             "BLOCK_PRUNED",
-            $"this node has no blocks below height {status.OldestHeight}: it came up from a snapshot of the state, or drops old blocks. Verifying the whole chain executes them all: "
-            + "name a node that has them with --node; 'vivim status' says of each which block is its oldest. What this node says of people can be verified without them, from the genesis: 'vivim proof follow'");
+            $"this node has no blocks below height {status.OldestHeight}: "
+            + "it came up from a snapshot of the state, or drops old blocks. Verifying the whole chain executes them all: "
+            + "name a node that has them with --node; 'vivim status' says of each which block is its oldest. "
+            + "What this node says of people can be verified without them, from the genesis: 'vivim proof follow'");
     }
 
     private static int Add(ChainVerifier verifier, V1.GetBlockResponse answer)
@@ -112,7 +117,8 @@ internal static class ChainVerifyCommand
         if (matches) return ExitCodes.Success;
         terminal.Fail(
             "STATE_ROOT_DIFFERS",
-            $"the blocks give state root {chain.StateRoot} at height {chain.Height}, the node says {verified.NodeStateRoot}; do not trust this node");
+            $"the blocks give state root {chain.StateRoot} at height {chain.Height}, the node says {verified.NodeStateRoot}; "
+            + "do not trust this node");
         return ExitCodes.Failure;
     }
 }

@@ -54,7 +54,8 @@ internal static class ClusterCommands
     private static Command Leave(CommandRunner vivim)
     {
         var address = Address();
-        var leave = Operate(vivim, "leave", "Make a member leave in order, and wait until it is gone", async (operation, context, cancellationToken) =>
+        const string description = "Make a member leave in order, and wait until it is gone";
+        var leave = Operate(vivim, "leave", description, async (operation, context, cancellationToken) =>
         {
             var departure = new Departure(operation, context.Terminal);
             var member = await departure.WaitAsync(
@@ -69,7 +70,8 @@ internal static class ClusterCommands
     {
         var address = Address();
         var force = new Option<bool>("--force") { Description = "Even a member that is up and can be reached" };
-        var down = Operate(vivim, "down", "Declare a member dead, so that others take over what it ran", async (operation, context, cancellationToken) =>
+        const string description = "Declare a member dead, so that others take over what it ran";
+        var down = Operate(vivim, "down", description, async (operation, context, cancellationToken) =>
         {
             var answer = await operation.DownAsync(
                 context.Arguments.GetRequiredValue(address), context.Arguments.GetValue(force), cancellationToken);
@@ -117,7 +119,8 @@ internal static class ClusterCommands
     private static void ShowMember(Terminal terminal, V1.Member member) => terminal.ShowLine(View(member), Line(member));
 
     private static PrintableLine Line(V1.Member member) =>
-        $"{member.Address} | [{string.Join(',', member.Roles)}] | {StatusOf(member)} | {(member.Unreachable ? "unreachable" : "")} | {member.AppVersion}";
+        $"{member.Address} | [{string.Join(',', member.Roles)}] | {StatusOf(member)} | "
+        + $"{(member.Unreachable ? "unreachable" : "")} | {member.AppVersion}";
 
     private static PrintableLine Count(int members) => $"Count: {members} {(members == 1 ? "node" : "nodes")}";
 

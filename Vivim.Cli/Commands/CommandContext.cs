@@ -54,8 +54,9 @@ internal sealed class CommandContext : IDisposable
         KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
 
     /// <summary>
-    /// Reads the operator's key: the one that --key names, else the file of VIVIM_OPERATOR_KEY, else the one of VIVIM_KEY, else the one named
-    /// <c>operator</c>, else the key in ./data where that folder's node is called (docs/decisions/0025). The caller disposes it.
+    /// Reads the operator's key. The order of preference is --key, the file in VIVIM_OPERATOR_KEY, VIVIM_KEY, and the key named
+    /// <c>operator</c>. The last resort is the key in ./data, if the command calls that folder's node (docs/decisions/0025). The caller
+    /// disposes the key.
     /// </summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
     public SigningKey OpenOperatorKey()

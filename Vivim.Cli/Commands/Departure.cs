@@ -33,11 +33,15 @@ internal sealed class Departure(ClusterOperator operation, Terminal terminal)
         {
             throw new CommandFailedException(
                 "STILL_LEAVING",
-                $"{leaving.Address} has not left within {Limit.TotalSeconds} s: look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Address}");
+                $"{leaving.Address} has not left within {Limit.TotalSeconds} s: "
+                + $"look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Address}");
         }
     }
 
-    /// <summary>The member in this life of it, as it is now; null when it is gone. When nobody answers, the asked node is gone where it is the one to leave.</summary>
+    /// <summary>
+    /// Returns the current state of this incarnation of the member, or null if it is gone. If the called node does not answer and is itself
+    /// the leaving member, it counts as gone.
+    /// </summary>
     private async Task<V1.Member?> FindAsync(V1.Member last, CancellationToken cancellationToken)
     {
         try

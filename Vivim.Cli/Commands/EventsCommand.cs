@@ -43,7 +43,8 @@ internal static class EventsCommand
             foreach (var unknown in result.Tokens.Select(t => t.Value).Except(TypeNames, StringComparer.Ordinal))
                 result.AddError($"'{unknown}' is not an event type: it is one of {string.Join(", ", TypeNames)}");
         });
-        return vivim.Run(new Command("events", "List the chain's events") { from, watch, authors, types }, async (context, cancellationToken) =>
+        var command = new Command("events", "List the chain's events") { from, watch, authors, types };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var dids = new List<Did>();

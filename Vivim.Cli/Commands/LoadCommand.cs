@@ -35,7 +35,10 @@ internal static class LoadCommand
                 }
             },
         };
-        var graph = new Command("graph", "Load a graph; run it again to go on after an interruption. The people's keys are derived from the graph, so they are for trying things out only.")
+        var graph = new Command(
+            "graph",
+            "Load a graph; run it again to go on after an interruption. "
+            + "The people's keys are derived from the graph, so they are for trying things out only.")
         {
             file, generate,
         };

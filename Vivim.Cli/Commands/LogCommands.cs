@@ -54,7 +54,8 @@ internal static class LogCommands
             HelpName = "N",
         };
         var watch = new Option<bool>("--watch", "--follow", "-f") { Description = "Go on with what comes, until stopped" };
-        var tail = ClusterCommands.Operate(vivim, "tail", "Show the newest log records, and with --watch what comes", async (operation, context, cancellationToken) =>
+        const string description = "Show the newest log records, and with --watch what comes";
+        var tail = ClusterCommands.Operate(vivim, "tail", description, async (operation, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var begin = arguments.GetValue(since);

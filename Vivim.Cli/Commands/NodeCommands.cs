@@ -9,8 +9,12 @@ internal static class NodeCommands
 {
     public static Command Build(CommandRunner vivim) => new("nodes", "The nodes of a cluster, for its operators")
     {
-        ClusterCommands.Operate(vivim, "list", "List the nodes and the validators that run on them", async (operation, context, cancellationToken) =>
-            Show(context.Terminal, await operation.ListNodesAsync(cancellationToken))),
+        ClusterCommands.Operate(
+            vivim,
+            "list",
+            "List the nodes and the validators that run on them",
+            async (operation, context, cancellationToken) =>
+                Show(context.Terminal, await operation.ListNodesAsync(cancellationToken))),
     };
 
     private static void Show(Terminal terminal, ListNodesResponse answer) => terminal.Show(

@@ -42,7 +42,8 @@ internal static class ProofCommands
         var proof = new Argument<FileInfo>("FILE") { Description = "The proof" };
         var trusted = GenesisCommand.Trusted();
         trusted.Required = true;
-        return vivim.Run(new Command("verify", "Check a proof without a node; exit code 1 when it is refused") { proof, trusted }, async (context, cancellationToken) =>
+        var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused") { proof, trusted };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetRequiredValue(proof);
             var genesis = GenesisCommand.Read(context.Arguments.GetRequiredValue(trusted)!);

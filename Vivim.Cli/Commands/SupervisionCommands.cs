@@ -55,7 +55,8 @@ internal static class SupervisionCommands
         {
             Description = "Also what is routine: actors that start, stop or rest, workers that come up with their node",
         };
-        var watch = ClusterCommands.Operate(vivim, "watch", "Show supervision events as they happen", async (operation, context, cancellationToken) =>
+        const string description = "Show supervision events as they happen";
+        var watch = ClusterCommands.Operate(vivim, "watch", description, async (operation, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var request = new WatchSupervisionRequest

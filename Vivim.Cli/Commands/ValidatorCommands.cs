@@ -11,7 +11,8 @@ internal static class ValidatorCommands
 {
     public static Command Build(CommandRunner vivim)
     {
-        var list = vivim.Run(new Command("list", "List the validators of the next heights, the jailed, and open proposals"), async (context, cancellationToken) =>
+        var listCommand = new Command("list", "List the validators of the next heights, the jailed, and open proposals");
+        var list = vivim.Run(listCommand, async (context, cancellationToken) =>
         {
             Show(context.Terminal, await context.Client.ListValidatorsAsync(cancellationToken));
             return ExitCodes.Success;
@@ -32,7 +33,8 @@ internal static class ValidatorCommands
             CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
         };
         var power = new Option<ulong>("--power") { Description = "Its voting power to be; 0 removes it", HelpName = "N", Required = true };
-        return vivim.Run(new Command("propose", "Propose, with a validator's key, another voting power for a validator") { validator, power }, async (context, cancellationToken) =>
+        var command = new Command("propose", "Propose, with a validator's key, another voting power for a validator") { validator, power };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenKey();
             var authority = context.Client.As(key);
@@ -66,7 +68,8 @@ internal static class ValidatorCommands
             CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
         };
         var proposal = ChainCommands.Id("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
-        return vivim.Run(new Command("approve", "Approve, with a validator's key, what another one has proposed") { proposer, proposal }, async (context, cancellationToken) =>
+        var command = new Command("approve", "Approve, with a validator's key, what another one has proposed") { proposer, proposal };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenKey();
             var authority = context.Client.As(key);
@@ -146,7 +149,8 @@ internal static class ValidatorCommands
             foreach (var p in answer.Proposals)
             {
                 text.Line(
-                    $"{p.Proposer} proposes power {p.Power} for {p.Validator}: approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiryHeight}");
+                    $"{p.Proposer} proposes power {p.Power} for {p.Validator}: "
+                    + $"approved by {p.ApprovedPower}, {p.NeededPower} needed until height {p.ExpiryHeight}");
                 // Somebody will paste this into a shell: it holds nothing that the node has made up.
                 if (Did.TryParse(p.Proposer, out var proposer) && p.ProposalId.All(char.IsAsciiHexDigit))
                     text.Line($"  vivim validators approve {proposer} {p.ProposalId}");

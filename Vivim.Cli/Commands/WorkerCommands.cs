@@ -6,7 +6,10 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim workers list|show|restart|crash|scale|ping|tasks|resolve</c>: the service workers of a cluster and their durable tasks, for operators.</summary>
+/// <summary>
+/// <c>vivim workers list|show|restart|crash|scale|ping|tasks|resolve</c>: operator commands for a cluster's service workers and their
+/// durable tasks.
+/// </summary>
 internal static class WorkerCommands
 {
     private const string Automatic = "auto";
@@ -23,25 +26,37 @@ internal static class WorkerCommands
             vivim,
             new Command("list", "List the workers and how they are"),
             async (operation, context, cancellationToken) => List(context.Terminal, await operation.ListAsync(cancellationToken))),
-        Operate(vivim, new Command("show", "Show a worker with its limits, schedules and last changes") { Worker }, async (operation, context, cancellationToken) =>
-            Show(context.Terminal, await operation.ShowAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken))),
-        Operate(vivim, new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker }, async (operation, context, cancellationToken) =>
-        {
-            var worker = (await operation.RestartAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-            context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} is {Word(worker.State)}");
-        }),
-        Operate(vivim, new Command("crash", "Make a worker fail on purpose, to see what supervision and durable tasks are worth") { Worker }, async (operation, context, cancellationToken) =>
-        {
-            var worker = (await operation.CrashAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-            context.Terminal.ShowLine(
-                View(worker), $"{worker.WorkerId} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
-        }),
-        Operate(vivim, new Command("ping", "Ask a worker over the workers' bus whether it hears") { Worker }, async (operation, context, cancellationToken) =>
-        {
-            var worker = context.Arguments.GetRequiredValue(Worker);
-            var took = (await operation.PingAsync(worker, cancellationToken)).TookUs;
-            context.Terminal.ShowLine(new { worker, tookUs = took }, $"{worker} has answered in {took / 1_000.0:0.0} ms");
-        }),
+        Operate(
+            vivim,
+            new Command("show", "Show a worker with its limits, schedules and last changes") { Worker },
+            async (operation, context, cancellationToken) =>
+                Show(context.Terminal, await operation.ShowAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken))),
+        Operate(
+            vivim,
+            new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker },
+            async (operation, context, cancellationToken) =>
+            {
+                var worker = (await operation.RestartAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
+                context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} is {Word(worker.State)}");
+            }),
+        Operate(
+            vivim,
+            new Command("crash", "Make a worker fail on purpose, to see what supervision and durable tasks are worth") { Worker },
+            async (operation, context, cancellationToken) =>
+            {
+                var worker = (await operation.CrashAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
+                context.Terminal.ShowLine(
+                    View(worker), $"{worker.WorkerId} was {Word(worker.State)} and fails now; see: vivim supervision watch --last 10");
+            }),
+        Operate(
+            vivim,
+            new Command("ping", "Ask a worker over the workers' bus whether it hears") { Worker },
+            async (operation, context, cancellationToken) =>
+            {
+                var worker = context.Arguments.GetRequiredValue(Worker);
+                var took = (await operation.PingAsync(worker, cancellationToken)).TookUs;
+                context.Terminal.ShowLine(new { worker, tookUs = took }, $"{worker} has answered in {took / 1_000.0:0.0} ms");
+            }),
         Scale(vivim),
         Tasks(vivim),
         Resolve(vivim),
@@ -55,7 +70,8 @@ internal static class WorkerCommands
         {
             if (CountOf(result.GetValueOrDefault<string>()) is null) result.AddError($"COUNT is a number from 1, or {Automatic}");
         });
-        return Operate(vivim, new Command("scale", "Fix how many workers of a type accept tasks, or leave it to the load") { type, count }, async (operation, context, cancellationToken) =>
+        var command = new Command("scale", "Fix how many workers of a type accept tasks, or leave it to the load") { type, count };
+        return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {
             var answer = await operation.ScaleAsync(
                 context.Arguments.GetRequiredValue(type), CountOf(context.Arguments.GetRequiredValue(count))!.Value, cancellationToken);
@@ -71,7 +87,8 @@ internal static class WorkerCommands
             };
             context.Terminal.ShowLine(
                 view,
-                $"{answer.Count} of {answer.Least} to {answer.Most} workers of type {answer.Type} accept tasks, {(answer.Fixed ? "fixed" : $"by their load, now {answer.Load:0.00}")}; {answer.Draining.Count} end what they have");
+                $"{answer.Count} of {answer.Least} to {answer.Most} workers of type {answer.Type} accept tasks, "
+                + $"{(answer.Fixed ? "fixed" : $"by their load, now {answer.Load:0.00}")}; {answer.Draining.Count} end what they have");
         });
     }
 
@@ -92,7 +109,8 @@ internal static class WorkerCommands
         {
             if (result.GetValueOrDefault<int>() < 1) result.AddError("--limit is at least 1");
         });
-        return Operate(vivim, new Command("tasks", "List a worker's open tasks, and the last that are over") { Worker, phase, limit }, async (operation, context, cancellationToken) =>
+        var command = new Command("tasks", "List a worker's open tasks, and the last that are over") { Worker, phase, limit };
+        return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {
             var most = context.Arguments.GetValue(limit);
             var wanted = context.Arguments.GetValue(phase) is { } word
@@ -127,7 +145,8 @@ internal static class WorkerCommands
             Description = "done: its effect has taken place; again: it has not, or does no harm twice",
         };
         decision.AcceptOnlyFromAmong("done", "again");
-        return Operate(vivim, new Command("resolve", "Decide about a task in doubt, or have a failed one tried again") { Worker, task, decision }, async (operation, context, cancellationToken) =>
+        var command = new Command("resolve", "Decide about a task in doubt, or have a failed one tried again") { Worker, task, decision };
+        return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {
             var decided = context.Arguments.GetRequiredValue(decision) == "done" ? V1.TaskDecision.Done : V1.TaskDecision.Again;
             var answer = await operation.ResolveTaskAsync(
@@ -203,12 +222,14 @@ internal static class WorkerCommands
         ("incarnation", $"{worker.Incarnation}, {worker.Metrics.Crashes} after a failure"),
         ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
         ("tasks",
-            $"{worker.Metrics.Done} done, {worker.Metrics.Failed} failed, {worker.Metrics.InDoubt} in doubt, {worker.Metrics.Waiting} waiting"),
+            $"{worker.Metrics.Done} done, {worker.Metrics.Failed} failed, "
+            + $"{worker.Metrics.InDoubt} in doubt, {worker.Metrics.Waiting} waiting"),
         ("time", $"{Span(worker.Metrics.ProcessingMs)} at work, {Span(worker.Metrics.ThrottledMs)} held back"),
         ("priority", $"{config.Priority}"),
         ("limits", $"{config.MaxCpuPercent} % of a processor, {config.MaxMemoryBytes} bytes of tasks, {Span(config.TimeoutMs)} a task"),
         ("retry",
-            $"{config.Attempts} attempts, {Span(config.FirstPauseMs)} to {Span(config.LongestPauseMs)} apart, less up to {config.JitterPercent} %"),
+            $"{config.Attempts} attempts, {Span(config.FirstPauseMs)} to {Span(config.LongestPauseMs)} apart, "
+            + $"less up to {config.JitterPercent} %"),
         ("depends on", config.Dependencies.Count == 0 ? "nothing" : string.Join(", ", config.Dependencies)),
     ];
 

@@ -196,7 +196,8 @@ internal sealed class DemoRun : IDisposable
     private async Task<string> VerifyChainAsync(CancellationToken cancellationToken)
     {
         var result = Succeeded(await CommandAsync(["chain", "verify", "--genesis", GenesisPath], cancellationToken)).Json;
-        return $"{result.GetProperty("transactions").GetInt64()} transactions in {result.GetProperty("height").GetInt64()} blocks give the node's state root";
+        return $"{result.GetProperty("transactions").GetInt64()} transactions in "
+            + $"{result.GetProperty("height").GetInt64()} blocks give the node's state root";
     }
 
     private async Task<string> ExpectAsync(string[] command, CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ public sealed class FollowGraph
 
     public long EdgeCount { get; }
 
-    /// <summary>Hash of the content: the same for a file under another name or with other comments, different after any change to an edge.</summary>
+    /// <summary>A hash of the graph's content. The file's name and comments do not affect it, but any change to an edge does.</summary>
     public Hash256 Fingerprint()
     {
         var writer = new CanonicalWriter(16 * People.Count).U32((uint)People.Count);

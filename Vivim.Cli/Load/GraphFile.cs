@@ -3,9 +3,9 @@ using System.Text;
 namespace Vivim.Cli.Load;
 
 /// <summary>
-/// Reads an edge list, the format of the SNAP collection: a line <c>a b</c> is one follow, a follows b. Fields are separated by blanks or tabs;
-/// empty lines and lines starting with '#' are skipped. Whatever is read, a line has at most <see cref="MaxLineLength"/> characters and a graph at most
-/// <see cref="MaxEdges"/> edges, so that a file without an end is refused with its memory bounded.
+/// Reads an edge list in the format of the SNAP collection: the line <c>a b</c> means that a follows b. Spaces or tabs separate the fields.
+/// Empty lines and lines starting with '#' are skipped. A line may have at most <see cref="MaxLineLength"/> characters, and a graph at most
+/// <see cref="MaxEdges"/> edges. An endless file is therefore refused within bounded memory.
 /// </summary>
 public static class GraphFile
 {

@@ -6,9 +6,9 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Cli.Load;
 
 /// <summary>
-/// The keys of a graph's people, derived from the graph: seed = SHA-256(u16 length, "vivim/load-graph/v1", graph fingerprint, u16 length, name).
-/// The same graph gives the same people on every run and machine, which makes a load resumable; another graph gives others.
-/// Anyone who has the graph has the keys: they are for trying things out, not for people.
+/// Derives the keys of a graph's people: seed = SHA-256(u16 length, "vivim/load-graph/v1", graph fingerprint, u16 length, name). A graph
+/// yields the same people on every run and machine, which makes a load resumable. A different graph yields different people. Anyone with
+/// the graph has the keys, so use them only for experiments.
 /// </summary>
 public sealed class GraphPeople
 {
@@ -41,7 +41,9 @@ public sealed class GraphPeople
     /// <summary>The did:key of each person.</summary>
     public Did KeyDidOf(int person) => keyDids[person];
 
-    /// <summary>A person's key, made anew each time: a key holds locked memory, too much of it for all people at once. The caller disposes it.</summary>
+    /// <summary>
+    /// Creates a person's key on each call, because holding all keys at once would lock too much memory. The caller disposes the key.
+    /// </summary>
     public SigningKey KeyOf(int person) =>
         new(SHA256.HashData(new CanonicalWriter(128).Text(Domain).Raw(fingerprint).Text(graph.People[person]).Written));
 }

@@ -77,7 +77,7 @@ public sealed class SendPlan
     /// <summary>Distinct transactions acknowledged.</summary>
     public long Submitted { get; private set; }
 
-    /// <summary>Transactions with a receipt that says OK, and those whose nonce an earlier run's transaction turned out to have used.</summary>
+    /// <summary>The number of transactions that have an OK receipt, or whose nonce was used by a transaction from an earlier run.</summary>
     public long Committed { get; private set; }
 
     /// <summary>Transactions whose receipt says something else, that were refused for good, or that stand behind one that was.</summary>
@@ -173,7 +173,9 @@ public sealed class SendPlan
         Refuse(id, reason);
     }
 
-    /// <summary>Acknowledged transactions without a receipt, at most as many as wanted. The lowest nonces come first: higher ones wait for them.</summary>
+    /// <summary>
+    /// Acknowledged transactions without a receipt, up to the limit. The lowest nonces come first, because higher nonces wait for them.
+    /// </summary>
     public IReadOnlyList<Hash256> UnsettledIds(int limit) =>
         [.. pending.Where(p => p.Value.IsAcknowledged).OrderBy(p => p.Value.Slot.Nonce).Take(limit).Select(p => p.Key)];
 

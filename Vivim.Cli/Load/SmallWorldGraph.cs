@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Vivim.Cli.Load;
 
 /// <summary>
-/// Makes a small-world graph after Watts and Strogatz (1998): everybody follows the next people of a ring, and one follow in ten goes
-/// to somebody at random instead. The same numbers always give the same graph.
+/// Generates a small-world graph (Watts and Strogatz, 1998). Each person follows the next people on a ring, but one follow in ten goes to a
+/// random person. The same parameters always give the same graph.
 /// </summary>
 /// <param name="People">2 to 1,000,000.</param>
 /// <param name="Edges">Distinct follows: 1 to the lesser of 20,000,000 and people × (people - 1).</param>

@@ -13,7 +13,7 @@ public sealed class Page
     private readonly bool isColoured;
 
     /// <param name="lines">For what no width of a terminal breaks.</param>
-    /// <param name="console">The same output, for what is laid out.</param>
+    /// <param name="console">Writes laid-out content to the same output as <c>lines</c>.</param>
     internal Page(TextWriter lines, IAnsiConsole console, bool isColoured)
     {
         this.lines = lines;

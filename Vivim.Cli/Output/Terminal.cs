@@ -7,9 +7,9 @@ using Vivim.Protocol;
 namespace Vivim.Cli.Output;
 
 /// <summary>
-/// What a command shows: with <c>--json</c> one JSON object, or one a line for streams, on standard output and nothing else there;
-/// otherwise text for people. Errors and progress go to standard error. Everything is made printable here: nothing that a node, a file or an argument
-/// holds can move the cursor, feign a line or reorder letters.
+/// A command's output. With <c>--json</c>, standard output holds only one JSON object, or one object per line for streams. Otherwise it
+/// holds text for people. Errors and progress go to standard error. All text is made printable here, so no node, file or argument can move
+/// the cursor, fake a line or reorder letters.
 /// </summary>
 public sealed class Terminal
 {

@@ -6,8 +6,8 @@ using Vivim.Gateway.Configuration;
 namespace Vivim.Gateway.Callers;
 
 /// <summary>
-/// The names of a node: it takes an operator's token only where the operator has called it by one of them. A token that an operator has given to
-/// another machine names that machine, so that nobody there can use it here.
+/// The names of a node. The node accepts an operator's token only if the operator called it by one of these names. A token sent to another
+/// machine names that machine, so it cannot be replayed here.
 /// </summary>
 /// <param name="names">Host names in lower case.</param>
 internal sealed class NodeNames(IReadOnlySet<string> names)

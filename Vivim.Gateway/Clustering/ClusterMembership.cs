@@ -19,7 +19,8 @@ internal static class ClusterMembership
             : settings.Address.Port > 0 ? "port" : settings.Tls is not null ? "tls" : null;
         if (stray is not null)
             throw new StartException(
-                $"vivim.cluster.{stray} is set, but vivim.cluster.name is not: name the node for a cluster; without a name it is on its own and opens no remoting port");
+                $"vivim.cluster.{stray} is set, but vivim.cluster.name is not: "
+                + "name the node for a cluster; without a name it is on its own and opens no remoting port");
     }
 
     /// <summary>Joins; returns when the node is up.</summary>
@@ -47,7 +48,9 @@ internal static class ClusterMembership
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new StartException(
-                $"none of the seed nodes {string.Join(", ", seeds.Select(s => $"{s.Host}:{s.Port}"))} (vivim.cluster.seed-nodes) has let this node in within {JoinLimit.TotalSeconds:N0} s: see that the first of them runs and can be reached, and that all have the same network and TLS settings");
+                $"none of the seed nodes {string.Join(", ", seeds.Select(s => $"{s.Host}:{s.Port}"))} (vivim.cluster.seed-nodes) has let "
+                + $"this node in within {JoinLimit.TotalSeconds:N0} s: "
+                + "see that the first of them runs and can be reached, and that all have the same network and TLS settings");
         }
 
         await registry.MarkUp(cancellation);

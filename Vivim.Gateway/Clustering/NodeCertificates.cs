@@ -9,12 +9,16 @@ using Vivim.Protocol;
 namespace Vivim.Gateway.Clustering;
 
 /// <summary>
-/// The certificates by which the nodes of a cluster know each other, in the network folder: an authority, which `init` makes once, and one for each host,
-/// which it makes and renews. The authority's key stays there too, for its owner only: to add a node and to renew; nodes do not read it.
+/// The certificates in the network folder with which a cluster's nodes authenticate each other. `init` creates the authority once, and
+/// creates and renews a certificate for each host. The authority's key stays in the folder, readable only by its owner, for adding nodes
+/// and renewing certificates. Nodes do not read that key.
 /// </summary>
 internal sealed class NodeCertificates(string network, TimeProvider clock)
 {
-    /// <summary>Years of the authority's life, days of a node's certificate's, and days before its end from which on `init` renews it.</summary>
+    /// <summary>
+    /// The authority's validity in years, a node certificate's validity in days, and how many days before expiry `init` starts renewing a
+    /// certificate.
+    /// </summary>
     private const int AuthorityYears = 20, NodeDays = 730, RenewalDays = 365;
 
     private const string ServerUse = "1.3.6.1.5.5.7.3.1", ClientUse = "1.3.6.1.5.5.7.3.2";
@@ -28,7 +32,10 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
 
     private readonly string authorityKey = Path.Combine(Path.GetDirectoryName(TlsSettings.Of(network, "").Authority)!, "authority.key");
 
-    /// <summary>Makes the authority where there is none, and a certificate for each host that has none of it or whose own is near its end.</summary>
+    /// <summary>
+    /// Creates the authority if it is missing. Issues a certificate to each host that has none from this authority, or whose certificate
+    /// expires soon.
+    /// </summary>
     /// <param name="chainId">For the authority's name.</param>
     /// <returns>The hosts that got one.</returns>
     /// <exception cref="StartException">A host is no host name, a file is missing or cannot be used.</exception>
@@ -83,7 +90,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
 
         if (!File.Exists(authorityKey))
             throw new StartException(
-                $"the authority's key {authorityKey} is missing: put it back, or remove the folder for certificates of a new authority, and then start all nodes again");
+                $"the authority's key {authorityKey} is missing: "
+                + "put it back, or remove the folder for certificates of a new authority, and then start all nodes again");
         return RemotingTls.ReadPair(file, authorityKey);
     }
 

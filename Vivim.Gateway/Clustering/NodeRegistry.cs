@@ -6,9 +6,9 @@ using Vivim.Protocol.Genesis;
 namespace Vivim.Gateway.Clustering;
 
 /// <summary>
-/// The nodes that share a database, as the database knows them. A node is here while its connection holds an advisory lock on its name, so a node
-/// that was killed is gone at once, and a second one of the same name is refused. It also tells a first seed node whether others are up: that
-/// one joins them then, where it would otherwise found a second cluster.
+/// The database's record of the nodes that share it. A node is registered while its connection holds an advisory lock on its name. A killed
+/// node therefore disappears at once, and a second node with the same name is refused. The first seed node also checks here whether other
+/// nodes are up, and then joins them instead of founding a second cluster.
 /// </summary>
 internal sealed class NodeRegistry : IAsyncDisposable
 {
@@ -154,7 +154,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
             await using var reader = await select.ExecuteReaderAsync(cancellation);
             if (!await reader.ReadAsync(cancellation) || reader.GetString(1) == genesis.Hash.ToString()) return;
             throw new StartException(
-                $"the database {database.Place} belongs to the chain {reader.GetString(0)} (genesis {reader.GetString(1)}), this node to {genesis.ChainId} (genesis {genesis.Hash}): give vivim.network and vivim.database of the same chain");
+                $"the database {database.Place} belongs to the chain {reader.GetString(0)} (genesis {reader.GetString(1)}), "
+                + $"this node to {genesis.ChainId} (genesis {genesis.Hash}): give vivim.network and vivim.database of the same chain");
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UndefinedTable)
         {
@@ -187,7 +188,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await using var other = new NpgsqlConnection(connectionString);
         await other.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand(
-            "INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) ON CONFLICT (name) DO UPDATE SET host = $2, port = $3, is_up = $4",
+            "INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) "
+            + "ON CONFLICT (name) DO UPDATE SET host = $2, port = $3, is_up = $4",
             other);
         command.Parameters.AddWithValue(self.Name);
         command.Parameters.AddWithValue(self.Address.Host);
@@ -215,7 +217,10 @@ internal sealed class NodeRegistry : IAsyncDisposable
         }
     }
 
-    /// <summary>False only when another node has the name: while the database is away nobody can know, and the next tick asks again.</summary>
+    /// <summary>
+    /// Returns false only if another node holds the name. While the database is unreachable the answer is unknown, and the next tick checks
+    /// again.
+    /// </summary>
     private async Task<bool> HasName()
     {
         try

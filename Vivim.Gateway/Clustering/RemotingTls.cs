@@ -21,13 +21,16 @@ internal static class RemotingTls
         var now = clock.GetUtcNow();
         if (now > AsTime(certificate.NotAfter))
             throw new StartException(
-                $"{settings.Certificate} (vivim.cluster.tls.certificate) has expired at {certificate.NotAfter.ToUniversalTime():u}: run `init` again, or give the node a new certificate of its authority");
+                $"{settings.Certificate} (vivim.cluster.tls.certificate) has expired at {certificate.NotAfter.ToUniversalTime():u}: "
+                + "run `init` again, or give the node a new certificate of its authority");
         if (now < AsTime(certificate.NotBefore))
             throw new StartException(
-                $"{settings.Certificate} (vivim.cluster.tls.certificate) is valid from {certificate.NotBefore.ToUniversalTime():u} only: set the clock, or give the node another certificate");
+                $"{settings.Certificate} (vivim.cluster.tls.certificate) is valid from {certificate.NotBefore.ToUniversalTime():u} only: "
+                + "set the clock, or give the node another certificate");
         if (!MutualTls.IsOf(authority, certificate))
             throw new StartException(
-                $"{settings.Certificate} (vivim.cluster.tls.certificate) is not signed by {settings.Authority} (vivim.cluster.tls.authority): give the node a certificate of that authority");
+                $"{settings.Certificate} (vivim.cluster.tls.certificate) is not signed by "
+                + $"{settings.Authority} (vivim.cluster.tls.authority): give the node a certificate of that authority");
         return new MutualTls(certificate, authority);
     }
 
@@ -50,7 +53,10 @@ internal static class RemotingTls
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new StartException(
-                $"{file} ({key}) is missing: nodes of a cluster talk by TLS only. Run `init` with this node's cluster.host among vivim.cluster.seed-nodes, or name files of your own in vivim.cluster.tls; vivim.cluster.insecure-bind = true does without, for a network that nobody else can reach");
+                $"{file} ({key}) is missing: nodes of a cluster talk by TLS only. "
+                + "Run `init` with this node's cluster.host among vivim.cluster.seed-nodes, "
+                + "or name files of your own in vivim.cluster.tls; "
+                + "vivim.cluster.insecure-bind = true does without, for a network that nobody else can reach");
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {

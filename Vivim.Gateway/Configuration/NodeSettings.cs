@@ -42,7 +42,9 @@ internal sealed record NodeSettings
     public required TimeSpan ClockOffset { get; init; }
 
     /// <summary>Reads the settings out of a merged configuration, and has the parts check their own.</summary>
-    /// <exception cref="SettingsException">A value is not possible, alone or with another; the message names the key and what is allowed.</exception>
+    /// <exception cref="SettingsException">
+    /// A value is invalid, alone or in combination with another. The message names the key and the allowed values.
+    /// </exception>
     public static NodeSettings From(SettingsReader reader, IEnumerable<INodePart> parts)
     {
         var insecureBind = reader.Flag("insecure-bind");

@@ -8,8 +8,8 @@ using Vivim.Gateway.Node;
 namespace Vivim.Gateway.Init;
 
 /// <summary>
-/// Has the journals make their tables while nobody else does: of several nodes that start at once in an empty database PostgreSQL refuses all
-/// but one, and the journals of the others never start.
+/// Has the journals create their tables while no other process does. If several nodes start at once on an empty database, PostgreSQL
+/// refuses all but one, and the other nodes' journals never start.
 /// </summary>
 internal static class JournalTables
 {
@@ -17,18 +17,22 @@ internal static class JournalTables
     /// A journal only grows. That a number cannot be written twice stops an actor that another has replaced, but not for long: once the
     /// replacement has deleted what is settled, the numbers below are free again. The plugin keeps the row of the highest number.
     /// </summary>
-    private const string Growing = """
+    private const string Growing = $"""
         CREATE OR REPLACE FUNCTION vivim_journal_grows() RETURNS trigger LANGUAGE plpgsql AS $$
         DECLARE
           highest bigint;
         BEGIN
-          EXECUTE format('SELECT max(sequence_number) FROM %I WHERE persistence_id = $1', TG_TABLE_NAME) INTO highest USING NEW.persistence_id;
+          EXECUTE format('{HighestNumberQuery}', TG_TABLE_NAME) INTO highest USING NEW.persistence_id;
           IF NEW.sequence_number <= highest THEN
-            RAISE unique_violation USING MESSAGE = format('%s is at number %s already: another incarnation writes it', NEW.persistence_id, highest);
+            RAISE unique_violation USING MESSAGE = format('{StaleWriterMessage}', NEW.persistence_id, highest);
           END IF;
           RETURN NEW;
         END $$;
         """;
+
+    private const string StaleWriterMessage = "%s is at number %s already: another incarnation writes it";
+
+    private const string HighestNumberQuery = "SELECT max(sequence_number) FROM %I WHERE persistence_id = $1";
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
@@ -42,7 +46,8 @@ internal static class JournalTables
         await using var connection = new NpgsqlConnection(shared.ConnectionString);
         await connection.OpenAsync(cancellation);
         var triggers = NodeJournals.GroupsOf(parts).Select(group =>
-            $"DROP TRIGGER IF EXISTS grows ON {group}_journal; CREATE TRIGGER grows BEFORE INSERT ON {group}_journal FOR EACH ROW EXECUTE FUNCTION vivim_journal_grows();");
+            $"DROP TRIGGER IF EXISTS grows ON {group}_journal; "
+            + $"CREATE TRIGGER grows BEFORE INSERT ON {group}_journal FOR EACH ROW EXECUTE FUNCTION vivim_journal_grows();");
         await using var command = new NpgsqlCommand(Growing + string.Join('\n', triggers), connection);
         await command.ExecuteNonQueryAsync(cancellation);
     }

@@ -10,8 +10,8 @@ using Vivim.Storage.Postgres;
 namespace Vivim.Gateway.Init;
 
 /// <summary>
-/// Prepares what the nodes of a cluster share before the first of them starts: genesis, keys, signer rows, the database's tables, and the certificates by
-/// which the nodes know each other.
+/// Prepares a cluster's shared resources before its first node starts. These are the genesis, keys, signer rows, database tables, and the
+/// certificates with which nodes authenticate each other.
 /// </summary>
 internal static class NetworkInit
 {
@@ -19,7 +19,9 @@ internal static class NetworkInit
         "Warning: this PostgreSQL has no data checksums, so damage in journals and signer rows would go unnoticed. "
         + "Stop it and run: pg_checksums --enable";
 
-    /// <summary>Prepares the network, or checks that it is. A second run adds only the certificates that are missing or near their end.</summary>
+    /// <summary>
+    /// Prepares the network, or checks that it is prepared. A second run only issues certificates that are missing or expire soon.
+    /// </summary>
     /// <returns>What was done, for people.</returns>
     /// <exception cref="StartException">The folder or the database cannot be used, or do not belong together.</exception>
     public static Task<string> Run(
@@ -37,12 +39,15 @@ internal static class NetworkInit
         var done = (isNew, hosts.Count) switch
         {
             (true, 0) =>
-                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
+                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. "
+                + "No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
             (true, _) =>
-                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, with certificates for {string.Join(", ", hosts)}. Start its nodes.",
+                $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, "
+                + $"with certificates for {string.Join(", ", hosts)}. Start its nodes.",
             (false, 0) => $"The network {genesis.ChainId} is already prepared in {place}: nothing was changed.",
             (false, _) =>
-                $"The network {genesis.ChainId} is already prepared in {place}. New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
+                $"The network {genesis.ChainId} is already prepared in {place}. "
+                + $"New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
         };
         return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
     });
@@ -54,7 +59,9 @@ internal static class NetworkInit
     {
         var (number, key) = network.AddValidator();
         return Task.FromResult(
-            $"Validator {number} has the key {Did.OfKey(key)}. Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, then let the authorities add it: vivim validators propose {Did.OfKey(key)} --power 1");
+            $"Validator {number} has the key {Did.OfKey(key)}. "
+            + $"Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, "
+            + $"then let the authorities add it: vivim validators propose {Did.OfKey(key)} --power 1");
     });
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
@@ -73,7 +80,8 @@ internal static class NetworkInit
     {
         if (settings.Database is not DatabaseSettings.PostgreSql database)
             throw new StartException(
-                "init prepares a cluster, which shares a database: set vivim.database.provider = postgresql; a node on its own prepares itself");
+                "init prepares a cluster, which shares a database: "
+                + "set vivim.database.provider = postgresql; a node on its own prepares itself");
         try
         {
             using var signers = PostgresSignerStore.Open(database.ConnectionString);

@@ -8,7 +8,8 @@ namespace Vivim.Gateway.Limits;
 /// what a caller leaves with the node. Thread-safe.
 /// </summary>
 /// <param name="keepsTooMuch">
-/// Called when the address makes the server keep more than its share. The caller holds a lock of the server: no connection may be ended in it.
+/// Called when the address makes the server hold more than its share of memory. The callback runs under a server lock, so it must not close
+/// a connection.
 /// </param>
 internal sealed class CountedMemory(
     MemoryPool<byte> inner, CallerAddress address, BytesInFlight bytes, TimeProvider clock, Action keepsTooMuch)

@@ -22,8 +22,8 @@ internal static class LimitPipeline
     private const int MaxHeaderBytes = 8 * 1024;
 
     /// <summary>
-    /// Bytes of a request to a service that takes neither transactions nor tasks. Some of them, such as health checks of the framework, keep the
-    /// request as long as the call lasts, and a call is charged with little more than this.
+    /// The size limit for requests to services that accept neither transactions nor tasks. Some services, such as the framework's health
+    /// checks, hold the request for the whole call. A call is charged little more than this size.
     /// </summary>
     public const int SmallMessageBytes = 8 * 1024;
 

@@ -160,7 +160,8 @@ internal sealed class PacedWriter(PipeWriter server, CallUnderWay call) : PipeWr
     /// <summary>Memory of an answer that the server has not been given yet.</summary>
     private sealed class Segment(int size)
     {
-        // Never shared: a deadline may end an answer while another thread still writes it, and its memory must not become somebody else's answer.
+        // Never shared. A deadline may end a response while another thread is still writing it, so another response must not reuse this
+        // memory.
         private readonly byte[] memory = GC.AllocateUninitializedArray<byte>(size);
 
         public int Capacity => memory.Length;

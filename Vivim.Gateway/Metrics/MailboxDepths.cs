@@ -3,15 +3,17 @@ using Vivim.Actors.Supervision;
 
 namespace Vivim.Gateway.Metrics;
 
-/// <summary>How many messages wait for the node's actors, read from the mailboxes themselves when somebody asks: an actor that nobody looks at pays nothing for it.</summary>
+/// <summary>
+/// Counts the messages waiting for the node's actors. It reads the mailboxes on demand, so actors pay nothing while the metric is not read.
+/// </summary>
 internal static class MailboxDepths
 {
     /// <summary>Actors looked at.</summary>
     private const int MaxActors = 2_000;
 
     /// <summary>
-    /// The fullest mailbox of each kind of actor: a sharded entity's kind is its region, any other's its name under /user, of which a child's
-    /// messages count as its parent's. Stashed messages are not in a mailbox and not counted.
+    /// Returns the depth of the fullest mailbox for each kind of actor. The kind is a sharded entity's region, or any other actor's name
+    /// under /user. A child's messages count as its parent's. Stashed messages are not in a mailbox and are not counted.
     /// </summary>
     public static IReadOnlyDictionary<string, long> Read(ActorSystem system)
     {

@@ -5,10 +5,12 @@ using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Metrics;
 
-/// <summary>/metrics, in the text form of Prometheus: the node's own figures and those of the .NET runtime (memory, collections, threads, CPU).</summary>
+/// <summary>
+/// Serves /metrics in the Prometheus text format. It covers the node and the .NET runtime (memory, garbage collections, threads, CPU).
+/// </summary>
 internal static class MetricsEndpoint
 {
-    /// <summary>Makes the figures.</summary>
+    /// <summary>Registers the services that collect the metrics.</summary>
     public static void AddNodeMetrics(this IServiceCollection services)
     {
         string[] meters = ["Vivim*", "System.Runtime"];
@@ -21,7 +23,7 @@ internal static class MetricsEndpoint
         }));
     }
 
-    /// <summary>Serves the figures.</summary>
+    /// <summary>Serves the metrics.</summary>
     /// <param name="refuse">Answers a call for which there are no bytes.</param>
     public static void MapNodeMetrics(this WebApplication app, Func<HttpContext, LimitRefusal, Task> refuse)
     {

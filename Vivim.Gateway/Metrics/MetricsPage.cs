@@ -4,8 +4,8 @@ using Vivim.Actors.Telemetry;
 namespace Vivim.Gateway.Metrics;
 
 /// <summary>
-/// The text of /metrics, made at most once a second and shared by all who ask meanwhile. It is made into memory: the exporter lets nobody else
-/// read while it writes to a caller, so it never writes to one.
+/// The text of /metrics, rendered at most once a second and shared by all callers in that time. It is rendered into memory, because the
+/// exporter would block other readers while writing to a caller.
 /// </summary>
 /// <param name="render">The exporter's endpoint.</param>
 internal sealed class MetricsPage(RequestDelegate render, Offers offers, IServiceProvider services, TimeProvider clock)

@@ -7,7 +7,7 @@ using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Metrics;
 
-/// <summary>The host's own figures. They are read when somebody asks, so that a node nobody watches does nothing for them.</summary>
+/// <summary>The host's own metrics. They are read on demand, so they cost nothing on an unmonitored node.</summary>
 internal static class NodeMetrics
 {
     public static void Watch(PartContext node, SupervisionTally supervision)

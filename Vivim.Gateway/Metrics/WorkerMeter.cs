@@ -6,7 +6,7 @@ using Vivim.Actors.Workers;
 
 namespace Vivim.Gateway.Metrics;
 
-/// <summary>The last that each worker on this node has said of itself, as figures.</summary>
+/// <summary>Exposes the latest report of each worker on this node as metrics.</summary>
 internal sealed class WorkerInstruments
 {
     private readonly ConcurrentDictionary<string, WorkerReport> reports = new(StringComparer.Ordinal);

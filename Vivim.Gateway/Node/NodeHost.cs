@@ -7,7 +7,7 @@ using Vivim.Gateway.Health;
 
 namespace Vivim.Gateway.Node;
 
-/// <summary>Ties a node to the life of the process, and answers the checks of its readiness.</summary>
+/// <summary>Ties a node to the lifetime of the process, and answers readiness checks.</summary>
 internal sealed class NodeHost : IReadiness, IHealthCheck, IAsyncDisposable
 {
     private readonly IHostApplicationLifetime lifetime;

@@ -24,7 +24,10 @@ internal abstract class NodeJournals : IDisposable
     /// <inheritdoc cref="Open(DatabaseSettings, NodeFolder)"/>
     public static NodeJournals Open(DatabaseSettings.PostgreSql shared) => new Shared(shared);
 
-    /// <summary>The journal of one group of persistent actors: a place of its own, the settings of akka.conf, and the plugin's own for the rest.</summary>
+    /// <summary>
+    /// Configures the journal for one group of persistent actors: its own storage, the settings in akka.conf, and the plugin's defaults for
+    /// the rest.
+    /// </summary>
     public Config Journal(string group, Config own) => PlaceOf(group)
         .WithFallback(own.GetConfig("vivim-journal-defaults"))
         .WithFallback(SqlPersistence.DefaultConfiguration.GetConfig("akka.persistence.journal.sql"))
@@ -43,7 +46,8 @@ internal abstract class NodeJournals : IDisposable
         protected override Config PlaceOf(string group)
         {
             var file = folder.JournalDatabase(group);
-            // The plugin opens the file itself. What is a property of the file must be set before: its write-ahead log, and the room for checksums.
+            // The plugin opens the file itself, so the file's properties must be set first: the write-ahead log and the space for
+            // checksums.
             journals.Add(SqliteDatabase.OpenWriter(file, SqliteJournal.Schema));
             // An actor whose journal cannot be read would be tried again and again, and say why to nobody.
             PageScrub.Require(file);
@@ -63,8 +67,8 @@ internal abstract class NodeJournals : IDisposable
         protected override Config PlaceOf(string group) => ConfigurationFactory.ParseString($"""
             provider-name = "PostgreSQL.15"
             connection-string = {Quoted(settings.ConnectionString)}
-            # The plugin names a process as the writer, not an actor: what moves away and back would look like two writers in turns. That the
-            # tables only grow keeps a stale one out.
+            # The plugin records a process as the writer, so an actor that moves away and back would look like two alternating writers. A
+            # stale writer is kept out because the tables only grow.
             replay-filter.mode = off
             default {'{'}
               journal.table-name = "{group}_journal"

@@ -7,8 +7,8 @@ using Petabridge.Cmd.Remote;
 namespace Vivim.Gateway.Node;
 
 /// <summary>
-/// Serves <c>pbm</c>, where the node is built with VivimPetabridgeCmd=true, at the address that akka.conf gives it: loopback, because it asks nobody who
-/// they are.
+/// Serves <c>pbm</c> if the node is built with VivimPetabridgeCmd=true. It listens on the address in akka.conf, which is loopback because
+/// it does not authenticate callers.
 /// </summary>
 internal static class PetabridgeHost
 {

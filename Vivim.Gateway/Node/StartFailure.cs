@@ -26,7 +26,8 @@ internal static class StartFailure
         LedgerMismatchException or InvalidDataException or RulesVersionUnknownException or UnauthorizedAccessException =>
             new StartException(failure.Message),
         SqliteException { SqliteErrorCode: SqliteReadOnly or SqliteInputOutput or SqliteFull or SqliteCannotOpen } => new StartException(
-            $"a database in {Path.GetFullPath(settings.Data)} cannot be used: {failure.Message.TrimEnd('.')}: see that the disk has room and that the node may write there"),
+            $"a database in {Path.GetFullPath(settings.Data)} cannot be used: "
+            + $"{failure.Message.TrimEnd('.')}: see that the disk has room and that the node may write there"),
         SqliteException or MalformedException => new StartException(
             $"a database in {Path.GetFullPath(settings.Data)} is damaged: {failure.Message.TrimEnd('.')}: put the folder back from a copy"),
         NpgsqlException e => DatabaseRefusal.Of(settings.Database, e),

@@ -10,7 +10,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Chain: what the proto says of each call.</summary>
+/// <summary>Implements the gRPC service vivim.v1.Chain. Vivim.Protocol/protos/vivim/v1/chain.proto documents each call.</summary>
 internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer> streams, StatusAnswers status)
     : Protocol.V1.Chain.ChainBase
 {

@@ -55,7 +55,8 @@ internal sealed class EventSubscription
         catch (EventsPrunedException e)
         {
             throw ErrorReason.CursorTooOld.Because(
-                $"events before height {e.Oldest} are no longer kept here: start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
+                $"events before height {e.Oldest} are no longer kept here: "
+                + $"start from {e.Oldest}:0 and know that there is a gap, or ask a node that keeps all");
         }
         catch (CursorInFutureException e)
         {

@@ -8,7 +8,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Graph: what the proto says of each call.</summary>
+/// <summary>Implements the gRPC service vivim.v1.Graph. Vivim.Protocol/protos/vivim/v1/graph.proto documents each call.</summary>
 internal sealed class GraphService(Offered<IChain> chain) : Graph.GraphBase
 {
     private const int DefaultPage = 100;

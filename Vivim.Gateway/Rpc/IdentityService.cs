@@ -6,7 +6,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>vivim.v1.Identity: what the proto says of each call.</summary>
+/// <summary>Implements the gRPC service vivim.v1.Identity. Vivim.Protocol/protos/vivim/v1/identity.proto documents each call.</summary>
 internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Identity.IdentityBase
 {
     public override async Task<GetIdentityResponse> GetIdentity(GetIdentityRequest request, ServerCallContext context)

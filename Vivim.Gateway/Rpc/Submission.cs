@@ -70,7 +70,10 @@ internal sealed class Submission(IChain chain, string origin)
         }
     }
 
-    /// <summary>Does a part of a stream. Akka.Streams logs every failure of a part as an error, and a caller who has gone is none.</summary>
+    /// <summary>
+    /// Runs a stream stage and ignores its failure if the caller has disconnected. Akka.Streams logs every stage failure as an error, but a
+    /// disconnect is not an error.
+    /// </summary>
     private static async Task<T> WhileThere<T>(Func<Task<T>> part, T otherwise, CancellationToken gone)
     {
         try

@@ -78,7 +78,8 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         var registry = workers.Value.Registry;
         if (registry.ScaleOf(request.Type) is null)
             throw ErrorReason.WorkersNotScalable.Because(
-                $"there is no type '{request.Type}' whose number of workers can change; such are: {string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version"))}");
+                $"there is no type '{request.Type}' whose number of workers can change; such are: "
+                + string.Join(", ", registry.Scalable.DefaultIfEmpty("none in this version")));
         if (request.Count > ScaleLimits.MaxWorkers) throw ErrorReason.InvalidArgument.Because($"count is at most {ScaleLimits.MaxWorkers}");
         var report =
             await AskRegion<ScaleReport>(new SetScale(request.Type, (int)request.Count, context.Caller().Name), context.CancellationToken);

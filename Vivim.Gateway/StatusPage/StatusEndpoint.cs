@@ -9,8 +9,8 @@ using Vivim.Protocol.Errors;
 namespace Vivim.Gateway.StatusPage;
 
 /// <summary>
-/// The status page at <c>/</c> and what it lives on, <c>/events/status</c>: for anybody who reaches the HTTP port, so public facts only
-/// (docs/decisions/0013).
+/// Serves the status page at <c>/</c> and its data stream, <c>/events/status</c>. Anyone who reaches the HTTP port can read them, so they
+/// contain only public facts (docs/decisions/0013).
 /// </summary>
 internal static class StatusEndpoint
 {

@@ -121,7 +121,7 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain)
             var isOfMember = OfMembers.Contains(e.Kind);
             if (isOfMember && item.Address != self) continue;
             if (isOfMember && e.Path != self) name = names.FirstOrDefault(known => known.Key.ToString() == e.Path).Value ?? Unnamed;
-            // The states of a worker's life; of other kinds the words may hold an address.
+            // Show only a worker's state changes. The details of other events may contain an address.
             var change = e.Kind == SupervisionKind.WorkerChanged ? e.Detail : "";
             var kind = KebabCase.Of(e.Kind.ToString());
             await Send("supervision", new { e.AtMs, Node = name, Kind = kind, e.Region, Change = change }, cancellation);

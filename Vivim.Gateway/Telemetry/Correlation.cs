@@ -4,8 +4,8 @@ using Vivim.Actors.Telemetry;
 namespace Vivim.Gateway.Telemetry;
 
 /// <summary>
-/// The id of a call: that of its W3C trace, 32 hexadecimal digits, the caller's own where it has sent a traceparent. It is answered to the caller, is in
-/// the errors it gets, in what the node logs about the call, and in traces. There is one for every call, traced or not.
+/// A call's correlation id, which is its W3C trace id of 32 hexadecimal digits. If the caller sends a traceparent, the node uses that id.
+/// The id appears in the response, in errors, in the call's log records and in traces. Every call has an id, whether or not it is traced.
 /// </summary>
 internal static class Correlation
 {
@@ -15,7 +15,10 @@ internal static class Correlation
     /// <summary>Of the call under way; empty where there is none.</summary>
     public static string Id => Activity.Current?.TraceId.ToHexString() ?? "";
 
-    /// <summary>The W3C traceparent of the call under way; empty where there is none. Without a tracer it is not sampled, whatever the caller has said.</summary>
+    /// <summary>
+    /// The W3C traceparent of the current call, or empty if there is none. Without a tracer it is marked as not sampled, regardless of the
+    /// caller's flag.
+    /// </summary>
     public static string TraceParent => Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id }
         ? TransactionTrace.IsOn ? id : TransactionTrace.Unsampled(id)
         : "";
@@ -34,8 +37,8 @@ internal static class Correlation
     });
 
     /// <summary>
-    /// Takes the traceparent and the tracestate of W3C Trace Context and no baggage: 16 KB of that header become thousands of objects, which the
-    /// server would keep as long as the call lasts.
+    /// Reads traceparent and tracestate (W3C Trace Context), but ignores baggage. A 16 KB baggage header becomes thousands of objects,
+    /// which the server would hold for the whole call.
     /// </summary>
     private sealed class TraceIdPropagator : DistributedContextPropagator
     {

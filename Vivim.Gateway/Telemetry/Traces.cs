@@ -20,7 +20,8 @@ internal static class Traces
     public static void AddTraces(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Telemetry is not { Endpoint: { } endpoint } telemetry) return;
-        // By the trace's id, so that all nodes decide alike. A caller that asks to be traced is no exception: it could have every call traced.
+        // Sample by trace id, so that all nodes decide alike. A caller's request to be traced is ignored, or the caller could have every
+        // call traced.
         var ratio = new TraceIdRatioBasedSampler(telemetry.Ratio);
         Sdk.SetDefaultTextMapPropagator(new TraceContextPropagator());
         services.AddOpenTelemetry().WithTracing(traces => traces
@@ -37,7 +38,7 @@ internal static class Traces
             }));
     }
 
-    /// <summary>Calls of the API, not what asks for health and figures all the time.</summary>
+    /// <summary>Whether the path is an API call, as opposed to a recurring request for health or metrics.</summary>
     private static bool IsCall(PathString path) =>
         path.StartsWithSegments("/v1", StringComparison.Ordinal) || path.Value?.StartsWith("/vivim.v1.", StringComparison.Ordinal) == true;
 }

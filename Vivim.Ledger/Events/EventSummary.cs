@@ -6,14 +6,17 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Ledger.Events;
 
 /// <summary>
-/// What tells, without the events of a block or of a section, that a filter matches none of them. Form: 8 bytes with a bit for each type that occurs,
-/// then an entry of 5 bytes for each pair of actor and type, ascending, each once. An entry is 34 bits of the actor's hash and 6 of the type, so
-/// that two actors may share one: a summary may say "perhaps" where nothing matches, but never "no" where something does
-/// (docs/decisions/0017).
+/// Shows that a filter matches no event of a block or section, without reading the events. A summary starts with 8 bytes that hold one bit
+/// for each type that occurs. Then comes one 5-byte entry for each distinct pair of actor and type, in ascending order. An entry holds 34
+/// bits of the actor's hash and 6 bits for the type, so two actors may share an entry. A summary can therefore give false positives, but
+/// never false negatives (docs/decisions/0017).
 /// </summary>
 public static class EventSummary
 {
-    /// <summary>Blocks of a section: heights from a multiple of this on. A chain keeps a summary of each block, and one of each section that is complete.</summary>
+    /// <summary>
+    /// The number of blocks in a section. A section starts at a multiple of this height. A chain keeps a summary of each block and of each
+    /// complete section.
+    /// </summary>
     public const ulong SectionBlocks = 256;
 
     /// <summary>Bytes of the types.</summary>
@@ -96,7 +99,10 @@ public static class EventSummary
 
     private static ulong Entry(ulong actorHash, LedgerEventType type) => actorHash << TypeBits | (uint)TypeNumber(type);
 
-    /// <summary>The first entry from a place on that is not below those of an actor: found by doubling steps, as it is mostly near.</summary>
+    /// <summary>
+    /// Finds the first entry, from a position on, that is not below an actor's entries. The search doubles its step, because the entry is
+    /// usually near.
+    /// </summary>
     private static int FirstOf(ReadOnlySpan<byte> entries, int from, ulong actorHash)
     {
         var count = entries.Length / EntryBytes;

@@ -15,7 +15,7 @@ public static class StoredEvents
         return writer.ToArray();
     }
 
-    /// <summary>All of them.</summary>
+    /// <summary>Decodes all stored events of a block.</summary>
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
     public static IReadOnlyList<LedgerEvent> Decode(ReadOnlySpan<byte> stored)
     {

@@ -49,7 +49,10 @@ public sealed class BlockEffects
     /// <summary>The validators of this height, who may act as authorities.</summary>
     public ValidatorSet Authorities => tip.Validators;
 
-    /// <summary>The validators of <see cref="Height"/> + 2 as the block has left them so far. This height's and the next one's cannot be changed any more.</summary>
+    /// <summary>
+    /// The validators of <see cref="Height"/> + 2, with the block's changes so far. The sets for this height and the next can no longer
+    /// change.
+    /// </summary>
     public ValidatorSet Scheduled { get; private set; }
 
     public WriteSet State { get; }
@@ -86,7 +89,10 @@ public sealed class BlockEffects
         return happened;
     }
 
-    /// <summary>The scheduled validators with another power for one of them; 0 removes it. Null where no such set can be, or it is the same.</summary>
+    /// <summary>
+    /// Returns the scheduled set with one validator's power changed. A power of 0 removes the validator. Returns null if the set would be
+    /// invalid or unchanged.
+    /// </summary>
     public ValidatorSet? Change(PublicKey validator, ulong power)
     {
         var index = Scheduled.IndexOf(validator);

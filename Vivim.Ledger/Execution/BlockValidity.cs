@@ -10,14 +10,17 @@ namespace Vivim.Ledger.Execution;
 public sealed class InvalidBlockException(string message) : Exception(message);
 
 /// <summary>
-/// Whether a block may follow a tip (DESIGN §5): form, size, the header against the parent, nonces, quotas and fees against the parent's
-/// state, evidence, signatures. Never the block's own execution; whether it is proposed in its round and in time is for consensus to say.
+/// Judges whether a block is valid on a tip. It checks form, size, evidence and signatures, and the header against the parent. It checks
+/// nonces, quotas and fees against the parent's state, and never executes the block. Consensus decides whether the block was proposed in
+/// its round and on time.
 /// </summary>
 public static class BlockValidity
 {
     /// <summary>Checks everything.</summary>
     /// <param name="scheme">Judges the parent's certificate and the votes of evidence.</param>
-    /// <param name="isKnownValid">Answers true for envelopes whose signature has been verified before; may always answer false. Called from several threads at once.</param>
+    /// <param name="isKnownValid">
+    /// Returns true for envelopes whose signatures were already verified. It may always return false. Several threads call it at once.
+    /// </param>
     /// <returns>The decoded transactions, in order.</returns>
     /// <exception cref="InvalidBlockException">The block is invalid.</exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of the block's height, so it cannot tell.</exception>
@@ -56,7 +59,10 @@ public static class BlockValidity
             throw new InvalidBlockException($"its header differs from what follows height {tip.Height}: {Difference(header, expected)}");
     }
 
-    /// <summary>Any quorum of the parent's height will do: validators who were missing when one node decided may be in another's certificate.</summary>
+    /// <summary>
+    /// Accepts any quorum of the parent's height. Validators that were missing when one node decided may appear in another node's
+    /// certificate.
+    /// </summary>
     private static void CheckParentCertificate(CommitCertificate? certificate, ChainTip tip, ISignatureScheme scheme)
     {
         if (tip.Certificate is null != certificate is null)

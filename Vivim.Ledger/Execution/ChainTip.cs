@@ -35,7 +35,10 @@ public sealed record ChainTip(
     /// <summary>The validators of the height after the next.</summary>
     public ValidatorSet NextValidators => ValidatorsAt(Height + 2);
 
-    /// <summary>The validators of <see cref="Height"/>, who have signed <see cref="Certificate"/>; those of the genesis before the first block.</summary>
+    /// <summary>
+    /// The validators of <see cref="Height"/>, which signed <see cref="Certificate"/>. Before the first block, these are the genesis
+    /// validators.
+    /// </summary>
     public ValidatorSet LastValidators => ValidatorsAt(Math.Max(1, Height));
 
     /// <summary>The rules of the next height.</summary>
@@ -58,7 +61,10 @@ public sealed record ChainTip(
         return With(block, certificate, result, stateRoot, system, system.Schedule.ProposersAfter(block.Header.Height, Proposers));
     }
 
-    /// <summary>The tip of a chain that ends with <paramref name="block"/>, read back. Costs an election for every height since the validators last changed.</summary>
+    /// <summary>
+    /// Rebuilds the tip of a stored chain that ends with <paramref name="block"/>. This costs one proposer election for every height since
+    /// the validators last changed.
+    /// </summary>
     public static ChainTip Ending(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = SystemState.Read(state);

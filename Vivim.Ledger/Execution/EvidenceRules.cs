@@ -6,14 +6,17 @@ using Vivim.Protocol.State;
 
 namespace Vivim.Ledger.Execution;
 
-/// <summary>Which evidence the next block may carry, judged against the parent's state alone: it expires by heights, so that everybody finds the same.</summary>
+/// <summary>
+/// Decides which evidence the next block may carry, using only the parent's state. Evidence expires by height, so that all nodes reach the
+/// same result.
+/// </summary>
 public static class EvidenceRules
 {
     /// <summary>Null when a block on this tip may carry the evidence, else a sentence saying why not.</summary>
     public static string? Problem(Evidence evidence, ChainTip tip, IStateReader parent, ISignatureScheme scheme) =>
         parent.Get(KeyOf(evidence)) is null ? FormProblem(evidence, tip, scheme) : "it has been committed before";
 
-    /// <summary>The same without looking whether it has been committed before, for who has no state at hand.</summary>
+    /// <summary>Checks evidence like <c>Problem</c>, but not whether it was already committed, so the caller needs no state.</summary>
     public static string? FormProblem(Evidence evidence, ChainTip tip, ISignatureScheme scheme)
     {
         var (first, second) = (evidence.First, evidence.Second);
@@ -33,7 +36,10 @@ public static class EvidenceRules
             : "a vote's signature does not verify";
     }
 
-    /// <summary>Those that a block may carry, in the order in which it must, each step of a validator once, as many as one block takes.</summary>
+    /// <summary>
+    /// Selects the evidence that a block may carry, in the required order and up to the block's limit. It keeps one piece per validator and
+    /// step.
+    /// </summary>
     public static IReadOnlyList<Evidence> Select(
         IEnumerable<Evidence> offered, ChainTip tip, IStateReader parent, ISignatureScheme scheme) =>
         [.. offered.Where(evidence => Problem(evidence, tip, parent, scheme) is null).DistinctBy(KeyOf, KeyComparer.Instance)

@@ -9,7 +9,10 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution;
 
-/// <summary>What the rules need to know of a sender: the account, the key that may sign, null when nobody is registered there, and whether it is an authority's.</summary>
+/// <summary>
+/// The facts that the rules need about a sender: its account, its signing key, and whether it is an authority. The key is null if the
+/// sender is not registered.
+/// </summary>
 public readonly record struct SenderState(AccountRecord Account, PublicKey? SigningKey, bool IsAuthority)
 {
     /// <summary>Who has invited this did:key; null where nobody has.</summary>
@@ -44,9 +47,9 @@ public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParamet
 }
 
 /// <summary>
-/// Which transactions a block at a height may include, judged against the parent's state and the block's own earlier transactions only,
-/// never by executing (DESIGN §5). The block maker selects with it and every validator checks with it, so they cannot differ.
-/// Signatures are not looked at here.
+/// Decides which transactions a block at a given height may include. It uses only the parent's state and the block's earlier transactions,
+/// and executes nothing. The block maker selects by these rules and every validator checks by them, so they cannot disagree. Signatures are
+/// not checked here.
 /// </summary>
 /// <param name="parent">The state after the tip.</param>
 public sealed class InclusionRules(IStateReader parent, ChainTip tip)
@@ -128,13 +131,15 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     public static Refusal QuotaExceeded(ulong height, ChainParameters parameters) =>
         new(
             RefusalReason.QuotaExceeded,
-            $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: send again from height {NextWindow(height, parameters)}");
+            $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: "
+            + $"send again from height {NextWindow(height, parameters)}");
 
     /// <summary>The refusal of a registration too many, naming the height at which there are some again.</summary>
     public static Refusal RegistrationsExceeded(ulong height, ChainParameters parameters) =>
         new(
             RefusalReason.RegistrationsExceeded,
-            $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: send again from height {NextWindow(height, parameters)}");
+            $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: "
+            + $"send again from height {NextWindow(height, parameters)}");
 
     /// <summary>The first height of the next quota window.</summary>
     public static ulong NextWindow(ulong height, ChainParameters parameters) =>

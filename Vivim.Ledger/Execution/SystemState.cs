@@ -23,7 +23,7 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
         };
     }
 
-    /// <summary>The same after a block's changes, reading it anew only where they touch it.</summary>
+    /// <summary>Returns the system state after a block's changes. It rereads the state only if the changes affect it.</summary>
     public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state) =>
         changes.ContainsKey(StateKey.RulesVersion) || changes.ContainsKey(StateKey.Parameters) || changes.ContainsKey(StateKey.Validators)
             ? Read(state)

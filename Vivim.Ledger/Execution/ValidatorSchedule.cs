@@ -6,9 +6,9 @@ using Vivim.Protocol.State;
 namespace Vivim.Ledger.Execution;
 
 /// <summary>
-/// Which validators are in force from which height on: past sets as far back as evidence reaches, the present one, and one that is to come. Immutable.
-/// In the state only blocks that change the set write it: the heights under one key, and under a key of its own each set with its
-/// proposers' priorities at that height, from which those of later heights follow.
+/// Records which validator set is in force from which height. It holds past sets as far back as evidence reaches, the current set, and one
+/// upcoming set. Immutable. Only blocks that change the set write the schedule to the state. One key holds the heights, and each set has
+/// its own key with the proposer priorities at its height. The priorities at later heights are derived from these.
 /// </summary>
 public sealed class ValidatorSchedule
 {
@@ -75,7 +75,10 @@ public sealed class ValidatorSchedule
         return read.Length > 0 ? new ValidatorSchedule(read) : throw new InvalidDataException("the state has no validators");
     }
 
-    /// <summary>The keys to write where the state has <paramref name="before"/>, or nothing where that is null; a null value deletes.</summary>
+    /// <summary>
+    /// The writes that turn the stored schedule <paramref name="before"/> into this schedule. Pass null if the state has no schedule. A
+    /// null value deletes its key.
+    /// </summary>
     public IEnumerable<KeyValuePair<byte[], byte[]?>> ChangesFrom(ValidatorSchedule? before)
     {
         var writer = new CanonicalWriter(8 * entries.Length + 4).U32((uint)entries.Length);

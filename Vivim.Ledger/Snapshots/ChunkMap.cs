@@ -13,8 +13,8 @@ namespace Vivim.Ledger.Snapshots;
 public sealed record ChunkEntry(int Depth, uint Leaves, uint Bytes, Hash256 Hash);
 
 /// <summary>
-/// How a snapshot is cut: its chunks in the order of their prefixes, which together cover all key hashes once. Their hashes fold to the root of the
-/// state. Immutable.
+/// A snapshot's chunks, ordered by prefix. Together the prefixes cover every key hash exactly once. The chunks' hashes combine into the
+/// state root. Immutable.
 /// </summary>
 public sealed class ChunkMap
 {

@@ -3,7 +3,8 @@ using Vivim.Protocol;
 namespace Vivim.Ledger.Snapshots;
 
 /// <summary>
-/// How a state is cut: a prefix whose leaves fit a chunk is one, any other is halved. It follows from the state alone, so all nodes cut the same.
+/// Splits a state into chunks. A prefix whose leaves fit in a chunk becomes a chunk, and any other prefix is halved. The split depends only
+/// on the state, so all nodes produce the same chunks.
 /// </summary>
 public static class ChunkPlan
 {

@@ -1,4 +1,6 @@
 namespace Vivim.Ledger.Snapshots;
 
-/// <summary>A snapshot, or a part of one, is not what is certified. The message says what is wrong; who sent it is for the caller to say.</summary>
+/// <summary>
+/// A snapshot, or part of one, does not match the certified state. The message describes the problem, and the caller identifies the sender.
+/// </summary>
 public sealed class SnapshotException(string message) : Exception(message);

@@ -14,8 +14,9 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Ledger.Snapshots;
 
 /// <summary>
-/// Everything of a snapshot but the state itself: the next height's header with its certificate, which certify the state, led to from the genesis by
-/// the validator-set changes; the block after which the state is; and how the state is cut (docs/spec/state-sync.md).
+/// Everything in a snapshot except the state itself (docs/spec/state-sync.md). The next height's header and certificate certify the state,
+/// and the validator-set changes link them to the genesis. The manifest also holds the block that produced the state, and the map of
+/// chunks.
 /// </summary>
 /// <param name="Certified">A proof of nothing but its header, that of <see cref="Height"/> + 1.</param>
 /// <param name="Base">The block of <see cref="Height"/>, as a node keeps it.</param>
@@ -33,8 +34,8 @@ public sealed record SnapshotManifest(ProofFile Certified, BlockRecord Base, Chu
     public Hash256 StateRoot => Certified.Header.StateRoot;
 
     /// <summary>
-    /// By which nodes name the snapshot: of its height, root and chunks. Whoever offers it can be held to every chunk. Nodes that cut the same state
-    /// offer the same, whichever quorum's certificate each has.
+    /// The snapshot's id, derived from its height, root and chunks. A node that offers the id is accountable for every chunk. Nodes with
+    /// the same state offer the same id, even if their certificates come from different quorums.
     /// </summary>
     public Hash256 Id
     {

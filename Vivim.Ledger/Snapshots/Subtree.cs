@@ -4,7 +4,10 @@ using Vivim.Protocol.Proofs;
 
 namespace Vivim.Ledger.Snapshots;
 
-/// <summary>A part of the state tree below some depth, by its hash. The number of leaves says how it joins with another: a lone leaf moves up.</summary>
+/// <summary>
+/// A part of the state tree below some depth, represented by its hash. The leaf count determines how it joins another subtree: a lone leaf
+/// moves up.
+/// </summary>
 public readonly record struct Subtree(Hash256 Hash, long Leaves)
 {
     /// <summary>Nothing.</summary>

@@ -133,7 +133,9 @@ public sealed class LedgerState : IStateReader
         ProvenLeaf? Neighbour(TreePath? neighbour) => neighbour is null ? null : Proven(height, neighbour, FindKey(neighbour.KeyHash));
     }
 
-    /// <summary>Up to <paramref name="limit"/> keys and values with a prefix after a key (exclusive), ascending, at a recent height.</summary>
+    /// <summary>
+    /// Reads up to <paramref name="limit"/> entries with a prefix at a recent height, in ascending order, starting after a given key.
+    /// </summary>
     /// <exception cref="ProofPrunedException">The height is no longer kept.</exception>
     public IReadOnlyList<KeyValuePair<byte[], byte[]>> RangeAt(ulong height, byte[] prefix, byte[] after, int limit)
     {
@@ -157,7 +159,10 @@ public sealed class LedgerState : IStateReader
         }
     }
 
-    /// <summary>Starts a flush of everything that is not in the store: give the result to <see cref="IStateStore.Write"/>, then call <see cref="CompleteFlush"/>. Null while one is under way.</summary>
+    /// <summary>
+    /// Starts a flush of all changes that are not yet stored. Pass the result to <see cref="IStateStore.Write"/>, then call
+    /// <see cref="CompleteFlush"/>. Returns null while another flush is in progress.
+    /// </summary>
     public Flush? BeginFlush()
     {
         if (flushing is not null || store is null) return null;

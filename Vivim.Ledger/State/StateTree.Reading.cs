@@ -52,7 +52,10 @@ public sealed partial class StateTree
         return new TreePath(keyHash, leaves[node.Index].ValueHash, siblings);
     }
 
-    /// <summary>Follows the key's bits to a leaf or nothing; tells the nearest subtrees left and right of the way, and the siblings from the top.</summary>
+    /// <summary>
+    /// Descends along the key's bits to a leaf or an empty node. Reports the nearest subtrees left and right of the path, and the siblings
+    /// from the top down.
+    /// </summary>
     private (NodeRef Node, (NodeRef Left, NodeRef Right) Beside) Descend(NodeRef root, in Hash256 keyHash, List<Hash256>? siblings)
     {
         var (node, left, right) = (root, NodeRef.Empty, NodeRef.Empty);

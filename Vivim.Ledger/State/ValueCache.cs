@@ -1,6 +1,6 @@
 namespace Vivim.Ledger.State;
 
-/// <summary>A bounded cache of values in two generations: when the young one is full it becomes the old one, and the old one goes.</summary>
+/// <summary>A bounded cache of values in two generations. When the young generation is full, it replaces the old generation.</summary>
 internal sealed class ValueCache(int capacity)
 {
     private Dictionary<byte[], byte[]?> young = new(KeyComparer.Instance);

@@ -12,8 +12,8 @@ public sealed class EventsPrunedException(ulong oldest) : Exception($"events bef
 }
 
 /// <summary>
-/// Finds the events that a filter wants, in order from a cursor on, in steps of bounded work, so that many scans can take turns. Blocks that their
-/// summaries rule out are not read.
+/// Finds the events that match a filter, in order from a cursor. Each step does bounded work, so that many scans can take turns. The scan
+/// does not read blocks that their summaries rule out.
 /// </summary>
 public sealed class EventScan(IChainReader chain, EventFilter filter, EventCursor from)
 {

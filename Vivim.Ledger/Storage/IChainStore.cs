@@ -17,7 +17,10 @@ public sealed record BlockRecord(ulong Height, byte[] Block, byte[] Certificate,
 /// <summary>Where a transaction was included.</summary>
 public readonly record struct TransactionPosition(ulong Height, uint Index);
 
-/// <summary>Reads committed blocks. Safe beside a writer; several may read at once. What is not as it was written is a <see cref="DataDamagedException"/>, and is given to nobody.</summary>
+/// <summary>
+/// Reads committed blocks. Several readers and a writer may work at once. Damaged data is never returned: reading it throws
+/// <see cref="DataDamagedException"/>.
+/// </summary>
 public interface IChainReader
 {
     /// <summary>The first and last heights held; (0, 0) when there are none.</summary>
@@ -32,22 +35,30 @@ public interface IChainReader
     /// <summary>The events of a block alone, or null.</summary>
     byte[]? ReadEvents(ulong height);
 
-    /// <summary>Passes over blocks none of whose events a filter wants, by their summaries and those of whole sections; reads no events.</summary>
+    /// <summary>
+    /// Skips blocks with no event that matches a filter. It uses the summaries of blocks and sections, and reads no events.
+    /// </summary>
     /// <param name="from">The first height to look at.</param>
     /// <param name="to">The last one.</param>
     /// <returns>
-    /// A height up to which nothing is wanted, exclusive: <paramref name="from"/> itself where its block may have a wanted event or has no summary,
-    /// at most <paramref name="to"/> + 1.
+    /// The exclusive end of the skipped heights, at most <paramref name="to"/> + 1. It is <paramref name="from"/> itself if that block may
+    /// have a matching event or has no summary.
     /// </returns>
     ulong SkipUnmatched(EventFilter filter, ulong from, ulong to);
 
-    /// <summary>The validator-set changes whose header is below a height, ascending, since the genesis: all are kept for ever, so that anything can be proven from the genesis.</summary>
+    /// <summary>
+    /// All validator-set changes since the genesis whose header is below a height, in ascending order. They are kept forever, so that
+    /// anything can be proven from the genesis.
+    /// </summary>
     IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height);
 
     /// <summary>Where a transaction was included, or null.</summary>
     TransactionPosition? Find(Hash256 transactionId);
 
-    /// <summary>The receipt of a transaction, or null where no block that is held includes it. Where it is read from a file, little else of the block is.</summary>
+    /// <summary>
+    /// Returns a transaction's receipt, or null if no stored block includes the transaction. A file-based reader reads little else of the
+    /// block.
+    /// </summary>
     Receipt? FindReceipt(Hash256 transactionId) =>
         Find(transactionId) is { } position && Read(position.Height) is { } record
             ? StoredReceipts.At(record.Receipts, position.Index)
@@ -76,13 +87,19 @@ public interface IChainStore : IChainReader
     /// <summary>Forgets blocks, receipts, events, but no validator-set change, and the transactions' positions below a height.</summary>
     void DropBlocksBelow(ulong height);
 
-    /// <summary>Whether <see cref="BeginReplacing"/> was not followed by <see cref="Replace"/>: what the two stores hold does not belong together.</summary>
+    /// <summary>
+    /// Whether <see cref="BeginReplacing"/> was called without a later <see cref="Replace"/>. If so, the two stores are inconsistent with
+    /// each other.
+    /// </summary>
     bool IsBeingReplaced { get; }
 
     /// <summary>Marks the chain, synced, before a state from elsewhere takes the place of its own.</summary>
     void BeginReplacing();
 
-    /// <summary>Puts one block in the place of all, as the first that is kept, and takes the mark away, in one synced transaction.</summary>
+    /// <summary>
+    /// Replaces all blocks with one block, which becomes the oldest, and clears the replacement mark. Both happen in one synced
+    /// transaction.
+    /// </summary>
     /// <param name="setChanges">Those up to the block, since the genesis.</param>
     void Replace(BlockRecord record, IReadOnlyList<Hash256> transactionIds, IReadOnlyList<ValidatorSetChange> setChanges);
 

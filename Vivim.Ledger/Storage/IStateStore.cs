@@ -1,8 +1,8 @@
 namespace Vivim.Ledger.Storage;
 
 /// <summary>
-/// Holds the state's latest values as of one height. It may lag behind the chain: what is newer is kept in memory and in the chain store's
-/// change sets (DESIGN §8).
+/// Holds the state's latest values as of one height. It may lag behind the chain. Newer values are kept in memory and in the chain store's
+/// change sets.
 /// </summary>
 public interface IStateStore
 {
@@ -21,10 +21,15 @@ public interface IStateStore
     /// <summary>All keys and values, in no order: for rebuilding the tree.</summary>
     IEnumerable<KeyValuePair<byte[], byte[]>> All();
 
-    /// <summary>Replaces values in one transaction, synced, and moves to <paramref name="height"/>. May run on another thread than the reads.</summary>
+    /// <summary>
+    /// Replaces values and advances to <paramref name="height"/> in one synced transaction. It may run on a different thread from the
+    /// reads.
+    /// </summary>
     void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes);
 
-    /// <summary>Puts other values in the place of all, in one transaction, synced, as of <paramref name="height"/>. Reads them one by one.</summary>
+    /// <summary>
+    /// Replaces all values with the state at <paramref name="height"/> in one synced transaction. It reads the new rows one at a time.
+    /// </summary>
     void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows);
 
     /// <summary>Forgets everything, in one transaction, synced: the store is as new.</summary>

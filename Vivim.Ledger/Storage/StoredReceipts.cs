@@ -14,7 +14,7 @@ public static class StoredReceipts
         return writer.ToArray();
     }
 
-    /// <summary>All of them.</summary>
+    /// <summary>Decodes all stored receipts of a block.</summary>
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
     public static IReadOnlyList<Receipt> Decode(ReadOnlySpan<byte> stored)
     {

@@ -12,13 +12,15 @@ public sealed record Block(
     IReadOnlyList<Evidence> Evidence,
     CommitCertificate? ParentCertificate)
 {
-    /// <summary>No chain's limit on a block is above this, in bytes.</summary>
+    /// <summary>The maximum size of a block on any chain, in bytes.</summary>
     public const int MaxSize = 16 << 20;
 
-    /// <summary>What the transactions of a block may take of <see cref="MaxSize"/>: the rest is enough for the largest header, evidence and certificate.</summary>
+    /// <summary>
+    /// The part of <see cref="MaxSize"/> available to transactions. The rest fits the largest header, evidence and certificate.
+    /// </summary>
     public const int MaxTransactionsSize = MaxSize - (128 << 10);
 
-    /// <summary>No block holds more evidence.</summary>
+    /// <summary>The maximum number of evidence items in a block.</summary>
     public const int MaxEvidence = 64;
 
     /// <summary>The header's hash.</summary>
@@ -32,12 +34,12 @@ public sealed record Block(
     public static Hash256 EvidenceRootOf(IReadOnlyList<Evidence> evidence) =>
         MerkleTree.Root(MerkleTree.LeafHashes(evidence, 512, static (e, w) => e.Encode(w)));
 
-    /// <summary>What the header commits to as the parent's certificate.</summary>
+    /// <summary>The hash by which a header commits to the parent's certificate.</summary>
     public static Hash256 HashOf(CommitCertificate? parentCertificate) => parentCertificate?.Hash ?? Hash256.Zero;
 
     /// <summary>
-    /// Whether transactions, evidence and certificate are those the header commits to: then everybody who has a block of this id has the same.
-    /// To be asked before trusting a block by its id. Null when they are, else a sentence.
+    /// Checks that the transactions, evidence and certificate match the header, which makes the id identify the whole block. Call this
+    /// before trusting a block by its id. Returns null if they match, otherwise a description of the mismatch.
     /// </summary>
     public string? BodyProblem() =>
         Header.TransactionRoot != TransactionRootOf(Transactions) ? "its transactions are not those its header commits to"
@@ -58,8 +60,8 @@ public sealed record Block(
         return writer.ToArray();
     }
 
-    /// <summary>Decodes a block; checks form only.</summary>
-    /// <exception cref="MalformedException">Not a block, too large, or bytes left over.</exception>
+    /// <summary>Decodes a block and checks only its format.</summary>
+    /// <exception cref="MalformedException">The input is not a block, is too large, or has bytes left over.</exception>
     public static Block FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > MaxSize) throw new MalformedException($"a block of {bytes.Length} bytes, at most {MaxSize} allowed");

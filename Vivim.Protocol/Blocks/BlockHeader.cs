@@ -4,10 +4,10 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Blocks;
 
-/// <summary>What validators sign for (DESIGN §5). Its hash is the block's id.</summary>
+/// <summary>The part of a block that validators' signatures cover (docs/spec/encoding.md). Its hash is the block's id.</summary>
 public sealed record BlockHeader
 {
-    /// <summary>The header's format. The only one so far.</summary>
+    /// <summary>The version of the header format. Only one exists so far.</summary>
     public const ushort CurrentVersion = 1;
 
     public required ushort Version { get; init; }
@@ -69,7 +69,7 @@ public sealed record BlockHeader
         .Hash(Parent).Hash(TransactionRoot).Hash(ValidatorSetHash).Hash(NextValidatorSetHash).Raw(Proposer.Bytes)
         .Hash(EvidenceRoot).Hash(ParentCertificateHash).Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot);
 
-    /// <exception cref="MalformedException">Cut short, or another version.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has an unsupported version.</exception>
     public static BlockHeader Decode(ref CanonicalReader reader)
     {
         var version = reader.U16();

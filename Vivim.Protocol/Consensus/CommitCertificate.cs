@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Consensus;
 public readonly record struct CommitSignature(ushort ValidatorIndex, Signature Signature);
 
 /// <summary>Precommits of more than two thirds of the voting power for one block: proof that it was decided.</summary>
-/// <param name="Round">The round in which it was decided.</param>
+/// <param name="Round">The round in which the block was decided.</param>
 /// <param name="Signatures">In ascending order of validator index.</param>
 public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId, IReadOnlyList<CommitSignature> Signatures)
 {
@@ -17,7 +17,7 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
     public Hash256 Hash => Hash256.Of(ToBytes());
 
     /// <summary>Checks every signature and that they reach a quorum of <paramref name="validators"/>.</summary>
-    /// <returns>Null when it holds, else a sentence saying what does not.</returns>
+    /// <returns>Null if the certificate is valid, otherwise a description of the problem.</returns>
     public string? Verify(string chainId, ValidatorSet validators, ISignatureScheme scheme)
     {
         var signed = Vote.SignedBytes(VoteType.Precommit, Height, Round, BlockId, chainId);
@@ -51,7 +51,7 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
         foreach (var (index, signature) in Signatures) writer.U16(index).Raw(signature.Bytes);
     }
 
-    /// <exception cref="MalformedException">Cut short, or too many signatures.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has too many signatures.</exception>
     public static CommitCertificate Decode(ref CanonicalReader reader)
     {
         var height = reader.U64();
@@ -63,8 +63,8 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
         return new CommitCertificate(height, round, blockId, signatures);
     }
 
-    /// <summary>Decodes a certificate that stands alone.</summary>
-    /// <exception cref="MalformedException">Not a certificate, or bytes left over.</exception>
+    /// <summary>Decodes a standalone certificate.</summary>
+    /// <exception cref="MalformedException">The input is not a certificate, or has bytes left over.</exception>
     public static CommitCertificate FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);

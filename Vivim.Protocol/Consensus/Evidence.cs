@@ -3,12 +3,12 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Consensus;
 
 /// <summary>
-/// Two votes of one validator for the same height, round and step that differ: proof of equivocation. The votes stand in the order of their
-/// block ids, nil first, so that a pair has one encoding. Whether they prove anything is for the chain to judge.
+/// Proof of equivocation: two different votes by one validator for the same height, round and step. The votes are ordered by block id, nil
+/// first, so that a pair has only one encoding. The chain, not this type, judges whether the votes prove anything.
 /// </summary>
 public sealed record Evidence
 {
-    /// <summary>The least size of the encoding in bytes.</summary>
+    /// <summary>The minimum size of the encoding in bytes.</summary>
     public const int MinSize = 2 * (1 + 8 + 4 + 1 + 32 + 64);
 
     /// <summary>Takes the two votes in any order.</summary>
@@ -18,7 +18,7 @@ public sealed record Evidence
 
     public Vote Second { get; }
 
-    /// <summary>SHA-256 of the encoding: what the events of the evidence name in place of a transaction.</summary>
+    /// <summary>SHA-256 of the encoding. Events caused by this evidence carry it in place of a transaction id.</summary>
     public Hash256 Id
     {
         get
@@ -35,7 +35,7 @@ public sealed record Evidence
         Second.Encode(writer);
     }
 
-    /// <exception cref="MalformedException">Cut short, not two votes, or in the wrong order.</exception>
+    /// <exception cref="MalformedException">The input is truncated, does not hold two votes, or has them in the wrong order.</exception>
     public static Evidence Decode(ref CanonicalReader reader)
     {
         var (first, second) = (Vote.Decode(ref reader), Vote.Decode(ref reader));

@@ -3,7 +3,9 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Consensus;
 
-/// <summary>A proposer's signed proposal of a block for a round (arXiv 1807.04938, L19). The signature binds the valid round and the block id.</summary>
+/// <summary>
+/// A proposer's signed proposal of a block for a round (arXiv 1807.04938, L19). The signature binds the valid round and the block id.
+/// </summary>
 /// <param name="ValidRound">The round in which the proposer saw a quorum of prevotes for the block; -1 for a new block.</param>
 public sealed record Proposal(ulong Height, uint Round, int ValidRound, Hash256 BlockId, PublicKey Proposer, Signature Signature)
 {
@@ -17,7 +19,7 @@ public sealed record Proposal(ulong Height, uint Round, int ValidRound, Hash256 
     public void Encode(CanonicalWriter writer) =>
         writer.U64(Height).U32(Round).I32(ValidRound).Hash(BlockId).Raw(Proposer.Bytes).Raw(Signature.Bytes);
 
-    /// <exception cref="MalformedException">Cut short, or an impossible valid round.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has an impossible valid round.</exception>
     public static Proposal Decode(ref CanonicalReader reader)
     {
         var proposal = new Proposal(

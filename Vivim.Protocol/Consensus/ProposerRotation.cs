@@ -4,14 +4,15 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Consensus;
 
 /// <summary>
-/// Whose turn it is to propose at one height, round by round: CometBFT's weighted proposer priority, so that everyone proposes in proportion to
-/// their power and nobody gains a turn by leaving and coming back. Immutable. An election adds to each priority its validator's power; the highest wins
-/// (ties: the lower key) and pays the total power. Before it, priorities further apart than twice the total power are scaled down, and
-/// the average is subtracted.
+/// Chooses the proposer for each round of one height, using CometBFT's weighted proposer priority. Validators propose in proportion to
+/// their power, and cannot gain a turn by leaving and rejoining. Immutable.
+/// An election adds each validator's power to its priority. The highest priority wins, and the lower key breaks a tie. The winner's
+/// priority then drops by the total power. Before each election, the priorities are scaled down if their spread exceeds twice the total
+/// power, and their average is subtracted.
 /// </summary>
 public sealed class ProposerRotation
 {
-    /// <summary>No round is higher: a height that takes more has other troubles.</summary>
+    /// <summary>The highest supported round. A height that needs more rounds has other problems.</summary>
     public const uint MaxRound = 10_000;
 
     private readonly long[] priorities;
@@ -29,14 +30,20 @@ public sealed class ProposerRotation
     /// <summary>The validators of the height.</summary>
     public ValidatorSet Validators { get; }
 
-    /// <summary>What each validator starts the height's first election with, in the order of the set. Never beyond three times the total power.</summary>
+    /// <summary>
+    /// Each validator's priority before the height's first election, in the order of the set.
+    /// Its magnitude never exceeds three times the total power.
+    /// </summary>
     public IReadOnlyList<long> Priorities => priorities;
 
     /// <summary>The rotation of height 1: all priorities are 0.</summary>
     public static ProposerRotation Start(ValidatorSet validators) => new(validators, new long[validators.Count]);
 
-    /// <summary>The proposer of a round: the winner of that many further elections. Asking for the rounds up to r costs r elections in all. Thread-safe.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Above <see cref="MaxRound"/>.</exception>
+    /// <summary>
+    /// Returns the proposer of a round. Each further round runs one more election, so all rounds up to r cost r elections in total.
+    /// Thread-safe.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The round is above <see cref="MaxRound"/>.</exception>
     public PublicKey Proposer(uint round)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(round, MaxRound);
@@ -52,12 +59,14 @@ public sealed class ProposerRotation
         }
     }
 
-    /// <summary>The rotation of the next height under the same set: one election on, however many rounds this height takes.</summary>
+    /// <summary>
+    /// The rotation of the next height if the set is unchanged. It advances by one election, however many rounds this height takes.
+    /// </summary>
     public ProposerRotation Next() => new(Validators, Elect(priorities).Priorities);
 
     /// <summary>
-    /// The rotation of the next height under another set. Who stays keeps the priority; who is new starts at -1.125 times the power of old and new together, so that
-    /// leaving and coming back never pays.
+    /// The rotation of the next height if the set changes. A remaining validator keeps its priority. A new validator starts at -1.125 times
+    /// the combined power of the old and new validators, so leaving and rejoining never pays.
     /// </summary>
     public ProposerRotation Change(ValidatorSet next)
     {
@@ -78,14 +87,14 @@ public sealed class ProposerRotation
         return new ProposerRotation(next, Narrow(ScaleAndCentre(changed, next)));
     }
 
-    /// <summary>The priorities alone: the set is known beside them.</summary>
+    /// <summary>Writes only the priorities, because the reader already knows the set.</summary>
     public void Encode(CanonicalWriter writer)
     {
         foreach (var priority in priorities) writer.I64(priority);
     }
 
     /// <summary>Reads what <see cref="Encode"/> wrote for the same set.</summary>
-    /// <exception cref="MalformedException">Cut short, or a priority beyond three times the total power.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has a priority beyond three times the total power.</exception>
     public static ProposerRotation Decode(ref CanonicalReader reader, ValidatorSet validators)
     {
         var limit = 3 * (Int128)validators.TotalPower;
@@ -114,7 +123,7 @@ public sealed class ProposerRotation
         return (Narrow(after), winner);
     }
 
-    /// <summary>Makes the spread at most twice the total power, dividing towards zero, and the average 0 or just above.</summary>
+    /// <summary>Limits the spread to twice the total power, rounding towards zero. Then shifts the average to 0 or just above.</summary>
     private static Int128[] ScaleAndCentre(Int128[] values, ValidatorSet validators)
     {
         var window = 2 * (Int128)validators.TotalPower;
@@ -136,6 +145,7 @@ public sealed class ProposerRotation
         return remainder < 0 ? quotient - 1 : quotient;
     }
 
-    // After centring all lie within two total powers of zero, after an election within three; a total power is at most an eighth of 2^64, so 64 bits hold them.
+    // Priorities lie within twice the total power of zero after centring, and within three times after an election.
+    // The total power is at most an eighth of 2^64, so they fit in 64 bits.
     private static long[] Narrow(Int128[] values) => [.. values.Select(priority => checked((long)priority))];
 }

@@ -3,11 +3,12 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Consensus;
 
 /// <summary>
-/// All that a consensus key has signed at its current height, and what it is locked on (DESIGN §7). A message leaves only after the row
-/// that contains it is durable; after a crash the stored messages are sent again, never made anew. The votes it stands on go
-/// with it: were they lost in a power cut, nobody could show a locked block's polka (L28), or why this validator is in a later round (L55).
+/// Everything that a consensus key has signed at its current height, and its lock (docs/spec/consensus.md). A validator sends a message
+/// only after the row that contains it is durable. After a crash, it resends the stored messages and never recreates them.
+/// The row also stores the votes that justify the validator's state. If a power cut lost them, nobody could prove a locked block's polka
+/// (L28) or justify this validator's later round (L55).
 /// </summary>
-/// <param name="Version">Counts the writes; a writer whose version is stale is another incarnation's and must stop.</param>
+/// <param name="Version">Counts the writes. A writer with a stale version belongs to another incarnation and must stop.</param>
 public sealed record SignerRow(
     ulong Version, ulong Height, uint Round, Step Step, Standing Standing, IReadOnlyList<Proposal> Proposals, IReadOnlyList<Vote> Votes)
 {
@@ -80,5 +81,5 @@ public sealed record SignerRow(
     }
 }
 
-/// <summary>A key was asked to sign what it may have signed differently before.</summary>
+/// <summary>A key was asked to sign for a step at which it may already have signed a different message.</summary>
 public sealed class SignerRegressionException(string message) : Exception(message);

@@ -16,11 +16,11 @@ public readonly record struct RoundValue(int Round, Hash256? Value)
 }
 
 /// <summary>
-/// What a validator is locked on, what it holds valid, and the votes on whose ground it stands:
-/// the polka of the valid value, and what opened its round.
+/// A validator's locked value, its valid value, and the votes that justify its state.
+/// These votes are the valid value's polka and the votes that opened the current round.
 /// </summary>
 public sealed record Standing(RoundValue Locked, RoundValue Valid, IReadOnlyList<Vote> Grounds)
 {
-    /// <summary>At the beginning of a height.</summary>
+    /// <summary>The standing at the start of a height.</summary>
     public static readonly Standing Initial = new(RoundValue.None, RoundValue.None, []);
 }

@@ -9,15 +9,17 @@ public sealed record Validator(PublicKey Key, ulong Power);
 /// <summary>The validators of a height, ordered by public key; certificates name them by their index.</summary>
 public sealed class ValidatorSet
 {
-    /// <summary>No set is larger.</summary>
+    /// <summary>The maximum number of validators in a set.</summary>
     public const int MaxValidators = 1024;
 
-    /// <summary>No set's total power is larger, so that three times it still fits 64 bits.</summary>
+    /// <summary>The maximum total power of a set, chosen so that three times the total fits in 64 bits.</summary>
     public const ulong MaxTotalPower = ulong.MaxValue / 8;
 
     private readonly Validator[] validators;
 
-    /// <exception cref="ArgumentException">Empty, too many, a key named twice, a power of zero, or too much power in all.</exception>
+    /// <exception cref="ArgumentException">
+    /// The set is empty or too large, repeats a key, includes a power of zero, or has too much total power.
+    /// </exception>
     public ValidatorSet(IEnumerable<Validator> validators)
     {
         this.validators = [.. validators.OrderBy(v => v.Key)];
@@ -42,7 +44,7 @@ public sealed class ValidatorSet
         Hash = Hash256.Of(writer.Written);
     }
 
-    /// <summary>The set of these validators, or null where there can be none such.</summary>
+    /// <summary>Creates a set, or returns null if these validators do not form a valid one.</summary>
     public static ValidatorSet? TryCreate(IEnumerable<Validator> validators)
     {
         try
@@ -64,13 +66,13 @@ public sealed class ValidatorSet
 
     public Validator this[int index] => validators[index];
 
-    /// <summary>More than two thirds of the power, in checked integer arithmetic.</summary>
+    /// <summary>Whether the power exceeds two thirds of the total. Uses checked integer arithmetic.</summary>
     public bool IsQuorum(ulong power) => checked(power * 3) > checked(TotalPower * 2);
 
     /// <summary>The least power that is a quorum.</summary>
     public ulong QuorumPower => TotalPower * 2 / 3 + 1;
 
-    /// <summary>More than one third of the power: at least one of them is correct.</summary>
+    /// <summary>Whether the power exceeds one third of the total, and so includes at least one correct validator.</summary>
     public bool IsOneCorrect(ulong power) => checked(power * 3) > TotalPower;
 
     /// <summary>The index of a key, or -1.</summary>
@@ -90,7 +92,7 @@ public sealed class ValidatorSet
         foreach (var validator in validators) writer.Raw(validator.Key.Bytes).U64(validator.Power);
     }
 
-    /// <exception cref="MalformedException">Cut short, out of order, or not a valid set.</exception>
+    /// <exception cref="MalformedException">The input is truncated, out of order, or not a valid set.</exception>
     public static ValidatorSet Decode(ref CanonicalReader reader)
     {
         var list = new Validator[reader.Count(MaxValidators, PublicKey.Size + 8)];

@@ -10,14 +10,14 @@ public enum VoteType : byte
     Precommit = 2,
 }
 
-/// <summary>A validator's signed vote for a block, or for nil where <paramref name="BlockId"/> is null.</summary>
+/// <summary>A validator's signed vote for a block, or for nil if <paramref name="BlockId"/> is null.</summary>
 public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? BlockId, PublicKey Validator, Signature Signature)
 {
     /// <summary>Makes and signs a vote.</summary>
     public static Vote Sign(VoteType type, ulong height, uint round, Hash256? blockId, string chainId, IConsensusKey key) =>
         new(type, height, round, blockId, key.PublicKey, key.Sign(SignedBytes(type, height, round, blockId, chainId)));
 
-    /// <summary>The bytes under a vote's signature: they do not name the validator, its key does.</summary>
+    /// <summary>The bytes that a vote's signature covers. They omit the validator, because the key already identifies it.</summary>
     public static byte[] SignedBytes(VoteType type, ulong height, uint round, Hash256? blockId, string chainId)
     {
         var body = new CanonicalWriter(64).U8((byte)type).U64(height).U32(round);
@@ -35,7 +35,7 @@ public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? Bloc
         writer.Raw(Validator.Bytes).Raw(Signature.Bytes);
     }
 
-    /// <exception cref="MalformedException">Cut short, or not a vote.</exception>
+    /// <exception cref="MalformedException">The input is truncated or is not a vote.</exception>
     public static Vote Decode(ref CanonicalReader reader)
     {
         var type = (VoteType)reader.U8();

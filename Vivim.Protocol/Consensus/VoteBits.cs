@@ -2,14 +2,16 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Consensus;
 
-/// <summary>A set of validators by their index: one bit each, lowest first; bytes at the end that hold none are left out.</summary>
+/// <summary>A set of validators as a bitmap, with one bit per index, lowest first. Trailing zero bytes are omitted.</summary>
 public readonly struct VoteBits : IEquatable<VoteBits>
 {
     private readonly byte[]? bytes;
 
     private VoteBits(byte[] bytes) => this.bytes = bytes;
 
-    /// <summary>The set of those indices, each below <see cref="ValidatorSet.MaxValidators"/>, for which <paramref name="contains"/> is true.</summary>
+    /// <summary>
+    /// The set of those indices, each below <see cref="ValidatorSet.MaxValidators"/>, for which <paramref name="contains"/> is true.
+    /// </summary>
     public static VoteBits Of(int count, Func<int, bool> contains)
     {
         var bits = new byte[(count + 7) / 8];
@@ -28,7 +30,7 @@ public readonly struct VoteBits : IEquatable<VoteBits>
 
     public void Encode(CanonicalWriter writer) => writer.Bytes(bytes);
 
-    /// <exception cref="MalformedException">Longer than the largest set, or ending in an empty byte.</exception>
+    /// <exception cref="MalformedException">The bitmap is longer than the largest set needs, or ends with a zero byte.</exception>
     public static VoteBits Decode(ref CanonicalReader reader)
     {
         var bits = reader.Bytes(ValidatorSet.MaxValidators / 8);

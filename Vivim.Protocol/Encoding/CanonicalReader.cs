@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Vivim.Protocol.Encoding;
 
-/// <summary>The bytes are not a valid encoding of what was asked for. The message says where and why.</summary>
+/// <summary>The bytes are not a valid encoding of the requested type. The message says where and why.</summary>
 public sealed class MalformedException(string message) : Exception(message);
 
 /// <summary>
-/// Reads what <see cref="CanonicalWriter"/> writes. Strict: every length has a limit, nothing may be left over,
-/// and each accepted byte string is the only one that decodes to its value.
+/// Reads what <see cref="CanonicalWriter"/> writes. The reader is strict: every length has a limit, and no bytes may be left over. It
+/// accepts exactly one encoding of each value.
 /// </summary>
 public ref struct CanonicalReader(ReadOnlySpan<byte> source)
 {
@@ -23,7 +23,7 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
     public readonly int Remaining => source.Length - Position;
 
     /// <summary>The next <paramref name="length"/> bytes.</summary>
-    /// <exception cref="MalformedException">Fewer are left.</exception>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public ReadOnlySpan<byte> Raw(int length)
     {
         if (length > Remaining) throw new MalformedException($"{length} bytes wanted at {Position}, {Remaining} left");
@@ -47,7 +47,7 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
     public Hash256 Hash() => new(Raw(Hash256.Size));
 
     /// <summary>A byte string of at most <paramref name="limit"/> bytes.</summary>
-    /// <exception cref="MalformedException">Longer, or cut short.</exception>
+    /// <exception cref="MalformedException">The byte string is too long or truncated.</exception>
     public ReadOnlySpan<byte> Bytes(int limit)
     {
         var length = U32();
@@ -56,7 +56,7 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
     }
 
     /// <summary>UTF-8 text of at most <paramref name="limit"/> bytes.</summary>
-    /// <exception cref="MalformedException">Longer, cut short, or not UTF-8.</exception>
+    /// <exception cref="MalformedException">The text is too long, truncated, or not UTF-8.</exception>
     public string Text(int limit)
     {
         var length = U16();
@@ -71,8 +71,12 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
         }
     }
 
-    /// <summary>A 32-bit count of items, each of at least <paramref name="minimumSize"/> bytes, so that a short input cannot claim a long list.</summary>
-    /// <exception cref="MalformedException">More than <paramref name="limit"/>, or more than the input can hold.</exception>
+    /// <summary>
+    /// Reads a 32-bit item count. Each item needs at least <paramref name="minimumSize"/> bytes, so a short input cannot claim a long list.
+    /// </summary>
+    /// <exception cref="MalformedException">
+    /// The count exceeds <paramref name="limit"/> or the number of items that the input can hold.
+    /// </exception>
     public int Count(int limit, int minimumSize)
     {
         var count = U32();

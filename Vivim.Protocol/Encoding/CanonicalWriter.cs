@@ -4,14 +4,14 @@ using System.Buffers.Binary;
 namespace Vivim.Protocol.Encoding;
 
 /// <summary>
-/// Writes the one deterministic encoding of everything that validators compute and hash
-/// (docs/spec/encoding.md): fixed-width big-endian integers, byte strings with a 32-bit length, no optional fields.
+/// Writes the deterministic encoding of everything that validators compute and hash (docs/spec/encoding.md).
+/// It has fixed-width big-endian integers, byte strings with a 32-bit length, and no optional fields.
 /// </summary>
 public sealed class CanonicalWriter
 {
     private readonly ArrayBufferWriter<byte> buffer;
 
-    /// <param name="capacity">Bytes expected, to save growing.</param>
+    /// <param name="capacity">The expected size in bytes, to avoid growing the buffer.</param>
     public CanonicalWriter(int capacity = 256) => buffer = new ArrayBufferWriter<byte>(Math.Max(1, capacity));
 
     /// <summary>What has been written so far; valid until the next write.</summary>
@@ -53,7 +53,7 @@ public sealed class CanonicalWriter
     /// <summary>Two's complement.</summary>
     public CanonicalWriter I64(long value) => U64(unchecked((ulong)value));
 
-    /// <summary>Bytes of a length both sides know, without a prefix.</summary>
+    /// <summary>Writes bytes without a length prefix. The reader must know the length.</summary>
     public CanonicalWriter Raw(ReadOnlySpan<byte> bytes)
     {
         buffer.Write(bytes);

@@ -1,11 +1,13 @@
 namespace Vivim.Protocol.Errors;
 
-/// <summary>A call is not served. Any part may throw this; each face of the gateway tells it to its caller in its own form.</summary>
+/// <summary>
+/// The node refuses a call. Any part may throw this exception, and each interface of the gateway reports it in its own format.
+/// </summary>
 public sealed class CallRefusedException(ErrorReason reason, string message, TimeSpan? retryAfter) : Exception(message)
 {
-    /// <summary>What a program acts on.</summary>
+    /// <summary>The machine-readable reason.</summary>
     public ErrorReason Reason { get; } = reason;
 
-    /// <summary>When another try is worth it; null where nobody knows.</summary>
+    /// <summary>How long the caller should wait before retrying, or null if unknown.</summary>
     public TimeSpan? RetryAfter { get; } = retryAfter;
 }

@@ -4,11 +4,11 @@ using Grpc.Core;
 namespace Vivim.Protocol.Errors;
 
 /// <summary>Why a call fails. This is the table of all reasons; a test compares docs/spec/errors.md with it.</summary>
-/// <param name="Name">As callers get it in google.rpc.ErrorInfo, e.g. NONCE_STALE.</param>
+/// <param name="Name">The name that callers receive in google.rpc.ErrorInfo, e.g. NONCE_STALE.</param>
 /// <param name="Remedy">What the caller can do.</param>
 public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
 {
-    // First, because each row enters itself.
+    // This field must be initialised first, because each row adds itself to it.
     private static readonly Dictionary<string, ErrorReason> Rows = new(StringComparer.Ordinal);
 
     // Transactions
@@ -141,9 +141,9 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     /// <summary>All reasons, by name.</summary>
     public static IReadOnlyDictionary<string, ErrorReason> All => Rows;
 
-    /// <summary>The refusal of one call for this reason, to be thrown.</summary>
-    /// <param name="message">A sentence for the caller; null takes the remedy.</param>
-    /// <param name="retryAfter">When another try is worth it; null where nobody knows.</param>
+    /// <summary>Creates the exception that refuses a call for this reason.</summary>
+    /// <param name="message">A message for the caller, or null to use the remedy.</param>
+    /// <param name="retryAfter">How long the caller should wait before retrying, or null if unknown.</param>
     public CallRefusedException Because(string? message = null, TimeSpan? retryAfter = null) => new(this, message ?? Remedy, retryAfter);
 
     private static ErrorReason Row(StatusCode code, string remedy, [CallerMemberName] string field = "")

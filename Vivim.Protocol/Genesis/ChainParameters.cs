@@ -9,28 +9,30 @@ public sealed record ChainParameters
     /// <summary>Milliseconds from one block to the next while there is work; at least 250.</summary>
     public uint BlockIntervalMs { get; init; } = 1_000;
 
-    /// <summary>Milliseconds from one block to the next while there is none.</summary>
+    /// <summary>Milliseconds from one block to the next while there is no work.</summary>
     public uint EmptyBlockIntervalMs { get; init; } = 30_000;
 
-    /// <summary>Bytes of a block's encoded transactions. Every validator must have and judge them within a round's timeouts.</summary>
+    /// <summary>
+    /// The maximum size of a block's encoded transactions. Every validator must receive and judge them within a round's timeouts.
+    /// </summary>
     public uint MaxBlockBytes { get; init; } = 2 << 20;
 
-    /// <summary>Transactions of a block.</summary>
+    /// <summary>The maximum number of transactions in a block.</summary>
     public uint MaxBlockTransactions { get; init; } = 20_000;
 
-    /// <summary>Bytes of a transaction's body.</summary>
+    /// <summary>The maximum size of a transaction's body.</summary>
     public uint MaxTransactionBytes { get; init; } = 4_096;
 
-    /// <summary>Actions a sender may have included per quota window, failed ones too.</summary>
+    /// <summary>The maximum number of included actions per sender and quota window. Failed actions count too.</summary>
     public uint QuotaActions { get; init; } = 2_000;
 
-    /// <summary>Heights of a quota window; windows start at its multiples.</summary>
+    /// <summary>The length of a quota window in heights. Windows start at multiples of this length.</summary>
     public uint QuotaWindowHeights { get; init; } = 100;
 
-    /// <summary>Registrations the whole chain may include per quota window.</summary>
+    /// <summary>The maximum number of registrations per quota window on the whole chain.</summary>
     public uint MaxRegistrations { get; init; } = 10_000;
 
-    /// <summary>How far beyond the committed nonce a pool takes transactions.</summary>
+    /// <summary>How far beyond the committed nonce a pool accepts transactions.</summary>
     public uint MaxNonceAhead { get; init; } = 1_024;
 
     /// <summary>How many heights ahead a transaction may expire.</summary>
@@ -40,18 +42,20 @@ public sealed record ChainParameters
     public uint MaxEvidenceAge { get; init; } = 100_000;
 
     /// <summary>
-    /// From rules-version 2 on: the zero bits that the work of a window's first registrations needs. 0 makes registrations free.
+    /// The zero bits of work that a window's first registrations need, from rules-version 2 on. 0 makes registrations free.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public uint RegistrationWorkBits { get; init; }
 
-    /// <summary>Null when every value is possible, else a sentence naming the one that is not.</summary>
+    /// <summary>Returns null if every value is valid, otherwise a message that names the invalid value.</summary>
     public string? Problem() =>
         BlockIntervalMs is < 250 or > 600_000 ? "blockIntervalMs must be 250 to 600000"
         : EmptyBlockIntervalMs < BlockIntervalMs ? "emptyBlockIntervalMs must be at least blockIntervalMs"
-        : MaxBlockBytes is < 65_536 or > Blocks.Block.MaxTransactionsSize ? $"maxBlockBytes must be 65536 to {Blocks.Block.MaxTransactionsSize}"
+        : MaxBlockBytes is < 65_536 or > Blocks.Block.MaxTransactionsSize
+            ? $"maxBlockBytes must be 65536 to {Blocks.Block.MaxTransactionsSize}"
         : MaxBlockTransactions is 0 or > 100_000 ? "maxBlockTransactions must be 1 to 100000"
-        : MaxTransactionBytes is < 512 or > Transactions.TransactionEnvelope.MaxBodySize ? $"maxTransactionBytes must be 512 to {Transactions.TransactionEnvelope.MaxBodySize}"
+        : MaxTransactionBytes is < 512 or > Transactions.TransactionEnvelope.MaxBodySize
+            ? $"maxTransactionBytes must be 512 to {Transactions.TransactionEnvelope.MaxBodySize}"
         : QuotaActions == 0 ? "quotaActions must be at least 1"
         : QuotaWindowHeights == 0 ? "quotaWindowHeights must be at least 1"
         : MaxRegistrations == 0 ? "maxRegistrations must be at least 1"
@@ -61,7 +65,7 @@ public sealed record ChainParameters
         : RegistrationWorkBits > 32 ? "registrationWorkBits must be 0 to 32"
         : null;
 
-    /// <summary>Without a price the form is that of rules-version 1, so an activation rewrites nothing.</summary>
+    /// <summary>Uses the format of rules-version 1 if registrations are free, so that an activation rewrites nothing.</summary>
     public void Encode(CanonicalWriter writer)
     {
         writer.U32(BlockIntervalMs).U32(EmptyBlockIntervalMs).U32(MaxBlockBytes).U32(MaxBlockTransactions).U32(MaxTransactionBytes)
@@ -69,8 +73,8 @@ public sealed record ChainParameters
         if (RegistrationWorkBits > 0) writer.U32(RegistrationWorkBits);
     }
 
-    /// <summary>Reads parameters that stand last in their bytes.</summary>
-    /// <exception cref="MalformedException">Cut short.</exception>
+    /// <summary>Reads the parameters, which must be the last item in the input.</summary>
+    /// <exception cref="MalformedException">The input is truncated.</exception>
     public static ChainParameters Decode(ref CanonicalReader reader) => new()
     {
         BlockIntervalMs = reader.U32(),

@@ -12,8 +12,8 @@ namespace Vivim.Protocol.Genesis;
 public sealed record GenesisValidator(string Key, ulong Power);
 
 /// <summary>
-/// What a chain starts from, and all that a client needs to trust: chain id, rules, validators, parameters. A JSON file;
-/// its <see cref="Hash"/> covers the content, not the JSON, and is the parent of block 1.
+/// The JSON file that a chain starts from: its chain id, rules, validators and parameters. A client needs to trust nothing else. The
+/// <see cref="Hash"/> covers the content rather than the JSON text, and is the parent of block 1.
 /// </summary>
 public sealed record GenesisFile
 {
@@ -23,10 +23,10 @@ public sealed record GenesisFile
     /// <summary>Voting power given by the genesis and changed by the authorities.</summary>
     public const string ProofOfAuthority = "proof-of-authority";
 
-    /// <summary>What a chain id looks like, in words.</summary>
+    /// <summary>Describes a valid chain id, for use in messages.</summary>
     public static readonly string ChainIdForm = ChosenName.FormOf(Transaction.MaxChainIdLength);
 
-    /// <summary>No genesis file is larger, in bytes.</summary>
+    /// <summary>The maximum size of a genesis file, in bytes.</summary>
     public const int MaxSize = 1 << 20;
 
     /// <summary>The last millisecond of the year 9999.</summary>
@@ -39,7 +39,7 @@ public sealed record GenesisFile
         RespectRequiredConstructorParameters = true,
         RespectNullableAnnotations = true,
         NumberHandling = JsonNumberHandling.Strict,
-        // Named, because programs of a single file switch the implicit one off.
+        // Set explicitly, because single-file programs disable the default resolver.
         TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         AllowDuplicateProperties = false,
     };
@@ -81,7 +81,7 @@ public sealed record GenesisFile
     public byte[] ToJson() => [.. JsonSerializer.SerializeToUtf8Bytes(this, Json), (byte)'\n'];
 
     /// <summary>Reads and checks a genesis.</summary>
-    /// <exception cref="InvalidDataException">Not a genesis; the message says why.</exception>
+    /// <exception cref="InvalidDataException">The input is not a genesis; the message says why.</exception>
     public static GenesisFile FromJson(ReadOnlySpan<byte> json)
     {
         if (json.Length > MaxSize) throw new InvalidDataException($"a genesis has at most {MaxSize} bytes");

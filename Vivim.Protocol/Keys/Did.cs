@@ -16,12 +16,12 @@ public enum DidMethod : byte
 }
 
 /// <summary>
-/// A decentralised identifier: <c>did:key:z6Mk…</c> (multibase base58btc of 0xed01 and the key, W3C did:key) or
-/// <c>did:vivim:b…</c> (multibase base32 of the 32-byte hash of the registration). Each has exactly one spelling.
+/// A decentralised identifier, which has exactly one spelling. <c>did:key:z6Mk…</c> is the multibase base58btc of 0xed01 and the key (W3C
+/// did:key). <c>did:vivim:b…</c> is the multibase base32 of the registration's 32-byte hash.
 /// </summary>
 public readonly record struct Did(DidMethod Method, Hash256 Identifier)
 {
-    /// <summary>No spelling is longer, in characters.</summary>
+    /// <summary>The maximum length of a DID's text, in characters.</summary>
     public const int MaxLength = 64;
 
     /// <summary>Size of the canonical encoding in bytes: the method, then the identifier.</summary>
@@ -36,7 +36,7 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
 
     private static ReadOnlySpan<byte> Ed25519Multicodec => [0xed, 0x01];
 
-    /// <summary>The DID that is this key.</summary>
+    /// <summary>The did:key of a public key.</summary>
     public static Did OfKey(in PublicKey key) => new(DidMethod.Key, new Hash256(key.Bytes));
 
     /// <summary>The DID that a registration creates: the hash of the <c>RegisterIdentity</c> message as it was sent.</summary>
@@ -44,11 +44,11 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         new(DidMethod.Vivim, Hash256.Of(new CanonicalWriter().Text(RegistrationDomain).Raw(registration).Written));
 
     /// <summary>The key of a <c>did:key</c>.</summary>
-    /// <exception cref="InvalidOperationException">Another method.</exception>
+    /// <exception cref="InvalidOperationException">The DID is not a did:key.</exception>
     public PublicKey Key =>
         Method == DidMethod.Key ? new PublicKey(Identifier.Bytes) : throw new InvalidOperationException($"{this} is not a did:key");
 
-    /// <exception cref="FormatException">Not one of the two methods in its one spelling.</exception>
+    /// <exception cref="FormatException">The text is not the canonical spelling of a did:key or did:vivim.</exception>
     public static Did Parse(string text) =>
         TryParse(text, out var did) ? did : throw new FormatException(
             $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a did:key (Ed25519) or did:vivim");
@@ -58,7 +58,7 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         did = default;
         if (text is null || text.Length > MaxLength) return false;
 
-        // The base32 and base58 decoders throw at characters beyond their tables.
+        // The base32 and base58 decoders throw on characters outside their tables.
         if (text.AsSpan().ContainsAnyExcept(SpellingCharacters)) return false;
         if (text.StartsWith(KeyPrefix, StringComparison.Ordinal)) return TryParseKey(text, out did);
         return text.StartsWith(VivimPrefix, StringComparison.Ordinal) && TryParseVivim(text, out did);

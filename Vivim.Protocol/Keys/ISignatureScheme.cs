@@ -1,21 +1,24 @@
 namespace Vivim.Protocol.Keys;
 
 /// <summary>
-/// Says which signatures of proposals and votes are accepted. Nodes and clients use <see cref="Ed25519Scheme"/> and nothing else; it is a
-/// parameter so that a simulation can run the same consensus with a keyed hash, a thousand times cheaper.
+/// Verifies the signatures of proposals and votes. Nodes and clients always use <see cref="Ed25519Scheme"/>. The interface lets a
+/// simulation run the same consensus code with a keyed hash, which is a thousand times cheaper.
 /// </summary>
 public interface ISignatureScheme
 {
-    /// <summary>Whether <paramref name="signature"/> is by <paramref name="key"/> over <paramref name="signed"/>. Called from several threads at once.</summary>
+    /// <summary>
+    /// Whether <paramref name="signature"/> is by <paramref name="key"/> over <paramref name="signed"/>.
+    /// Called from several threads at once.
+    /// </summary>
     bool Verifies(PublicKey key, ReadOnlySpan<byte> signed, Signature signature);
 }
 
-/// <summary>What signs proposals and votes: a <see cref="SigningKey"/>, or a simulation's stand-in for one.</summary>
+/// <summary>A key that signs proposals and votes: a <see cref="SigningKey"/>, or a simulation's stand-in for one.</summary>
 public interface IConsensusKey
 {
     PublicKey PublicKey { get; }
 
-    /// <summary>Signs exactly these bytes, which name their domain and chain already.</summary>
+    /// <summary>Signs exactly these bytes, which must already include the domain and the chain id.</summary>
     Signature Sign(ReadOnlySpan<byte> signed);
 }
 

@@ -2,7 +2,10 @@ using NSec.Cryptography;
 
 namespace Vivim.Protocol.Keys;
 
-/// <summary>An Ed25519 public key: 32 bytes (RFC 8032 §5.1.5). Any 32 bytes can be held; only verification tells a usable one.</summary>
+/// <summary>
+/// An Ed25519 public key of 32 bytes (RFC 8032 §5.1.5).
+/// The type accepts any 32 bytes, and only verification shows whether the key is usable.
+/// </summary>
 public readonly struct PublicKey : IEquatable<PublicKey>, IComparable<PublicKey>
 {
     /// <summary>Length in bytes.</summary>
@@ -11,23 +14,23 @@ public readonly struct PublicKey : IEquatable<PublicKey>, IComparable<PublicKey>
     private readonly Hash256 bytes;
 
     /// <summary>Takes exactly 32 bytes.</summary>
-    /// <exception cref="ArgumentException">Another length.</exception>
+    /// <exception cref="ArgumentException">The input is not 32 bytes long.</exception>
     public PublicKey(ReadOnlySpan<byte> bytes) => this.bytes = new Hash256(bytes);
 
     [System.Diagnostics.CodeAnalysis.UnscopedRef]
     public ReadOnlySpan<byte> Bytes => bytes.Bytes;
 
     /// <summary>
-    /// The one verifier wherever validators must agree (DESIGN §5): libsodium's, which refuses small-order keys and non-canonical
-    /// encodings. Implementations differ on such cases, so the accepted set is pinned by the speccheck vectors.
+    /// Verifies a signature with libsodium, which refuses small-order keys and non-canonical encodings. Implementations differ on such
+    /// cases, so use only this verifier wherever validators must agree. The speccheck test vectors define the accepted set.
     /// </summary>
     public bool Verifies(ReadOnlySpan<byte> message, in Signature signature) =>
         NSec.Cryptography.PublicKey.TryImport(SignatureAlgorithm.Ed25519, Bytes, KeyBlobFormat.RawPublicKey, out var key)
         && SignatureAlgorithm.Ed25519.Verify(key!, message, signature.Bytes);
 
     /// <summary>
-    /// False for keys under which no signature ever verifies: y not below the field's prime, or a point of small order. True for some that are
-    /// no point of the curve.
+    /// False if no signature can verify under this key, because y is not below the field's prime or the point has small order.
+    /// Some keys that are not on the curve still return true.
     /// </summary>
     public bool CanVerify
     {
@@ -41,7 +44,7 @@ public readonly struct PublicKey : IEquatable<PublicKey>, IComparable<PublicKey>
         }
     }
 
-    /// <summary>The y of points of order 4, 1, 8, 8 and 2; the sign of x makes no difference.</summary>
+    /// <summary>Matches the y coordinates of the points of order 4, 1, 8, 8 and 2. The sign of x makes no difference.</summary>
     private static bool IsOfSmallOrder(ReadOnlySpan<byte> y) =>
         (!y[1..].ContainsAnyExcept((byte)0) && y[0] <= 1)
         || y.SequenceEqual(Convert.FromHexString("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05"))

@@ -19,7 +19,7 @@ public readonly struct Signature : IEquatable<Signature>
     }
 
     /// <summary>Takes exactly 64 bytes.</summary>
-    /// <exception cref="ArgumentException">Another length.</exception>
+    /// <exception cref="ArgumentException">The input is not 64 bytes long.</exception>
     public Signature(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Size) throw new ArgumentException($"a signature has {Size} bytes, not {bytes.Length}", nameof(bytes));

@@ -3,8 +3,8 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Keys;
 
 /// <summary>
-/// What a signature is for. The bytes under a signature are <c>u16 length, domain, u16 length, chain id, body</c>, so that one made
-/// for one purpose or one chain can never stand for another.
+/// The purpose of a signature.
+/// A signature covers <c>u16 length, domain, u16 length, chain id, body</c>, so nobody can reuse it for another purpose or chain.
 /// </summary>
 public sealed class SigningDomain
 {

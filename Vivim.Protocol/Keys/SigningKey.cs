@@ -29,8 +29,12 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     public static SigningKey Generate() => new(RandomNumberGenerator.GetBytes(SeedSize));
 
     /// <summary>Reads what <see cref="WriteTo"/> wrote. The second line may be missing.</summary>
-    /// <exception cref="InvalidDataException">The file does not hold 64 hexadecimal digits, or the key that it names is another.</exception>
-    /// <exception cref="IOException">It cannot be read, or others can read it too: see <see cref="RegularFile.ReadSecret"/>.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The file does not hold 64 hexadecimal digits, or its did:key does not match the seed.
+    /// </exception>
+    /// <exception cref="IOException">
+    /// The file cannot be read, or other users can read it too. See <see cref="RegularFile.ReadSecret"/>.
+    /// </exception>
     public static SigningKey ReadFrom(string path)
     {
         var lines = RegularFile.ReadSecret(path).Trim().Split('\n', 2);
@@ -45,8 +49,8 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     }
 
     /// <summary>
-    /// Writes the seed, and in a second line the did:key, to a new file that only its owner may read, and syncs it. The second line says whose the
-    /// file is, and shows a changed bit.
+    /// Writes the seed to a new file that only its owner can read, and syncs the file.
+    /// A second line holds the did:key, which identifies the key and reveals a flipped bit.
     /// </summary>
     /// <exception cref="IOException">The file exists, or cannot be written.</exception>
     public void WriteTo(string path)

@@ -5,8 +5,8 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Merkle;
 
 /// <summary>
-/// The Merkle tree of RFC 6962 §2.1 over an ordered list: roots, and short proofs that a leaf is in the list or that a
-/// list was only appended to. Works on leaf hashes; building takes time linear in the leaves, verifying logarithmic.
+/// The Merkle tree of RFC 6962 §2.1 over an ordered list of leaf hashes. Computes roots, and short proofs that a leaf is in the list or
+/// that a list was only appended to. Building takes linear time in the number of leaves, and verifying takes logarithmic time.
 /// </summary>
 public static class MerkleTree
 {
@@ -25,7 +25,7 @@ public static class MerkleTree
     }
 
     /// <summary>The leaf hashes of a list of encodings.</summary>
-    /// <param name="size">Bytes expected of an encoding, to save growing.</param>
+    /// <param name="size">The expected size of an encoding in bytes, to avoid growing the buffer.</param>
     public static Hash256[] LeafHashes<T>(IReadOnlyList<T> items, int size, Action<T, CanonicalWriter> encode)
     {
         var leaves = new Hash256[items.Count];
@@ -39,12 +39,12 @@ public static class MerkleTree
         return leaves;
     }
 
-    /// <summary>The leaf hashes of encodings of equal size that stand one after another.</summary>
-    /// <param name="size">Bytes of each.</param>
+    /// <summary>The leaf hashes of concatenated encodings of equal size.</summary>
+    /// <param name="size">The size of each encoding in bytes.</param>
     public static Hash256[] LeafHashes(ReadOnlySpan<byte> encodings, int size)
     {
         var leaves = new Hash256[encodings.Length / size];
-        // The first byte, 0, is what tells a leaf from an inner node.
+        // The first byte, 0, distinguishes a leaf from an inner node.
         var leaf = new byte[1 + size];
         for (var i = 0; i < leaves.Length; i++)
         {
@@ -79,7 +79,10 @@ public static class MerkleTree
         return [.. path];
     }
 
-    /// <summary>Whether <paramref name="path"/> leads from the leaf at <paramref name="index"/> to the root of a list of <paramref name="size"/> (RFC 9162 §2.1.3.2).</summary>
+    /// <summary>
+    /// Whether <paramref name="path"/> leads from the leaf at <paramref name="index"/> to the root of a list of <paramref name="size"/>
+    /// (RFC 9162 §2.1.3.2).
+    /// </summary>
     public static bool VerifyInclusion(in Hash256 leafHash, ulong index, ulong size, ReadOnlySpan<Hash256> path, in Hash256 root)
     {
         if (index >= size) return false;
@@ -103,7 +106,10 @@ public static class MerkleTree
         return last == 0 && hash == root;
     }
 
-    /// <summary>The proof that the first <paramref name="firstSize"/> leaves are a prefix of the list (RFC 6962 §2.1.2). Empty when that is the whole list.</summary>
+    /// <summary>
+    /// The proof that the first <paramref name="firstSize"/> leaves are a prefix of the list (RFC 6962 §2.1.2).
+    /// Empty when that is the whole list.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="firstSize"/> is not between 1 and the number of leaves.</exception>
     public static Hash256[] ConsistencyProof(IReadOnlyList<Hash256> leafHashes, int firstSize)
     {
@@ -126,7 +132,7 @@ public static class MerkleTree
             }
         }
 
-        // The verifier knows the first root already; below it, the subtree where both lists end has to be told.
+        // The verifier already knows the first root. If this subtree is only a part of the first list, the proof must include its hash.
         if (!known) path.Add(Root(leafHashes, start, count));
         path.Reverse();
         return [.. path];
@@ -146,7 +152,7 @@ public static class MerkleTree
         var shared = BitOperations.TrailingZeroCount(~position);
         (position, last) = (position >> shared, last >> shared);
 
-        // A first list of a power of two is one whole subtree of the second, so its root is where the path starts.
+        // If the first list's size is a power of two, it is a whole subtree of the second. The path then starts at its root.
         var startsAtRoot = BitOperations.IsPow2(firstSize);
         if (!startsAtRoot && path.IsEmpty) return false;
         var first = startsAtRoot ? firstRoot : path[0];

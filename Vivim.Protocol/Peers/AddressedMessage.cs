@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Peers;
 
-/// <summary>What a validator says to other validators. Only the message's own signatures are trusted.</summary>
+/// <summary>A message from one validator to others. Only the signatures inside the message are trusted.</summary>
 public sealed record AddressedMessage(PublicKey From, IReadOnlyList<PublicKey> To, ConsensusMessage Message)
 {
     /// <summary>The sender's key, the list of the recipients' keys, and the message (docs/spec/encoding.md).</summary>
@@ -15,7 +15,7 @@ public sealed record AddressedMessage(PublicKey From, IReadOnlyList<PublicKey> T
         return [.. writer.Written, .. Message.ToBytes()];
     }
 
-    /// <exception cref="MalformedException">The bytes are no such message.</exception>
+    /// <exception cref="MalformedException">The bytes are not an addressed message.</exception>
     public static AddressedMessage FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);

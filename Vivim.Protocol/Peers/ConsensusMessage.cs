@@ -5,12 +5,12 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Peers;
 
 /// <summary>
-/// What validators tell each other (docs/spec/consensus.md). Delivered at most once, in any order; what is missing is asked for by
-/// <see cref="Status"/>. Proposals, votes and evidence carry their own signatures, so anyone may pass them on.
+/// A message between validators (docs/spec/consensus.md). Messages arrive at most once and in any order, so a validator requests missing
+/// ones with <see cref="Status"/>. Proposals, votes and evidence carry their own signatures, so anyone may forward them.
 /// </summary>
 public abstract record ConsensusMessage
 {
-    /// <summary>No message is longer, in bytes: the largest block and what goes with it.</summary>
+    /// <summary>The maximum size of a message in bytes: the largest block plus overhead.</summary>
     public const int MaxSize = Block.MaxSize + 1024;
 
     private const byte ProposedTag = 1;
@@ -22,22 +22,24 @@ public abstract record ConsensusMessage
     {
     }
 
-    /// <summary>A proposal, with its block where the receiver may not have it.</summary>
+    /// <summary>A proposal, with its block if the receiver may not have it.</summary>
     public sealed record Proposed(Proposal Proposal, Block? Block) : ConsensusMessage;
 
     /// <summary>A prevote or precommit.</summary>
     public sealed record Voted(Vote Vote) : ConsensusMessage;
 
-    /// <summary>Two votes that nobody honest signs both.</summary>
+    /// <summary>Two conflicting votes. An honest validator never signs both.</summary>
     public sealed record Accused(Evidence Evidence) : ConsensusMessage;
 
-    /// <summary>Where a validator is, and what it has of its round; whoever has more sends it.</summary>
-    /// <param name="Height">The height under way: one above the last it has committed.</param>
+    /// <summary>
+    /// A validator's position and the messages that it holds for its round. A receiver that holds more sends the missing messages.
+    /// </summary>
+    /// <param name="Height">The current height, one above the validator's last committed height.</param>
     /// <param name="Step">0 before the height has begun, then 1 to 3: propose, prevote, precommit.</param>
-    /// <param name="Proposal">The block proposed in this round whose content it has, or null.</param>
-    /// <param name="Prevotes">Whose prevotes of this round it has, by index in the height's set.</param>
-    /// <param name="Precommits">Whose precommits of this round it has.</param>
-    /// <param name="HasWork">It has transactions that the next block could include.</param>
+    /// <param name="Proposal">The id of this round's proposed block if the validator has its content, otherwise null.</param>
+    /// <param name="Prevotes">The prevotes that the validator holds for this round, by voter index in the height's set.</param>
+    /// <param name="Precommits">The precommits that the validator holds for this round.</param>
+    /// <param name="HasWork">Whether the validator has transactions that the next block could include.</param>
     public sealed record Status(
         ulong Height, uint Round, byte Step, Hash256? Proposal, VoteBits Prevotes, VoteBits Precommits, bool HasWork)
         : ConsensusMessage;
@@ -70,8 +72,10 @@ public abstract record ConsensusMessage
         return writer.ToArray();
     }
 
-    /// <summary>Reads a message. Its form alone is checked, no signature.</summary>
-    /// <exception cref="MalformedException">Not a message, longer than <see cref="MaxSize"/>, or bytes left over.</exception>
+    /// <summary>Decodes a message. Checks its format but not its signatures.</summary>
+    /// <exception cref="MalformedException">
+    /// The input is not a message, is longer than <see cref="MaxSize"/>, or has bytes left over.
+    /// </exception>
     public static ConsensusMessage FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > MaxSize) throw new MalformedException($"a consensus message of {bytes.Length} bytes, at most {MaxSize} allowed");

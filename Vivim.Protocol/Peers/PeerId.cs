@@ -1,6 +1,8 @@
 namespace Vivim.Protocol.Peers;
 
-/// <summary>Another node: a member of the cluster by its remoting address, or an outsider by the name that its link gives it.</summary>
+/// <summary>
+/// Identifies another node. A cluster member is named by its remoting address, and an outsider by the name that its link assigns.
+/// </summary>
 public readonly record struct PeerId(string Value)
 {
     /// <summary>As a recipient: all members and all outsiders.</summary>
@@ -9,10 +11,10 @@ public readonly record struct PeerId(string Value)
     /// <summary>As a recipient: all nodes of other operators.</summary>
     public static readonly PeerId Outsiders = new("*outsiders");
 
-    /// <summary>Whether this names a node of the own cluster.</summary>
+    /// <summary>Whether this id names a node of the local cluster.</summary>
     public bool IsMember => Value.StartsWith("akka.tcp://", StringComparison.Ordinal);
 
-    /// <summary>Whether this names many nodes.</summary>
+    /// <summary>Whether this id names a group of nodes.</summary>
     public bool IsGroup => this == Everybody || this == Outsiders;
 
     public override string ToString() => Value;

@@ -3,8 +3,8 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Peers;
 
 /// <summary>A snapshot that a node has.</summary>
-/// <param name="Height">The height after which its state is.</param>
-/// <param name="Id">Names it, whoever has it (docs/spec/state-sync.md).</param>
+/// <param name="Height">The snapshot holds the state after this height.</param>
+/// <param name="Id">The snapshot's id, which is identical on every node that has it (docs/spec/state-sync.md).</param>
 public sealed record SnapshotOffer(ulong Height, Hash256 Id);
 
 /// <summary>The messages by which a node gets a snapshot of the state.</summary>
@@ -13,10 +13,10 @@ public abstract partial record SyncMessage
     /// <summary>A node offers at most this many snapshots.</summary>
     public const int MaxOffers = 4;
 
-    /// <summary>No manifest is longer, in bytes.</summary>
+    /// <summary>The maximum size of a manifest, in bytes.</summary>
     public const int MaxManifestSize = MaxSize - 64;
 
-    /// <summary>No chunk is longer, in bytes.</summary>
+    /// <summary>The maximum size of a chunk, in bytes.</summary>
     public const int MaxChunkSize = 512 << 10;
 
     private const byte GetSnapshotsTag = 4;
@@ -26,7 +26,7 @@ public abstract partial record SyncMessage
     private const byte GetChunkTag = 8;
     private const byte ChunkTag = 9;
 
-    /// <summary>About snapshots, not blocks.</summary>
+    /// <summary>The base of the messages about snapshots rather than blocks.</summary>
     public abstract record Snapshot : SyncMessage
     {
         private protected Snapshot()
@@ -34,22 +34,22 @@ public abstract partial record SyncMessage
         }
     }
 
-    /// <summary>Which snapshots do you have?</summary>
+    /// <summary>Asks which snapshots the receiver has.</summary>
     public sealed record GetSnapshots : Snapshot;
 
-    /// <summary>Those that the sender has; none where it has none.</summary>
+    /// <summary>Lists the sender's snapshots. The list may be empty.</summary>
     public sealed record Snapshots(IReadOnlyList<SnapshotOffer> Items) : Snapshot;
 
-    /// <summary>Send a snapshot's manifest.</summary>
+    /// <summary>Requests a snapshot's manifest.</summary>
     public sealed record GetManifest(Hash256 Id) : Snapshot;
 
-    /// <summary>A manifest; empty where the sender no longer has it.</summary>
+    /// <summary>A manifest; empty if the sender no longer has it.</summary>
     public sealed record Manifest(Hash256 Id, ReadOnlyMemory<byte> Bytes) : Snapshot;
 
-    /// <summary>Send a chunk of a snapshot.</summary>
+    /// <summary>Requests a chunk of a snapshot.</summary>
     public sealed record GetChunk(Hash256 Id, uint Index) : Snapshot;
 
-    /// <summary>A chunk's body; empty where the sender no longer has it.</summary>
+    /// <summary>A chunk's body; empty if the sender no longer has it.</summary>
     public sealed record Chunk(Hash256 Id, uint Index, ReadOnlyMemory<byte> Body) : Snapshot;
 
     private static void EncodeSnapshot(Snapshot message, CanonicalWriter writer)

@@ -4,19 +4,19 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Peers;
 
-/// <summary>A final block and the certificate that says so.</summary>
+/// <summary>A finalized block and the certificate that proves it final.</summary>
 public sealed record CertifiedBlock(Block Block, CommitCertificate Certificate);
 
-/// <summary>What nodes tell each other so that one that is behind catches up (docs/spec/consensus.md).</summary>
+/// <summary>A message that nodes exchange so that a lagging node can catch up (docs/spec/consensus.md).</summary>
 public abstract partial record SyncMessage
 {
     /// <summary>An answer holds at most this many blocks.</summary>
     public const int MaxBlocks = 64;
 
-    /// <summary>An answer stops before a further block would take it above this, in bytes; the first block always goes.</summary>
+    /// <summary>An answer stops before another block would take it above this size in bytes. It always includes the first block.</summary>
     public const int PreferredSize = 4 << 20;
 
-    /// <summary>No message is longer, in bytes.</summary>
+    /// <summary>The maximum size of a message, in bytes.</summary>
     public const int MaxSize = PreferredSize + Block.MaxSize + (256 << 10);
 
     private const int MaxCertificateSize = 128 << 10;
@@ -31,10 +31,10 @@ public abstract partial record SyncMessage
     /// <summary>The last height that the sender has committed.</summary>
     public sealed record Tip(ulong Height) : SyncMessage;
 
-    /// <summary>Send the blocks from this height on.</summary>
+    /// <summary>Requests the blocks starting at this height.</summary>
     public sealed record GetBlocks(ulong From) : SyncMessage;
 
-    /// <summary>Blocks that follow each other; empty where the sender does not have the first one.</summary>
+    /// <summary>Consecutive blocks. Empty if the sender does not have the first requested block.</summary>
     public sealed record Blocks(IReadOnlyList<CertifiedBlock> Items) : SyncMessage;
 
     /// <summary>The canonical encoding.</summary>
@@ -61,8 +61,10 @@ public abstract partial record SyncMessage
         return writer.ToArray();
     }
 
-    /// <summary>Reads a message. Its form alone is checked.</summary>
-    /// <exception cref="MalformedException">Not a message, longer than <see cref="MaxSize"/>, or bytes left over.</exception>
+    /// <summary>Decodes a message and checks only its format.</summary>
+    /// <exception cref="MalformedException">
+    /// The input is not a message, is longer than <see cref="MaxSize"/>, or has bytes left over.
+    /// </exception>
     public static SyncMessage FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > MaxSize) throw new MalformedException($"a sync message of {bytes.Length} bytes, at most {MaxSize} allowed");

@@ -3,29 +3,29 @@ using Vivim.Protocol.Proofs.Ics23;
 namespace Vivim.Protocol.Proofs;
 
 /// <summary>
-/// The constants of the Jellyfish Merkle tree that holds the state, byte for byte those of penumbra-zone/jmt:
-/// leaf H("JMT::LeafNode" || H(key) || H(value)), inner node H("JMT::IntrnalNode" || left || right).
+/// The constants of the Jellyfish Merkle tree that holds the state. They match penumbra-zone/jmt byte for byte.
+/// A leaf is H("JMT::LeafNode" || H(key) || H(value)). An inner node is H("JMT::IntrnalNode" || left || right).
 /// </summary>
 public static class Jellyfish
 {
     private static readonly byte[] LeafPrefixBytes = "JMT::LeafNode"u8.ToArray();
     private static readonly byte[] InnerPrefixBytes = "JMT::IntrnalNode"u8.ToArray();
 
-    /// <summary>What a leaf's preimage starts with.</summary>
+    /// <summary>The prefix of a leaf's preimage.</summary>
     public static ReadOnlySpan<byte> LeafPrefix => LeafPrefixBytes;
 
-    /// <summary>What an inner node's preimage starts with; the spelling is the original's.</summary>
+    /// <summary>The prefix of an inner node's preimage. The misspelling comes from the original.</summary>
     public static ReadOnlySpan<byte> InnerPrefix => InnerPrefixBytes;
 
-    /// <summary>Stands for a child that is not there, and is the root of an empty tree. No digest: plain ASCII.</summary>
+    /// <summary>Represents a missing child, and is the root of an empty tree. It is plain ASCII, not a digest.</summary>
     public static Hash256 Placeholder { get; } = new("SPARSE_MERKLE_PLACEHOLDER_HASH__"u8);
 
     /// <summary>The depth of the deepest possible leaf.</summary>
     public const int MaxDepth = 256;
 
     /// <summary>
-    /// The ICS-23 spec of the tree. penumbra-zone/jmt allows 64 levels; here it is all 256, because two keys whose hashes
-    /// share 64 bits can be ground in 2^32 work, and both must stay provable.
+    /// The tree's ICS-23 spec. It allows all 256 levels, whereas penumbra-zone/jmt allows 64. Finding two keys whose hashes share 64 bits
+    /// takes only 2^32 work, and both keys must stay provable.
     /// </summary>
     public static ProofSpec Spec { get; } = new(
         new LeafOp(HashOp.Sha256, PrehashKey: HashOp.Sha256, PrehashValue: HashOp.Sha256, LengthOp.NoPrefix, LeafPrefixBytes),

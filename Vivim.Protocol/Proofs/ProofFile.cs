@@ -8,7 +8,7 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Proofs;
 
-/// <summary>The header after which another validator set rules, with the certificate of the set before, and the new set.</summary>
+/// <summary>The last header before a new validator set takes over, its certificate from the old set, and the new set.</summary>
 public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Certificate, ValidatorSet Next)
 {
     internal const int MinSize = 256;
@@ -20,7 +20,7 @@ public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Ce
         Next.Encode(writer);
     }
 
-    /// <exception cref="MalformedException">Cut short, or not a change.</exception>
+    /// <exception cref="MalformedException">The input is truncated or is not a set change.</exception>
     public static ValidatorSetChange Decode(ref CanonicalReader reader) =>
         new(BlockHeader.Decode(ref reader), CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
 }
@@ -40,18 +40,18 @@ public abstract record ProofEntry
 }
 
 /// <summary>
-/// A proof that needs no network and trusts nobody but the genesis (docs/spec/encoding.md): a header, its certificate, the validator-set
-/// changes since the genesis, and what is proven against the header. Signatures and hashes bind all that is proven. Two
-/// things they leave open: which absent key is asked for, and a receipt's count, which only shapes its path; the digest
-/// at the end notices when damage changes those.
+/// A proof that verifies offline and trusts only the genesis (docs/spec/encoding.md). It holds a header, its certificate, the validator-set
+/// changes since the genesis, and the entries proven against the header.
+/// Signatures and hashes bind every proven fact. They do not bind which absent key was requested, or a receipt's count, which only shapes
+/// its path. A digest at the end of the file detects damage to these two values.
 /// </summary>
 public sealed record ProofFile(
     BlockHeader Header, CommitCertificate Certificate, IReadOnlyList<ValidatorSetChange> SetChanges, IReadOnlyList<ProofEntry> Entries)
 {
-    /// <summary>No proof file is larger, in bytes.</summary>
+    /// <summary>The maximum size of a proof file, in bytes.</summary>
     public const int MaxSize = 4 << 20;
 
-    /// <summary>No proof file has more entries.</summary>
+    /// <summary>The maximum number of entries in a proof file.</summary>
     public const int MaxEntries = 1_024;
 
     private const int MaxSetChanges = 10_000;
@@ -61,8 +61,8 @@ public sealed record ProofFile(
     private static ReadOnlySpan<byte> Magic => "VIVIMPRF"u8;
 
     /// <summary>Checks everything against a genesis.</summary>
-    /// <returns>What is proven, to be asked by key.</returns>
-    /// <exception cref="ProofException">It does not hold; the message says what is wrong.</exception>
+    /// <returns>The proven facts, which the caller looks up by key.</returns>
+    /// <exception cref="ProofException">The proof is invalid. The message says why.</exception>
     public ProvenFacts Verify(GenesisFile genesis)
     {
         var validators = genesis.ValidatorSet;
@@ -112,7 +112,7 @@ public sealed record ProofFile(
     }
 
     /// <summary>Decodes a proof file without checking what it proves.</summary>
-    /// <exception cref="MalformedException">Not a proof file.</exception>
+    /// <exception cref="MalformedException">The input is not a proof file.</exception>
     public static ProofFile FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > MaxSize) throw new MalformedException($"a proof file of {bytes.Length} bytes, at most {MaxSize} allowed");

@@ -4,8 +4,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Protocol.Proofs;
 
 /// <summary>
-/// What a <see cref="ProofFile"/> has been found to prove, asked by what one wants to know: a valid proof about
-/// something else is no answer.
+/// The facts that a verified <see cref="ProofFile"/> proves.
+/// Callers look up the fact they need, so a valid proof of something else cannot pass as the answer.
 /// </summary>
 public sealed class ProvenFacts
 {
@@ -16,11 +16,13 @@ public sealed class ProvenFacts
     /// <summary>The certified header.</summary>
     public BlockHeader Header => File.Header;
 
-    /// <summary>The height after which the state was as proven, and of whose block the receipts are: the header's parent's.</summary>
+    /// <summary>
+    /// The height of the header's parent. The proven receipts belong to that block, and the proven state is the state after it.
+    /// </summary>
     public ulong Height => File.Header.Height - 1;
 
     /// <summary>A state key's value; null when it is proven to have none.</summary>
-    /// <exception cref="ProofException">The file says nothing of this key.</exception>
+    /// <exception cref="ProofException">The file holds no proof for this key.</exception>
     public ReadOnlyMemory<byte>? ValueOf(ReadOnlySpan<byte> key)
     {
         foreach (var entry in File.Entries)
@@ -33,7 +35,7 @@ public sealed class ProvenFacts
     }
 
     /// <summary>A transaction's receipt.</summary>
-    /// <exception cref="ProofException">The file holds none.</exception>
+    /// <exception cref="ProofException">The file holds no receipt for this transaction.</exception>
     public Receipt ReceiptOf(Hash256 transactionId) =>
         File.Entries.OfType<ProofEntry.Included>().FirstOrDefault(entry => entry.Receipt.TransactionId == transactionId)?.Receipt
         ?? throw new ProofException($"the proof file holds no receipt of the transaction {transactionId}");

@@ -4,8 +4,8 @@ using Vivim.Protocol.Proofs.Ics23;
 namespace Vivim.Protocol.Proofs;
 
 /// <summary>
-/// One key of the state with its value and the siblings on its way to the root, bottom to top. On which side each sibling
-/// is follows from the key's hash, and siblings that are not there take one bit, not 32 bytes.
+/// A state key with its value and the siblings on its path to the root, bottom to top. The key's hash determines the side of each sibling.
+/// A missing sibling takes one bit instead of 32 bytes.
 /// </summary>
 public sealed class ProvenLeaf
 {
@@ -15,8 +15,10 @@ public sealed class ProvenLeaf
     /// <summary>The longest value of the state, in bytes.</summary>
     public const int MaxValueLength = 64 * 1024;
 
-    /// <summary>Takes a key and a value of at least one byte each: ICS-23 knows no proof of an empty one.</summary>
-    /// <exception cref="ArgumentException">One of them is empty or too long, or there are more than <see cref="Jellyfish.MaxDepth"/> siblings.</exception>
+    /// <summary>Takes a key and a value of at least one byte each, because ICS-23 cannot prove empty ones.</summary>
+    /// <exception cref="ArgumentException">
+    /// The key or value is empty or too long, or there are more than <see cref="Jellyfish.MaxDepth"/> siblings.
+    /// </exception>
     public ProvenLeaf(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, IReadOnlyList<Hash256> siblings)
     {
         if (key.Length is 0 or > MaxKeyLength)
@@ -32,10 +34,10 @@ public sealed class ProvenLeaf
 
     public ReadOnlyMemory<byte> Value { get; }
 
-    /// <summary>Bottom to top; <see cref="Jellyfish.Placeholder"/> where there is none.</summary>
+    /// <summary>The siblings from bottom to top, with <see cref="Jellyfish.Placeholder"/> for each missing one.</summary>
     public IReadOnlyList<Hash256> Siblings { get; }
 
-    /// <summary>The same as an ICS-23 proof of existence under <see cref="Jellyfish.Spec"/>.</summary>
+    /// <summary>Converts this leaf to an ICS-23 existence proof under <see cref="Jellyfish.Spec"/>.</summary>
     public ExistenceProof ToIcs23()
     {
         var keyHash = Hash256.Of(Key.Span);
@@ -47,7 +49,10 @@ public sealed class ProvenLeaf
             [.. Siblings.Select((sibling, level) => Jellyfish.Step(sibling, keyHash.Bit(depth - 1 - level)))]);
     }
 
-    /// <summary>Key, value, 16-bit depth, a bitmap with a set bit for each placeholder (most significant first, padded with zeros), the other siblings.</summary>
+    /// <summary>
+    /// Writes the key, the value, the 16-bit depth, a bitmap of the placeholders, and the remaining siblings.
+    /// The bitmap sets one bit per placeholder, most significant first, and is padded with zeros.
+    /// </summary>
     internal void Encode(CanonicalWriter writer)
     {
         writer.Bytes(Key.Span).Bytes(Value.Span).U16((ushort)Siblings.Count);
@@ -60,7 +65,7 @@ public sealed class ProvenLeaf
             if (sibling != Jellyfish.Placeholder) writer.Hash(sibling);
     }
 
-    /// <exception cref="MalformedException">Not what <see cref="Encode"/> writes.</exception>
+    /// <exception cref="MalformedException">The input does not match the format of <see cref="Encode"/>.</exception>
     internal static ProvenLeaf Decode(ref CanonicalReader reader)
     {
         var key = DecodeKey(ref reader);
@@ -79,7 +84,7 @@ public sealed class ProvenLeaf
         return new ProvenLeaf(key, value, siblings);
     }
 
-    /// <exception cref="MalformedException">Empty, too long, or cut short.</exception>
+    /// <exception cref="MalformedException">The key is empty, too long, or truncated.</exception>
     internal static byte[] DecodeKey(ref CanonicalReader reader)
     {
         var key = reader.Bytes(MaxKeyLength);

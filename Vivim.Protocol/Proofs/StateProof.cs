@@ -4,8 +4,8 @@ using Vivim.Protocol.Proofs.Ics23;
 namespace Vivim.Protocol.Proofs;
 
 /// <summary>
-/// Shows that a key has a value in a state, or that it has none, against that state's root. Compact and canonical; checking
-/// it means expanding it to ICS-23, so any ICS-23 verifier agrees.
+/// Proves a key's value, or its absence, against a state root. The proof is compact and canonical. Verification expands it to ICS-23, so
+/// any ICS-23 verifier agrees.
 /// </summary>
 public abstract class StateProof
 {
@@ -17,7 +17,7 @@ public abstract class StateProof
     private StateProof(ReadOnlyMemory<byte> key) => Key = key;
 
     /// <summary>
-    /// The key the proof is about. Who asked for a key compares it with this one: a proof about another key may well be valid.
+    /// The key that the proof is about. Compare it with the key you asked for, because a proof about another key can also be valid.
     /// </summary>
     public ReadOnlyMemory<byte> Key { get; }
 
@@ -37,13 +37,13 @@ public abstract class StateProof
     }
 
     /// <summary>
-    /// The key has no value: it would have to be between two leaves that are neighbours, before the first or after the last.
-    /// An empty state needs no proof, its root is <see cref="Jellyfish.Placeholder"/>.
+    /// The key has no value: its position lies between two adjacent leaves, before the first leaf or after the last.
+    /// An empty state needs no proof, because its root is <see cref="Jellyfish.Placeholder"/>.
     /// </summary>
     public sealed class Absence : StateProof
     {
         /// <summary>Takes a key of 1 to <see cref="ProvenLeaf.MaxKeyLength"/> bytes and one neighbour at least.</summary>
-        /// <exception cref="ArgumentException">Another length, or no neighbour.</exception>
+        /// <exception cref="ArgumentException">The key's length is out of range, or both neighbours are missing.</exception>
         public Absence(ReadOnlyMemory<byte> key, ProvenLeaf? left, ProvenLeaf? right)
             : base(key)
         {
@@ -59,7 +59,7 @@ public abstract class StateProof
         /// <summary>The nearest leaf after the key, by key hash; null when there is none.</summary>
         public ProvenLeaf? Right { get; }
 
-        /// <summary>The same as an ICS-23 proof under <see cref="Jellyfish.Spec"/>.</summary>
+        /// <summary>Converts this proof to an ICS-23 proof under <see cref="Jellyfish.Spec"/>.</summary>
         public NonExistenceProof ToIcs23() => new(Left?.ToIcs23(), Right?.ToIcs23());
 
         public override void Encode(CanonicalWriter writer)
@@ -73,15 +73,17 @@ public abstract class StateProof
             Ics23Verifier.VerifyNonMembership(Jellyfish.Spec, stateRoot.Bytes, ToIcs23(), Key.Span);
     }
 
-    /// <summary>Writes the one encoding of this proof.</summary>
+    /// <summary>Writes the canonical encoding of this proof.</summary>
     public abstract void Encode(CanonicalWriter writer);
 
     /// <summary>Checks the proof against the root of a state.</summary>
-    /// <exception cref="ProofException">It does not hold there.</exception>
+    /// <exception cref="ProofException">The proof is invalid for this root.</exception>
     public abstract void Verify(in Hash256 stateRoot);
 
-    /// <summary>Reads one proof, of a key of at most 256 bytes, values of at most 64 KiB and paths of at most 256 steps. What it shows is not checked.</summary>
-    /// <exception cref="MalformedException">Not what <see cref="Encode"/> writes.</exception>
+    /// <summary>
+    /// Decodes one proof without verifying it. The limits are 256 bytes for a key, 64 KiB for a value and 256 steps for a path.
+    /// </summary>
+    /// <exception cref="MalformedException">The input does not match the format of <see cref="Encode"/>.</exception>
     public static StateProof Decode(ref CanonicalReader reader)
     {
         var tag = reader.U8();

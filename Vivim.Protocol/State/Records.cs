@@ -6,12 +6,14 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.State;
 
-/// <summary>A sender's account. It exists from the first transaction included, or from the first follower; until then it counts as <see cref="Empty"/>.</summary>
+/// <summary>
+/// A sender's account. The first included transaction or the first follower creates it. Until then it counts as <see cref="Empty"/>.
+/// </summary>
 /// <param name="Nonce">The next transaction's nonce.</param>
 /// <param name="QuotaWindow">The window that <paramref name="QuotaUsed"/> counts: height / window heights.</param>
 /// <param name="QuotaUsed">Actions included in that window.</param>
-/// <param name="Followers">How many edges point here: whoever has proven that many has them all.</param>
-/// <param name="Following">How many edges start here.</param>
+/// <param name="Followers">The number of incoming edges. A client that has proven this many followers has the complete list.</param>
+/// <param name="Following">The number of outgoing edges.</param>
 public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUsed, uint Followers, uint Following)
 {
     public static readonly AccountRecord Empty = new(0, 0, 0, 0, 0);
@@ -22,11 +24,11 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
 
     public byte[] ToBytes() => new CanonicalWriter(28).U64(Nonce).U64(QuotaWindow).U32(QuotaUsed).U32(Followers).U32(Following).ToArray();
 
-    /// <summary>The account in a value of the state. A sender without a value has the empty account.</summary>
-    /// <exception cref="MalformedException">Not an account.</exception>
+    /// <summary>Decodes an account from a state value. A missing value means the empty account.</summary>
+    /// <exception cref="MalformedException">The input is not an account.</exception>
     public static AccountRecord FromState(byte[]? value) => value is null ? Empty : FromBytes(value);
 
-    /// <exception cref="MalformedException">Not an account.</exception>
+    /// <exception cref="MalformedException">The input is not an account.</exception>
     public static AccountRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
@@ -37,8 +39,8 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
 }
 
 /// <summary>A registered identity.</summary>
-/// <param name="SigningKey">Signs its transactions.</param>
-/// <param name="RotationKeys">May replace the signing key, strongest first.</param>
+/// <param name="SigningKey">The key that signs the identity's transactions.</param>
+/// <param name="RotationKeys">The keys that may replace the signing key, strongest first.</param>
 /// <param name="RegistrationHeight">The height of its registration.</param>
 public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys, ulong RegistrationHeight)
 {
@@ -49,7 +51,7 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
         return writer.ToArray();
     }
 
-    /// <exception cref="MalformedException">Not an identity.</exception>
+    /// <exception cref="MalformedException">The input is not an identity.</exception>
     public static IdentityRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
@@ -64,12 +66,12 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
     }
 }
 
-/// <summary>A follow in force, and where it was made.</summary>
+/// <summary>An active follow, with the cursor of the event that created it.</summary>
 public sealed record EdgeRecord(EventCursor Since)
 {
     public byte[] ToBytes() => new CanonicalWriter(12).U64(Since.Height).U32(Since.Index).ToArray();
 
-    /// <exception cref="MalformedException">Not an edge.</exception>
+    /// <exception cref="MalformedException">The input is not an edge.</exception>
     public static EdgeRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
@@ -80,17 +82,17 @@ public sealed record EdgeRecord(EventCursor Since)
 }
 
 /// <summary>An authority's open proposal to change the validator set.</summary>
-/// <param name="Id">The id of the transaction that made it.</param>
-/// <param name="Power">The validator's power to be; 0 removes it.</param>
-/// <param name="ProposalHeight">The height it was made at.</param>
-/// <param name="Approvals">Who has agreed, in the order of their keys, the proposer among them.</param>
+/// <param name="Id">The id of the transaction that made the proposal.</param>
+/// <param name="Power">The new voting power. 0 removes the validator.</param>
+/// <param name="ProposalHeight">The height at which the proposal was made.</param>
+/// <param name="Approvals">The authorities that have approved, including the proposer, ordered by key.</param>
 public sealed record ValidatorProposal(
     Hash256 Id, PublicKey Validator, ulong Power, ulong ProposalHeight, IReadOnlyList<PublicKey> Approvals)
 {
     /// <summary>A proposal can be approved for this many heights.</summary>
     public const ulong LifetimeHeights = 10_000;
 
-    /// <summary>Whether it can be approved at a height no longer.</summary>
+    /// <summary>Whether the proposal is too old to be approved at a height.</summary>
     public bool IsExpired(ulong height) => height - ProposalHeight > LifetimeHeights;
 
     public byte[] ToBytes()
@@ -100,7 +102,7 @@ public sealed record ValidatorProposal(
         return writer.ToArray();
     }
 
-    /// <exception cref="MalformedException">Not a proposal.</exception>
+    /// <exception cref="MalformedException">The input is not a proposal.</exception>
     public static ValidatorProposal FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);

@@ -23,7 +23,7 @@ public static class StateKey
     private const byte InvitationTag = (byte)'I';
     private const byte SpentTag = (byte)'N';
 
-    /// <summary>No key is longer, in bytes.</summary>
+    /// <summary>The maximum size of a key, in bytes.</summary>
     public const int MaxSize = 256;
 
     /// <summary>The execution rules in force: u32.</summary>
@@ -41,19 +41,19 @@ public static class StateKey
     /// <summary>The common prefix of all jailed validators.</summary>
     public static readonly byte[] JailsPrefix = [JailTag];
 
-    /// <summary>Registrations of the running window: u64 window, u32 count.</summary>
+    /// <summary>The registrations in the current window: u64 window, u32 count.</summary>
     public static readonly byte[] Registrations = [RegistrationsTag];
 
     /// <summary>The height from which the next rules-version is in force: u64. Absent unless the authorities have decided on one.</summary>
     public static readonly byte[] Activation = [ActivationTag];
 
-    /// <summary>What the work of registrations is judged by; absent where they are free.</summary>
+    /// <summary>The data used to check a registration's proof of work. Absent if registrations are free.</summary>
     public static readonly byte[] Work = [WorkTag];
 
     /// <summary>The activation that an authority has last agreed to: u32 version, u64 height.</summary>
     public static byte[] ActivationBy(in PublicKey authority) => [ActivationTag, .. authority.Bytes];
 
-    /// <summary>Who has invited a key: a DID.</summary>
+    /// <summary>The DID that invited a key.</summary>
     public static byte[] Invitation(in PublicKey invited) => [InvitationTag, .. invited.Bytes];
 
     /// <summary>How many of a sender's invitations are spent or have lapsed: u64.</summary>
@@ -65,11 +65,11 @@ public static class StateKey
     /// <summary>A <see cref="ValidatorProposal"/>: the one open proposal of an authority.</summary>
     public static byte[] Proposal(in PublicKey authority) => [ProposalTag, .. authority.Bytes];
 
-    /// <summary>The height that has punished a validator for the votes of one step: u64.</summary>
+    /// <summary>The height at which a validator was punished for its votes in one step: u64.</summary>
     public static byte[] Evidence(Vote vote) =>
         [EvidenceTag, .. vote.Validator.Bytes, .. new CanonicalWriter(13).U64(vote.Height).U32(vote.Round).U8((byte)vote.Type).Written];
 
-    /// <summary>The height at which a validator was jailed: u64. Gone when the authorities take it in again.</summary>
+    /// <summary>The height at which a validator was jailed: u64. Deleted when the authorities readmit the validator.</summary>
     public static byte[] Jail(in PublicKey validator) => [JailTag, .. validator.Bytes];
 
     /// <summary>An <see cref="AccountRecord"/>.</summary>
@@ -81,7 +81,10 @@ public static class StateKey
     /// <summary>Which did:vivim a signing key belongs to: its 32-byte identifier.</summary>
     public static byte[] SigningKey(in PublicKey key) => [SigningKeyTag, .. key.Bytes];
 
-    /// <summary>An <see cref="EdgeRecord"/>: present while the follower follows. The followee stands first, so that followers are a range.</summary>
+    /// <summary>
+    /// An <see cref="EdgeRecord"/>, present while the follow is active.
+    /// The followee comes first in the key, so that a person's followers form a range.
+    /// </summary>
     public static byte[] Edge(in Did follower, in Did followee) => [EdgeTag, .. Registered(followee).Bytes, .. Registered(follower).Bytes];
 
     /// <summary>The common prefix of all edges to a followee.</summary>
@@ -90,15 +93,15 @@ public static class StateKey
     /// <summary>True for the key of an edge.</summary>
     public static bool IsEdge(ReadOnlySpan<byte> key) => key is [EdgeTag, .. { Length: 2 * Hash256.Size }];
 
-    /// <summary>Whose proposal or jail a key is of.</summary>
-    /// <exception cref="MalformedException">Not the key of a proposal or jail.</exception>
+    /// <summary>Extracts the validator from a proposal key or a jail key.</summary>
+    /// <exception cref="MalformedException">The input is not the key of a proposal or jail.</exception>
     public static PublicKey ParseValidator(ReadOnlySpan<byte> key) =>
         key is [ProposalTag or JailTag, .. { Length: PublicKey.Size } validator]
             ? new PublicKey(validator)
             : throw new MalformedException("not the key of a proposal or jail");
 
-    /// <summary>The two ends of an edge's key.</summary>
-    /// <exception cref="MalformedException">Not the key of an edge.</exception>
+    /// <summary>Extracts the follower and the followee from an edge's key.</summary>
+    /// <exception cref="MalformedException">The input is not the key of an edge.</exception>
     public static (Did Follower, Did Followee) ParseEdge(ReadOnlySpan<byte> key)
     {
         var reader = new CanonicalReader(key);
@@ -109,7 +112,7 @@ public static class StateKey
         return (follower, followee);
     }
 
-    /// <summary>Says in words what a key is of.</summary>
+    /// <summary>Describes a key in readable form.</summary>
     public static string Describe(ReadOnlySpan<byte> key)
     {
         switch (key)

@@ -8,30 +8,30 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Protocol.Tokens;
 
 /// <summary>
-/// Proves for a few minutes, to one node, that a caller holds the key of a did:key (docs/spec/tokens.md). Whoever has the text can call that
-/// node as its owner while it is valid, so it is sent over loopback or TLS and never logged.
+/// Proves to one node, for a few minutes, that a caller holds the key of a did:key (docs/spec/tokens.md). Anyone who has a valid token's
+/// text can call that node as the token's owner. Send it only over loopback or TLS, and never log it.
 /// </summary>
-/// <param name="ChainId">The chain it is for.</param>
+/// <param name="ChainId">The chain that the token is for.</param>
 /// <param name="Node">
-/// The host name or address by which the caller calls the node, in lower case and without a port. A node takes no token for another name: so
-/// a node cannot use the tokens that it gets to call other nodes.
+/// The host name or address that the caller uses for the node, in lower case and without a port.
+/// A node refuses tokens for other names, so no node can replay the tokens that it receives to other nodes.
 /// </param>
 /// <param name="Caller">The owner's did:key.</param>
 /// <param name="IssuedAtMs">Milliseconds since 1970 (UTC).</param>
-/// <param name="ExpiresAtMs">The same; the first moment at which it is no longer valid.</param>
-/// <param name="Signature">The caller's, over all of it.</param>
+/// <param name="ExpiresAtMs">The first moment at which the token is no longer valid, in milliseconds since 1970 (UTC).</param>
+/// <param name="Signature">The caller's signature over all other fields.</param>
 public sealed record CallerToken(string ChainId, string Node, Did Caller, long IssuedAtMs, long ExpiresAtMs, Signature Signature)
 {
-    /// <summary>No token is valid for longer.</summary>
+    /// <summary>The maximum lifetime of a token.</summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromMinutes(5);
 
-    /// <summary>How far the clocks of caller and node may differ at the beginning of a token's time.</summary>
+    /// <summary>The clock skew allowed between caller and node at the start of a token's lifetime.</summary>
     public static readonly TimeSpan ClockDifference = TimeSpan.FromSeconds(30);
 
-    /// <summary>No node's name is longer, in characters (RFC 1035 §2.3.4).</summary>
+    /// <summary>The maximum length of a node's name, in characters (RFC 1035 §2.3.4).</summary>
     public const int MaxNodeLength = 253;
 
-    /// <summary>No token's text is longer, in characters.</summary>
+    /// <summary>The maximum length of a token's text, in characters.</summary>
     public const int MaxTextLength =
         (((2 + Transaction.MaxChainIdLength + 2 + MaxNodeLength + Did.Size + 8 + 8 + Signature.Size) * 4) + 2) / 3;
 
@@ -39,7 +39,7 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
     /// <param name="node">The host name or address in the URI that is called, see <see cref="NodeOf"/>.</param>
     /// <param name="issuedAt">Milliseconds since 1970 (UTC).</param>
     /// <param name="lifetime">At most <see cref="MaxLifetime"/>.</param>
-    /// <exception cref="ArgumentOutOfRangeException">No token may live as long.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The lifetime is too long or is not positive.</exception>
     public static CallerToken Sign(string chainId, string node, SigningKey key, long issuedAt, TimeSpan lifetime)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(lifetime, TimeSpan.Zero);
@@ -50,7 +50,7 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
             chainId, node, caller, issuedAt, expiresAt, key.Sign(SignedBytes(chainId, node, caller, issuedAt, expiresAt)));
     }
 
-    /// <summary>The name that a token for the node at a URI has.</summary>
+    /// <summary>The node name to put in a token for this URI.</summary>
     public static string NodeOf(Uri uri) => uri.IdnHost.ToLowerInvariant();
 
     /// <summary>The token as it is sent: base64url without padding. A secret while it is valid.</summary>
@@ -61,13 +61,13 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
         return Base64Url.EncodeToString(writer.Raw(Signature.Bytes).Written);
     }
 
-    /// <summary>Reads the text of a token and checks everything about it.</summary>
+    /// <summary>Parses a token and checks its chain, times and signature. It does not check the node name.</summary>
     /// <param name="chainId">The chain that the token must be for.</param>
     /// <param name="now">Milliseconds since 1970 (UTC).</param>
-    /// <param name="token">The token where it is valid, else null.</param>
-    /// <param name="refusal">Why it proves nothing; null where it is valid.</param>
-    public static bool TryVerify(string text, string chainId, long now, [NotNullWhen(
-        true)] out CallerToken? token, [NotNullWhen(false)] out TokenRefusal? refusal)
+    /// <param name="token">The token if it is valid, else null.</param>
+    /// <param name="refusal">Why the token was refused, or null if it is valid.</param>
+    public static bool TryVerify(
+        string text, string chainId, long now, [NotNullWhen(true)] out CallerToken? token, [NotNullWhen(false)] out TokenRefusal? refusal)
     {
         token = null;
         try
@@ -84,18 +84,18 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
         return token is not null;
     }
 
-    /// <summary>Reads the text of a token, and checks nothing but its form.</summary>
-    /// <exception cref="MalformedException">It is none, or its lifetime is not possible.</exception>
+    /// <summary>Parses a token and checks only its format.</summary>
+    /// <exception cref="MalformedException">The text is not a token, or the token's lifetime is invalid.</exception>
     public static CallerToken Parse(string text)
     {
         if (text.Length > MaxTextLength)
             throw new MalformedException($"it has {text.Length} characters, at most {MaxTextLength} are allowed");
         var token = Decode(Bytes(text));
-        // Base64 has several spellings of some bytes: spaces, padding, bits left over.
+        // Spaces, padding and leftover bits let Base64 spell the same bytes in several ways.
         return token.ToText() == text ? token : throw new MalformedException("it is not base64url without padding");
     }
 
-    /// <summary>Without the signature: the whole text would let its reader call.</summary>
+    /// <summary>Describes the token without its signature, because anyone who read the full token could use it.</summary>
     public override string ToString() => $"caller token of {Caller} for {Node} on {ChainId}, {IssuedAtMs} to {ExpiresAtMs}";
 
     private TokenRefusal? Check(string chainId, long now)
@@ -111,7 +111,7 @@ public sealed record CallerToken(string ChainId, string Node, Did Caller, long I
             return new TokenRefusal(
                 TokenRefusalReason.Expired,
                 $"the token expired {(now - ExpiresAtMs) / 1_000} s ago: sign another, and set the clocks of both machines if it is new");
-        // The last, as it costs more than all else together.
+        // The signature is checked last, because it costs more than all other checks together.
         if (!Caller.Key.Verifies(SignedBytes(ChainId, Node, Caller, IssuedAtMs, ExpiresAtMs), Signature))
             return new TokenRefusal(TokenRefusalReason.BadSignature, "the token's signature is not its owner's: sign it again");
         return null;

@@ -1,9 +1,9 @@
 namespace Vivim.Protocol.Tokens;
 
-/// <summary>Why a caller token proves nothing. The names, in upper snake case after TOKEN_, are the reasons a gRPC client sees.</summary>
+/// <summary>Why a caller token is refused. A gRPC client sees these names in upper snake case, prefixed with TOKEN_.</summary>
 public enum TokenRefusalReason
 {
-    /// <summary>Not the text of a token, or one that lives longer than is allowed. Make it with a client library.</summary>
+    /// <summary>The text is not a token, or the token's lifetime is too long. Create the token with a client library.</summary>
     Malformed,
 
     /// <summary>Made for another chain id.</summary>
@@ -12,14 +12,14 @@ public enum TokenRefusalReason
     /// <summary>The signature is not the caller's.</summary>
     BadSignature,
 
-    /// <summary>Its time begins later than the clock and the difference allowed to clocks. Set the clocks.</summary>
+    /// <summary>The token's start time is ahead of the node's clock by more than the allowed skew. Synchronise the clocks.</summary>
     NotYetValid,
 
-    /// <summary>Its time is over. Make another.</summary>
+    /// <summary>The token has expired. Create a new one.</summary>
     Expired,
 }
 
-/// <summary>A refusal of a token with a sentence for the person who called.</summary>
+/// <summary>The refusal of a token, with a readable message for the caller.</summary>
 public sealed record TokenRefusal(TokenRefusalReason Reason, string Message)
 {
     /// <summary>The reason as clients see it, e.g. TOKEN_EXPIRED.</summary>

@@ -5,10 +5,10 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>What happened.</summary>
+/// <summary>The types of events on the chain.</summary>
 public enum LedgerEventType : ushort
 {
-    /// <summary>The actor exists from now on; the subject is its signing key's did:key.</summary>
+    /// <summary>The actor has registered. The subject is the did:key of its signing key.</summary>
     IdentityRegistered = 1,
 
     /// <summary>The actor follows the subject.</summary>
@@ -17,35 +17,43 @@ public enum LedgerEventType : ushort
     /// <summary>The actor no longer follows the subject.</summary>
     Unfollowed = 3,
 
-    /// <summary>The subject, a validator's did:key and the actor too, has signed two different votes for one step. The id is the evidence's.</summary>
+    /// <summary>
+    /// A validator has signed two different votes for one step. Its did:key is both the actor and the subject. The event carries the
+    /// evidence's id.
+    /// </summary>
     EquivocationProven = 4,
 
-    /// <summary>The subject is removed from the validators for it.</summary>
+    /// <summary>The subject is removed from the validator set for equivocation.</summary>
     ValidatorJailed = 5,
 
-    /// <summary>The actor, an authority, proposes another power for the subject.</summary>
+    /// <summary>The actor, an authority, proposes a new voting power for the subject.</summary>
     ValidatorChangeProposed = 6,
 
-    /// <summary>The actor, an authority, agrees to it.</summary>
+    /// <summary>The actor, an authority, approves a proposed validator change.</summary>
     ValidatorChangeApproved = 7,
 
-    /// <summary>The subject has another power from two heights later on.</summary>
+    /// <summary>The subject's voting power changes two heights later.</summary>
     ValidatorSetChanged = 8,
 
-    /// <summary>The actor, an authority and the subject too, agrees to the next rules-version.</summary>
+    /// <summary>An authority approves the next rules-version. It is both the actor and the subject.</summary>
     RulesApproved = 9,
 
-    /// <summary>With the actor enough authorities have agreed: the next rules-version has its height.</summary>
+    /// <summary>The actor's approval completes the quorum, so the next rules-version now has an activation height.</summary>
     RulesScheduled = 10,
 
     /// <summary>The actor has invited the subject, a did:key.</summary>
     Invited = 11,
 }
 
-/// <summary>What an event says from rules-version 2 on. Its type gives each field its meaning; an unused field is zero.</summary>
+/// <summary>
+/// The extra fields of an event from rules-version 2 on. The event's type defines their meaning. An unused field is zero.
+/// </summary>
 public readonly record struct EventDetail(Hash256 Target, ulong Amount, ulong Extra);
 
-/// <summary>A typed, ordered fact of the chain, numbered (height, index); a leaf of the event root. Feeds, notifications and subscriptions are built from it.</summary>
+/// <summary>
+/// A typed, ordered fact of the chain, numbered (height, index); a leaf of the event root.
+/// Feeds, notifications and subscriptions are built from it.
+/// </summary>
 public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type, Did Actor, Did Subject, Hash256 TransactionId)
 {
     /// <summary>Size of the encoding in bytes, without a detail.</summary>
@@ -54,7 +62,7 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     /// <summary>Size of the encoding in bytes, with a detail.</summary>
     public const int DetailedSize = Size + Hash256.Size + 8 + 8;
 
-    /// <summary>Set in the encoded type of an event with a detail, so that a reader needs no header to know the form.</summary>
+    /// <summary>Marks the encoded type of an event that has a detail, so that a reader knows the format without the block header.</summary>
     private const ushort DetailFlag = 0x8000;
 
     private const int TypeOffset = 8 + 4;
@@ -80,7 +88,7 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     public static int SizeAt(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= Size && (BinaryPrimitives.ReadUInt16BigEndian(bytes[TypeOffset..]) & DetailFlag) != 0 ? DetailedSize : Size;
 
-    /// <exception cref="MalformedException">Cut short, or an unknown type.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has an unknown type.</exception>
     public static LedgerEvent Decode(ref CanonicalReader reader)
     {
         var (height, index, type) = (reader.U64(), reader.U32(), reader.U16());
@@ -90,8 +98,8 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
         };
     }
 
-    /// <summary>Reads type and actor alone: what filters look at. The reader stops after the actor.</summary>
-    /// <exception cref="MalformedException">Cut short, or an unknown type.</exception>
+    /// <summary>Reads only the type and the actor, which are the fields that filters use. The reader stops after the actor.</summary>
+    /// <exception cref="MalformedException">The input is truncated or has an unknown type.</exception>
     public static (LedgerEventType Type, Did Actor) DecodeKind(ref CanonicalReader reader)
     {
         reader.Raw(TypeOffset);
@@ -108,13 +116,15 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
 /// <summary>The position of an event: <c>height:index</c>. A subscription starts at its cursor, inclusive.</summary>
 public readonly record struct EventCursor(ulong Height, uint Index) : IComparable<EventCursor>
 {
-    /// <summary>No cursor is written longer, in characters.</summary>
+    /// <summary>The maximum length of a cursor's text, in characters.</summary>
     private const int MaxLength = 31;
 
     public int CompareTo(EventCursor other) => Height != other.Height ? Height.CompareTo(other.Height) : Index.CompareTo(other.Index);
 
-    /// <summary>Reads <c>height:index</c>, or <c>height</c> alone for its first event: decimal digits, nothing else.</summary>
-    /// <exception cref="FormatException">Neither.</exception>
+    /// <summary>
+    /// Parses <c>height:index</c>, or just <c>height</c> for that block's first event. The numbers may contain only decimal digits.
+    /// </summary>
+    /// <exception cref="FormatException">The text matches neither format.</exception>
     public static EventCursor Parse(string text)
     {
         var colon = text.IndexOf(':', StringComparison.Ordinal);

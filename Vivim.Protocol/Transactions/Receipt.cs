@@ -2,12 +2,12 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>What became of an included transaction. All but <see cref="Ok"/> change nothing beyond the nonce and the quota.</summary>
+/// <summary>The outcome of an included transaction. Unless the code is <see cref="Ok"/>, only the nonce and the quota change.</summary>
 public enum ReceiptCode : ushort
 {
     Ok = 0,
 
-    /// <summary>The identity exists already.</summary>
+    /// <summary>The identity already exists.</summary>
     IdentityExists = 1,
 
     /// <summary>The signing key belongs to an identity already.</summary>
@@ -16,7 +16,7 @@ public enum ReceiptCode : ushort
     /// <summary>The person to follow is not registered.</summary>
     FolloweeUnknown = 3,
 
-    /// <summary>Nobody follows themselves.</summary>
+    /// <summary>The sender tried to follow itself.</summary>
     SelfFollow = 4,
 
     /// <summary>The sender follows this person already.</summary>
@@ -25,7 +25,7 @@ public enum ReceiptCode : ushort
     /// <summary>The sender does not follow this person.</summary>
     NotFollowing = 6,
 
-    /// <summary>The validator set cannot be changed so: nobody would be left, it would be too large, or it is so already.</summary>
+    /// <summary>The change would leave the validator set empty, too large, or unchanged.</summary>
     ChangeImpossible = 7,
 
     /// <summary>The authority named has no such open proposal.</summary>
@@ -44,8 +44,10 @@ public enum ReceiptCode : ushort
     KeyNotNew = 12,
 }
 
-/// <summary>The outcome of the transaction at <paramref name="Index"/> in the block at <paramref name="Height"/>; a leaf of the receipt root.</summary>
-/// <param name="EventCount">How many events it made.</param>
+/// <summary>
+/// The outcome of the transaction at <paramref name="Index"/> in the block at <paramref name="Height"/>; a leaf of the receipt root.
+/// </summary>
+/// <param name="EventCount">How many events the transaction produced.</param>
 public sealed record Receipt(Hash256 TransactionId, ulong Height, uint Index, ReceiptCode Code, ushort EventCount)
 {
     /// <summary>Size of the encoding in bytes.</summary>
@@ -56,7 +58,7 @@ public sealed record Receipt(Hash256 TransactionId, ulong Height, uint Index, Re
 
     public void Encode(CanonicalWriter writer) => writer.Hash(TransactionId).U64(Height).U32(Index).U16((ushort)Code).U16(EventCount);
 
-    /// <exception cref="MalformedException">Cut short, or an unknown code.</exception>
+    /// <exception cref="MalformedException">The input is truncated or has an unknown code.</exception>
     public static Receipt Decode(ref CanonicalReader reader)
     {
         var receipt = new Receipt(reader.Hash(), reader.U64(), reader.U32(), (ReceiptCode)reader.U16(), reader.U16());

@@ -36,7 +36,10 @@ public enum RefusalReason
     /// <summary>The nonce is too far beyond the committed one. Wait for commits.</summary>
     NonceTooFar,
 
-    /// <summary>The nonce does not follow the sender's last: a block cannot have it, and only few such wait in a pool. Send the missing nonce first.</summary>
+    /// <summary>
+    /// The nonce skips ahead of the sender's next nonce. No block can include the transaction yet, and a pool holds only a few such
+    /// transactions. Send the missing nonce first.
+    /// </summary>
     NonceGap,
 
     /// <summary>The expiry height has passed.</summary>
@@ -48,29 +51,32 @@ public enum RefusalReason
     /// <summary>The rules take no fee.</summary>
     FeeNotZero,
 
-    /// <summary>The sender has used up its actions of this window. Wait for the next window.</summary>
+    /// <summary>The sender has used up its quota for this window. Wait for the next window.</summary>
     QuotaExceeded,
 
-    /// <summary>The whole chain's registrations of this window are used up. Wait for the next window.</summary>
+    /// <summary>The chain has reached its registration limit for this window. Wait for the next window.</summary>
     RegistrationsExceeded,
 
-    /// <summary>The pool is full, and other senders hold no more of it. Send again later.</summary>
+    /// <summary>The pool is full, and no other sender occupies more of it than this one. Retry later.</summary>
     PoolFull,
 
     /// <summary>The sender's network address has had its share of the window's registrations. Wait for the next window.</summary>
     RegistrationsLimited,
 
-    /// <summary>An operator of the node has dropped what the sender had in its pool.</summary>
+    /// <summary>An operator of the node has dropped the sender's waiting transactions from the pool.</summary>
     DroppedByOperator,
 
-    /// <summary>The chain asks an invitation or work for a registration, and this one has neither, or too little work.</summary>
+    /// <summary>The chain requires an invitation or a proof of work. This registration has neither, or has too little work.</summary>
     RegistrationUnpaid,
 }
 
-/// <summary>A refusal with a sentence for the person who sent the transaction.</summary>
+/// <summary>The refusal of a transaction, with a readable message for its sender.</summary>
 public sealed record Refusal(RefusalReason Reason, string Message)
 {
-    /// <summary>What clients are told instead of a reason when the pool has not answered: it may have taken the transaction or not, and the same bytes may be sent again.</summary>
+    /// <summary>
+    /// The code that clients receive instead of a reason if the pool did not answer. The pool may or may not have accepted the transaction.
+    /// The client can safely resend the same bytes.
+    /// </summary>
     public const string OutcomeUnknown = "OUTCOME_UNKNOWN";
 
     /// <summary>The reason as clients see it: upper snake case.</summary>

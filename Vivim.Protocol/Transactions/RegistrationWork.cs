@@ -5,15 +5,17 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>A proof of work for one registration (docs/spec/rules.md). The transaction's nonce is a part of it, so it pays once.</summary>
-/// <param name="Anchor">The id of a recent block, so that nobody works ahead.</param>
+/// <summary>
+/// A proof of work for one registration (docs/spec/rules.md). The work covers the transaction's nonce, so it cannot be reused.
+/// </summary>
+/// <param name="Anchor">The id of a recent block, which prevents computing the work in advance.</param>
 public sealed record RegistrationWork(Hash256 Anchor, ulong Counter)
 {
-    /// <summary>What the work is worth: the leading zero bits of its hash, up to 64.</summary>
+    /// <summary>The value of the work: the number of leading zero bits in its hash, up to 64.</summary>
     public int Bits(in Did identity, ulong nonce) => Bits(Puzzle(Anchor, identity, nonce), Counter);
 
-    /// <summary>Counts on until the work is worth so many bits. That takes 2^bits hashes on average.</summary>
-    /// <returns>Null where it is told to stop before.</returns>
+    /// <summary>Increments the counter until the work reaches the required bits. That takes 2^bits hashes on average.</summary>
+    /// <returns>Null if the search is cancelled first.</returns>
     public RegistrationWork? CountOn(in Did identity, ulong nonce, uint bits, CancellationToken stop)
     {
         var puzzle = Puzzle(Anchor, identity, nonce);

@@ -5,7 +5,10 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>A decoded transaction. Decoding checks form only: not the signature, the state, or whether the rules have the action.</summary>
+/// <summary>
+/// A decoded transaction. Decoding checks only the format. It does not check the signature, the state, or whether the rules support the
+/// action.
+/// </summary>
 public sealed record Transaction(
     TransactionEnvelope Envelope,
     Hash256 Id,
@@ -23,8 +26,8 @@ public sealed record Transaction(
 
     /// <summary>Decodes an envelope's body, which must be canonical (transaction.proto says how).</summary>
     /// <returns>False with a refusal: malformed, too large, or an unknown action.</returns>
-    public static bool TryDecode(TransactionEnvelope envelope, [NotNullWhen(
-        true)] out Transaction? transaction, [NotNullWhen(false)] out Refusal? refusal)
+    public static bool TryDecode(
+        TransactionEnvelope envelope, [NotNullWhen(true)] out Transaction? transaction, [NotNullWhen(false)] out Refusal? refusal)
     {
         transaction = null;
         refusal = null;
@@ -52,7 +55,8 @@ public sealed record Transaction(
             refusal = body.ActionCase == V1.TransactionBody.ActionOneofCase.None
                 ? new Refusal(RefusalReason.UnknownAction, "the body has an action, or a field, that this version does not know")
                 : Refusal.Malformed(
-                    "the body is not the canonical encoding of its content: fields must be in ascending order, without defaults or unknown fields");
+                    "the body is not the canonical encoding of its content: "
+                    + "fields must be in ascending order, without defaults or unknown fields");
             return false;
         }
 

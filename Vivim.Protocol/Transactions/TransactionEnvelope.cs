@@ -4,13 +4,15 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>A signed transaction as received: the body is never re-encoded. Its canonical encoding is a leaf of the block's transaction root.</summary>
+/// <summary>
+/// A signed transaction as received: the body is never re-encoded. Its canonical encoding is a leaf of the block's transaction root.
+/// </summary>
 public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Signer, Signature Signature)
 {
-    /// <summary>No chain's limit on a body is above this, in bytes.</summary>
+    /// <summary>The maximum size of a body on any chain, in bytes.</summary>
     public const int MaxBodySize = 4096;
 
-    /// <summary>Bytes of the canonical encoding beside the body.</summary>
+    /// <summary>The bytes that the canonical encoding adds to the body.</summary>
     public const int Overhead = 4 + PublicKey.Size + Signature.Size;
 
     /// <summary>Size of the canonical encoding in bytes.</summary>
@@ -23,7 +25,7 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
         return new TransactionEnvelope(bytes, key.PublicKey, key.Sign(SigningDomain.Transaction.Frame(body.ChainId, bytes)));
     }
 
-    /// <summary>Reads the gRPC message; null where a field has an impossible length.</summary>
+    /// <summary>Reads the gRPC message; null if a field has an impossible length.</summary>
     public static TransactionEnvelope? FromMessage(V1.SignedTransaction message) =>
         message.Signer.Length == PublicKey.Size && message.Signature.Length == Signature.Size && message.Body.Length <= MaxBodySize
             ? new TransactionEnvelope(message.Body.Memory, new PublicKey(message.Signer.Span), new Signature(message.Signature.Span))
@@ -43,7 +45,7 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
 
     public void Encode(CanonicalWriter writer) => writer.Bytes(Body.Span).Raw(Signer.Bytes).Raw(Signature.Bytes);
 
-    /// <exception cref="MalformedException">Cut short, or the body is longer than <see cref="MaxBodySize"/>.</exception>
+    /// <exception cref="MalformedException">The input is truncated, or the body is longer than <see cref="MaxBodySize"/>.</exception>
     public static TransactionEnvelope Decode(ref CanonicalReader reader) =>
         new(reader.Bytes(MaxBodySize).ToArray(), new PublicKey(reader.Raw(PublicKey.Size)), new Signature(reader.Raw(Signature.Size)));
 

@@ -7,8 +7,8 @@ using Vivim.Simulator.Nodes;
 namespace Vivim.Simulator.Byzantine;
 
 /// <summary>
-/// Liars with more than a third of the power, who cut the correct ones into two groups and help each group to decide on its own. In one variant they sign
-/// twice in a step; in the other never, but forget in a later round what they are locked on.
+/// Byzantine validators with more than a third of the power. They split the correct validators into two groups and help each group decide
+/// separately. In one variant they sign twice in a step. In the other they never do, but ignore their lock in a later round.
 /// </summary>
 internal sealed class Conspiracy
 {

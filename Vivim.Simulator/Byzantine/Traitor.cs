@@ -9,8 +9,8 @@ using Vivim.Simulator.Time;
 namespace Vivim.Simulator.Byzantine;
 
 /// <summary>
-/// A node that lies. It runs the same cores as others, so that it knows what is going on, but says something else, and what it says is bound by
-/// nothing but its key. What it does is a list of <see cref="Fault"/>s, all at once.
+/// A node that lies. It runs the normal cores to know the state of consensus, but may send anything that its key can sign. A list of
+/// <see cref="Fault"/>s defines its behaviour, and they all apply at once.
 /// </summary>
 internal sealed class Traitor : ITraitor
 {
@@ -162,7 +162,9 @@ internal sealed class Traitor : ITraitor
         }
     }
 
-    /// <summary>A block of an earlier round of this height, or of any height, proposed again with a valid round that may be invented.</summary>
+    /// <summary>
+    /// Re-proposes a block from an earlier round of this height, or from any height, with a valid round that may be invented.
+    /// </summary>
     private ConsensusMessage.Proposed? Older(Proposal proposal)
     {
         var known = proposals.Where(entry => entry.Key.Height <= proposal.Height && entry.Key != (proposal.Height, proposal.Round)

@@ -41,7 +41,10 @@ internal enum FaultKind
     /// <summary>The node's clock is wrong. Argument: by how many milliseconds.</summary>
     Skew,
 
-    /// <summary>All clocks are ahead, and are then set right; the node's own only when everything heals. Argument: by how many milliseconds.</summary>
+    /// <summary>
+    /// All clocks run ahead and are then corrected. The node's own clock is corrected only when everything heals. The argument is the
+    /// offset in milliseconds.
+    /// </summary>
     ClocksAhead,
 
     /// <summary>The node's timers run at another speed. Argument: permille of the right one.</summary>
@@ -93,7 +96,10 @@ internal enum FaultKind
     Fork,
 }
 
-/// <summary>One fault: from <paramref name="Start"/>, in milliseconds of virtual time, for <paramref name="Duration"/>. Written as <c>Kind@start+duration:node:argument</c>.</summary>
+/// <summary>
+/// A fault that begins at <paramref name="Start"/> and lasts for <paramref name="Duration"/>, in milliseconds of virtual time. Its text
+/// form is <c>Kind@start+duration:node:argument</c>.
+/// </summary>
 internal sealed record Fault(FaultKind Kind, long Start, long Duration, int Node, int Argument)
 {
     /// <summary>The node disobeys; it does so to the end of the run, for healing makes no liar honest.</summary>

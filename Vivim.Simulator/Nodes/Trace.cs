@@ -34,12 +34,14 @@ internal sealed class Trace(bool keepsText)
     public static string Describe(object detail) => detail switch
     {
         ConsensusMessage.Proposed m =>
-            $"proposal {m.Proposal.Height}/{m.Proposal.Round} {Short(m.Proposal.BlockId)} vr {m.Proposal.ValidRound}{(m.Block is null ? "" : " with block")}",
+            $"proposal {m.Proposal.Height}/{m.Proposal.Round} {Short(m.Proposal.BlockId)} vr "
+            + $"{m.Proposal.ValidRound}{(m.Block is null ? "" : " with block")}",
         ConsensusMessage.Voted m => Describe(m.Vote),
         ConsensusMessage.Accused m => $"accusation: {Describe(m.Evidence.First)} and {Describe(m.Evidence.Second)}",
         ConsensusMessage.Status m => $"status {m.Height}/{m.Round}/{m.Step} {Short(m.Proposal)} {m.Prevotes} {m.Precommits}",
         Vote v =>
-            $"{(v.Type == VoteType.Prevote ? "prevote" : "precommit")} {v.Height}/{v.Round} {Short(v.BlockId)} by {v.Validator.ToString()[..6]}",
+            $"{(v.Type == VoteType.Prevote ? "prevote" : "precommit")} "
+            + $"{v.Height}/{v.Round} {Short(v.BlockId)} by {v.Validator.ToString()[..6]}",
         SyncMessage.Tip m => $"tip {m.Height}",
         SyncMessage.GetBlocks m => $"get blocks from {m.From}",
         SyncMessage.Blocks m => $"{m.Items.Count} blocks{(m.Items.Count == 0 ? "" : $" from {m.Items[0].Block.Header.Height}")}",

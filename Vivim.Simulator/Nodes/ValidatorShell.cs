@@ -10,8 +10,8 @@ using Vivim.Simulator.Time;
 namespace Vivim.Simulator.Nodes;
 
 /// <summary>
-/// Runs one incarnation of the node's <see cref="ValidatorCore"/>, as its actor does in a real node: one input after another, each output in its
-/// order, nothing after one that failed. While the signer's row is being written, inputs wait.
+/// Runs one incarnation of the node's <see cref="ValidatorCore"/>, as its actor does in a real node. It handles one input at a time,
+/// carries out the outputs in order, and stops at the first failure. Inputs wait while the signer row is being written.
 /// </summary>
 internal sealed class ValidatorShell(World world, Node node, SeededRandom random)
 {

@@ -35,7 +35,10 @@ internal static class Auditor
         return [.. culprits.Order()];
     }
 
-    /// <summary>Who precommitted the first block and, in the first later round in which another one won, prevoted that without a reason.</summary>
+    /// <summary>
+    /// Finds validators that precommitted the first block and then prevoted another block without justification. It examines the first
+    /// later round in which another block had a polka.
+    /// </summary>
     private static IEnumerable<PublicKey> Forgetful(Decision first, Decision second, VoteLog log)
     {
         var locked = first.Signers.Union(log.Voters(VoteType.Precommit, first.Round, first.BlockId)).ToHashSet();

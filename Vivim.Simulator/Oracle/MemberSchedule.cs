@@ -7,7 +7,9 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Simulator.Oracle;
 
-/// <summary>Who votes at each height, derived from the genesis and the blocks: by proof of equivocation, and by what the authorities want.</summary>
+/// <summary>
+/// The voters at each height, derived from the genesis and from the blocks' equivocation evidence and authority decisions.
+/// </summary>
 internal sealed class MemberSchedule(IReadOnlyList<Member> genesis)
 {
     /// <summary>Nobody is jailed where fewer would be left.</summary>

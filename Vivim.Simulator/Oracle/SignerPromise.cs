@@ -4,8 +4,8 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Simulator.Oracle;
 
 /// <summary>
-/// What a correct key promises, whatever crashes and whoever runs it: it never signs two different messages for one step, precommits only what
-/// two thirds have prevoted, and keeps its lock.
+/// The promises of a correct key, which hold across crashes and on any node. The key never signs two different messages for one step,
+/// precommits only what two thirds have prevoted, and keeps its lock.
 /// </summary>
 internal sealed class SignerPromise
 {

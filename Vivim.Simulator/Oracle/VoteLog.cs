@@ -40,7 +40,10 @@ internal sealed class VoteLog(IReadOnlyList<Member> members)
             Power.Of(members.Where(member => voters.Contains(member.Key) || member.Key == self)), Power.Of(members));
     }
 
-    /// <summary>The power of all that voted in a step or, without a type, in a round; each is counted once, and <paramref name="self"/> always.</summary>
+    /// <summary>
+    /// The total power that voted in a step, or in a round if no type is given. Each validator counts once, and <paramref name="self"/>
+    /// always counts.
+    /// </summary>
     public ulong PowerSeen(uint round, VoteType? type, PublicKey self)
     {
         var seen = new HashSet<PublicKey> { self };

@@ -75,9 +75,10 @@ internal sealed class Simulation
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // Whatever the engine throws on a correct node is a defect; the place of it is a part of what is found.
+            var frames = (e.StackTrace ?? "").Split(Environment.NewLine).Take(4).Select(line => line.Split(" in ")[0]);
             violation = new Violation(
                 "exception",
-                $"{e.GetType().Name}: {e.Message}{Environment.NewLine}{string.Join(Environment.NewLine, (e.StackTrace ?? "").Split(Environment.NewLine).Take(4).Select(line => line.Split(" in ")[0]))}");
+                $"{e.GetType().Name}: {e.Message}{Environment.NewLine}{string.Join(Environment.NewLine, frames)}");
         }
 
         var culprits = 0;
@@ -109,7 +110,8 @@ internal sealed class Simulation
             $"n{node.Index} at {node.ChainFile.Height}, {(node.Validators.Count > 0 ? node.Validators[0].Position : "down")}"));
         throw new ViolationException(
             "liveness",
-            $"{CalmTime / 1_000} s after everything healed, height {target} is not reached by all, or clients still wait: {positions}; unsettled: {unsettled}");
+            $"{CalmTime / 1_000} s after everything healed, height {target} is not reached by all, or clients still wait: "
+            + $"{positions}; unsettled: {unsettled}");
     }
 
     private bool IsSettled(ulong target) =>

@@ -1,6 +1,6 @@
 namespace Vivim.Simulator.Time;
 
-/// <summary>Virtual time: what is to happen, in order; what is due at the same millisecond happens in the order in which it was asked for.</summary>
+/// <summary>Schedules events in virtual time. Events due in the same millisecond run in the order in which they were scheduled.</summary>
 internal sealed class Agenda
 {
     private readonly PriorityQueue<Action, (long Time, long Order)> due = new();

@@ -3,8 +3,9 @@ using System.Numerics;
 namespace Vivim.Simulator.Time;
 
 /// <summary>
-/// Chance from a seed: xoshiro256** (Blackman and Vigna), filled by SplitMix64. Written down here, because a seed must mean the same on every
-/// machine and in every version of .NET. Each part of a simulation has a stream of its own, so that one does not disturb another.
+/// A seeded random generator: xoshiro256** (Blackman and Vigna), initialised by SplitMix64. It is implemented here because a seed must give
+/// the same numbers on every machine and .NET version. Each part of a simulation has its own stream, so that the parts do not disturb each
+/// other.
 /// </summary>
 internal sealed class SeededRandom
 {

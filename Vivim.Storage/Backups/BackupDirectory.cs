@@ -188,7 +188,8 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         {
             throw new BackupException(
                 BackupProblem.FolderUnusable,
-                $"the backup directory {Path} cannot be used: {e.Message.TrimEnd('.')}; name another in vivim.workers.backup.directory, or let the node write there",
+                $"the backup directory {Path} cannot be used: {e.Message.TrimEnd('.')}; "
+                + "name another in vivim.workers.backup.directory, or let the node write there",
                 e);
         }
     }
@@ -196,6 +197,7 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     private BackupException NoSpace(string how, Exception? inner = null) =>
         new(
             BackupProblem.NoSpace,
-            $"the disk of the backup directory {Path} has no room: {how}; make room, keep fewer backups (vivim.workers.backup.keep) or use another disk",
+            $"the disk of the backup directory {Path} has no room: {how}; "
+            + "make room, keep fewer backups (vivim.workers.backup.keep) or use another disk",
             inner);
 }

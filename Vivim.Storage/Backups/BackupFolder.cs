@@ -14,7 +14,10 @@ public sealed class BackupFolder
     /// <summary>The manifest's hash, in the form of <c>sha256sum</c>.</summary>
     public const string ManifestHashFile = "manifest.sha256";
 
-    /// <summary>In a restored data folder: the manifest of what was restored. There a validator without a signer's row does not sign, instead of stopping the node.</summary>
+    /// <summary>
+    /// The file that marks a restored data folder and holds the backup's manifest. In such a folder, a validator without a signer row stays
+    /// silent instead of stopping the node.
+    /// </summary>
     public const string RestoredMark = "restored.json";
 
     public const string Genesis = "genesis";
@@ -23,7 +26,9 @@ public sealed class BackupFolder
 
     private const int MaxManifest = 1 << 20;
 
-    /// <summary>The databases that a backup can hold, and the statements that make the tables of each. They must have these and nothing else.</summary>
+    /// <summary>
+    /// The databases that a backup can hold, with the statements that create their tables. Each database must have exactly this schema.
+    /// </summary>
     internal static readonly IReadOnlyDictionary<string, string> Schemas = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         [Chain] = SqliteChainStore.Schema,
@@ -49,7 +54,10 @@ public sealed class BackupFolder
     /// <summary>The manifest as it is in its file.</summary>
     public byte[] ManifestJson { get; }
 
-    /// <summary>Reads what a folder says of itself, and that it holds just the files it names; their content is for <see cref="BackupRestore"/> to check.</summary>
+    /// <summary>
+    /// Reads a folder's manifest and checks that the folder holds exactly the listed files. <see cref="BackupRestore"/> checks their
+    /// content.
+    /// </summary>
     /// <exception cref="BackupException">It is no whole backup of a known format.</exception>
     public static BackupFolder Open(string path)
     {
@@ -66,7 +74,8 @@ public sealed class BackupFolder
             if (format != BackupManifest.CurrentFormat)
                 throw new BackupException(
                     BackupProblem.BackupFormatUnknown,
-                    $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, this program knows {BackupManifest.CurrentFormat}: use the version of vivim that made it");
+                    $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, this program knows {BackupManifest.CurrentFormat}: "
+                    + "use the version of vivim that made it");
             var folder = new BackupFolder(path, BackupManifest.FromJson(json), json);
             folder.RequireFiles();
             return folder;
@@ -77,7 +86,10 @@ public sealed class BackupFolder
         }
     }
 
-    /// <summary>The whole backups in a directory, newest first; what is none is left out. A chain's height tells their order: a clock may have been set back.</summary>
+    /// <summary>
+    /// Lists the complete backups in a directory, newest first, and skips everything else. They are ordered by chain height, because a
+    /// clock may have been set back.
+    /// </summary>
     /// <param name="isWanted">Judges a folder by its name, before anything in it is read; null wants all.</param>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
     public static IReadOnlyList<BackupFolder> List(string directory, Func<string, bool>? isWanted = null)

@@ -11,7 +11,9 @@ using Vivim.Storage.Sqlite;
 
 namespace Vivim.Storage.Backups;
 
-/// <summary>How far the content of a restored backup is checked. Hashes, databases, and that the state has the root of the manifest always are.</summary>
+/// <summary>
+/// How thoroughly a restored backup is checked. Every level checks the hashes, the databases, and the state root against the manifest.
+/// </summary>
 public enum BackupCheck
 {
     /// <summary>The databases are opened as a node does, which computes the state's tree anew.</summary>
@@ -27,7 +29,9 @@ public enum BackupCheck
 /// <param name="StateKeys">Keys in the state.</param>
 public sealed record RestoredBackup(BackupManifest Manifest, ulong Executed, long Transactions, long StateKeys);
 
-/// <summary>Restores a backup into a new folder, checking all of it on the way. To verify one is to restore it into a folder that is then thrown away.</summary>
+/// <summary>
+/// Restores a backup into a new folder and checks all of its content. Verifying a backup means restoring it into a temporary folder.
+/// </summary>
 /// <param name="trusted">The genesis that the backup must have; null to take its own.</param>
 /// <param name="report">Told of blocks executed, and how many there are.</param>
 public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null, Action<ulong, ulong>? report = null)
@@ -95,7 +99,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         var isNodes = File.Exists(Path.Combine(target, "LOCK"));
         throw new BackupException(
             BackupProblem.TargetNotEmpty,
-            $"{target} is not empty{(isNodes ? " but a node's data folder" : "")}: nothing is restored over what is there; name a folder that does not exist yet{(isNodes ? ", stop the node, and start it with that one" : "")}");
+            $"{target} is not empty{(isNodes ? " but a node's data folder" : "")}: nothing is restored over what is there; "
+            + $"name a folder that does not exist yet{(isNodes ? ", stop the node, and start it with that one" : "")}");
     }
 
     private static void Drop(string folder)
@@ -123,7 +128,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         if (trusted is not null && trusted.Hash.ToString() != source.Manifest.GenesisHash)
             throw new BackupException(
                 BackupProblem.WrongNetwork,
-                $"{source.Path} is a backup of the chain {source.Manifest.ChainId} with the genesis {source.Manifest.GenesisHash}, the genesis given is {trusted.ChainId} {trusted.Hash}: use a backup of that network");
+                $"{source.Path} is a backup of the chain {source.Manifest.ChainId} with the genesis {source.Manifest.GenesisHash}, "
+                + $"the genesis given is {trusted.ChainId} {trusted.Hash}: use a backup of that network");
         return source;
     }
 
@@ -142,7 +148,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             return CheckChain(source, target, cancellationToken);
         }
         catch (Exception e)
-            when (e is LedgerMismatchException or InvalidBlockException or RulesVersionUnknownException or InvalidDataException or DataDamagedException or MalformedException or SqliteException)
+            when (e is LedgerMismatchException or InvalidBlockException or RulesVersionUnknownException or InvalidDataException
+                or DataDamagedException or MalformedException or SqliteException)
         {
             throw new BackupException(
                 BackupProblem.BackupMismatch, $"{source.Path} does not amount to a chain: {e.Message.TrimEnd('.')}; use another backup", e);
@@ -177,7 +184,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             if (tables.ExecuteScalar() is not 0L)
                 throw new BackupException(
                     BackupProblem.BackupForbidden,
-                    $"{Path.Combine(source.Path, file.Name)} has a table of signers' rows, which no backup may hold: an old row lets a key sign twice; use another backup");
+                    $"{Path.Combine(source.Path, file.Name)} has a table of signers' rows, which no backup may hold: "
+                    + "an old row lets a key sign twice; use another backup");
             // A trigger in it would run in the node.
             if (SqliteSchema.Difference(connection, BackupFolder.Schemas[file.Name]) is { } difference)
                 throw new BackupException(
@@ -215,7 +223,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         var (oldest, _) = chain.Heights();
         if (oldest > 1)
             throw new LedgerMismatchException(
-                $"its blocks begin at height {oldest}, as the node kept no older ones, and cannot be executed from the genesis: check it with --quick");
+                $"its blocks begin at height {oldest}, as the node kept no older ones, and cannot be executed from the genesis: "
+                + "check it with --quick");
         var verifier = new ChainVerifier(genesis);
         var transactions = 0L;
         for (var height = 1UL; height <= stated.Height; height++)

@@ -6,8 +6,8 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Storage.Postgres;
 
 /// <summary>
-/// Signer rows in a PostgreSQL database that the nodes of a cluster share: whichever node runs a validator, there is one row, and who writes it
-/// second finds its version gone.
+/// Stores signer rows in a PostgreSQL database shared by a cluster's nodes. A validator has one row, whichever node runs it. If two writers
+/// race, the second finds that the row's version has changed.
 /// </summary>
 public sealed class PostgresSignerStore : ISignerStore, IDisposable
 {

@@ -4,8 +4,8 @@ using Vivim.Protocol;
 namespace Vivim.Storage.Snapshots;
 
 /// <summary>
-/// Chunks that have come, in files named by their hashes until all are there: a sync that was cut short, or changes to a newer snapshot, need not ask
-/// for them again. Nothing in the folder is trusted. Used by one thread at a time.
+/// Keeps received chunks in files named by their hashes until all have arrived. A sync that is interrupted, or switches to a newer
+/// snapshot, need not request them again. Nothing in the folder is trusted. Used by one thread at a time.
 /// </summary>
 public sealed class ChunkStaging(string path)
 {

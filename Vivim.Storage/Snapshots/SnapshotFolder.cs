@@ -15,8 +15,8 @@ namespace Vivim.Storage.Snapshots;
 public sealed record SnapshotDraft(ulong Height, ChunkMap Chunks);
 
 /// <summary>
-/// The snapshots that a node has to offer: for each a file of the chunks' bodies and one of the manifest, which is written last. Thread-safe: several
-/// may read while one makes the next.
+/// The snapshots that a node can offer. Each has a file of chunk bodies and a manifest file, which is written last. Several threads may
+/// read while one creates the next snapshot.
 /// </summary>
 public sealed class SnapshotFolder
 {
@@ -91,7 +91,10 @@ public sealed class SnapshotFolder
 
     /// <summary>Offers a draft from now on, with the header that certifies it.</summary>
     /// <returns>False where the chain has no such header yet.</returns>
-    /// <exception cref="SnapshotException">The header certifies another state: the state database is damaged. Or its block is no longer kept, or the manifest too long.</exception>
+    /// <exception cref="SnapshotException">
+    /// The header certifies a different state, which means that the state database is damaged. Also thrown if the block is no longer kept
+    /// or the manifest is too long.
+    /// </exception>
     public bool Complete(SnapshotDraft draft, IChainReader chain)
     {
         if (chain.Heights().Oldest > draft.Height) throw new SnapshotException($"the block of height {draft.Height} is no longer kept");
@@ -139,7 +142,10 @@ public sealed class SnapshotFolder
         }
     }
 
-    /// <summary>A chunk's body; null where it is not, or no longer, here. It is checked first: a disk that errs makes a node offer less, not send what it is blamed for.</summary>
+    /// <summary>
+    /// Returns a chunk's body, or null if it is not available. The chunk is checked first, so that a node with a faulty disk offers less
+    /// instead of being blamed for bad data.
+    /// </summary>
     /// <param name="damage">What is wrong where this has found a snapshot damaged and given it up; null otherwise.</param>
     public byte[]? ReadChunk(in Hash256 id, int index, out string? damage)
     {

@@ -7,9 +7,9 @@ using static Vivim.Storage.Sqlite.SqliteFileSystem;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// Puts a <see cref="PageChecksum"/> on every page of a database that is written, and looks at it when the page is read. This is the system's
-/// own file system as SQLite has it, with four functions of an open database replaced; SQLite calls all others directly. SQLite's extension
-/// cksumvfs does the same, but the library for .NET does not contain it. Logs are left alone: they have checksums of their own.
+/// Adds a <see cref="PageChecksum"/> to every database page on write, and verifies it on read. This is SQLite's native file system with
+/// four functions of an open database replaced. SQLite calls all other functions directly. The cksumvfs extension does this job too, but
+/// the .NET library does not include it. Logs are left alone, because they have their own checksums.
 /// </summary>
 internal static unsafe class CheckedFiles
 {

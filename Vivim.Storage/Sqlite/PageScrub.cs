@@ -15,7 +15,7 @@ public sealed class PageScrub : IDisposable
     /// <summary>A page that is being written while it is read looks damaged, for a moment.</summary>
     private const int Tries = 4;
 
-    /// <summary>SQLite never writes the page at 1 GiB (its file format, §1.4).</summary>
+    /// <summary>SQLite never writes the page at 1 GiB, which it reserves for file locks.</summary>
     private const long LockBytePage = (1L << 30) / PageSize;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);

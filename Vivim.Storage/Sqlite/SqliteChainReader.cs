@@ -11,8 +11,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// Reads <c>chain.db</c> through its own connection. Thread-safe: one read at a time. What is read of a block for the first time is compared with the
-/// headers that commit to it; the newest block's receipts and events are, when the next one is there.
+/// Reads <c>chain.db</c> through its own connection. It is thread-safe and runs one read at a time. On first read, a block's data is
+/// checked against the headers that commit to it. The newest block's receipts and events are checked once the next block exists.
 /// </summary>
 public sealed class SqliteChainReader : IChainReader, IDisposable
 {

@@ -8,13 +8,19 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Storage.Sqlite;
 
-/// <summary>The chain in <c>chain.db</c>: a row per block, one synced transaction per commit. Used by one thread; others read through <see cref="SqliteChainReader"/>.</summary>
+/// <summary>
+/// Stores the chain in <c>chain.db</c>, with one row per block and one synced transaction per commit. One thread uses the store, and other
+/// threads read through <see cref="SqliteChainReader"/>.
+/// </summary>
 public sealed class SqliteChainStore : IChainStore, IDisposable
 {
+    private const string BlockColumns =
+        "height INTEGER PRIMARY KEY, block BLOB NOT NULL, certificate BLOB NOT NULL, receipts BLOB NOT NULL, events BLOB NOT NULL";
+
     /// <summary>Makes its tables.</summary>
-    internal const string Schema = """
+    internal const string Schema = $"""
         CREATE TABLE IF NOT EXISTS genesis (id INTEGER PRIMARY KEY CHECK (id = 0), hash BLOB NOT NULL);
-        CREATE TABLE IF NOT EXISTS blocks (height INTEGER PRIMARY KEY, block BLOB NOT NULL, certificate BLOB NOT NULL, receipts BLOB NOT NULL, events BLOB NOT NULL);
+        CREATE TABLE IF NOT EXISTS blocks ({BlockColumns});
         CREATE TABLE IF NOT EXISTS transactions (id BLOB PRIMARY KEY, height INTEGER NOT NULL, position INTEGER NOT NULL) WITHOUT ROWID;
         CREATE TABLE IF NOT EXISTS set_changes (height INTEGER PRIMARY KEY, change BLOB NOT NULL);
         CREATE TABLE IF NOT EXISTS changes (height INTEGER PRIMARY KEY, changes BLOB NOT NULL);
@@ -24,7 +30,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         """;
 
     private const string Forget =
-        "DELETE FROM blocks; DELETE FROM transactions; DELETE FROM set_changes; DELETE FROM changes; DELETE FROM event_summaries; DELETE FROM section_summaries; DELETE FROM replacing;";
+        "DELETE FROM blocks; DELETE FROM transactions; DELETE FROM set_changes; DELETE FROM changes; "
+        + "DELETE FROM event_summaries; DELETE FROM section_summaries; DELETE FROM replacing;";
 
     private readonly SqliteConnection connection;
     private readonly SqliteChainReader reader;
@@ -95,7 +102,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
     {
         using var transaction = connection.BeginTransaction();
         using var position = connection.Statement("DELETE FROM transactions WHERE id = $0", 1);
-        // By the ids in their receipts: to look for the height would read the positions of all that is kept, and an index by it is as long as they are.
+        // Delete by the ids in the receipts. A search by height would read all stored positions, and an index on height would be as large
+        // as the table.
         foreach (var id in TransactionsBelow(height)) position.With(id.ToArray()).ExecuteNonQuery();
         using var blocks = connection.Statement("DELETE FROM blocks WHERE height < $0", 1).With((long)height);
         blocks.ExecuteNonQuery();

@@ -4,8 +4,8 @@ using Vivim.Ledger.Storage;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// Opens SQLite files the way everything durable here needs them: a write-ahead log, a sync before every commit returns, and a checksum on every page
-/// (<see cref="PageChecksum"/>).
+/// Opens SQLite files for durable storage. Each file has a write-ahead log, a sync before every commit returns, and a checksum on every
+/// page (<see cref="PageChecksum"/>).
 /// </summary>
 public static class SqliteDatabase
 {
@@ -42,7 +42,8 @@ public static class SqliteDatabase
             CheckedFiles.ReserveRoom(connection);
             if (!CheckedFiles.HasRoom(connection))
                 throw new InvalidDataException(
-                    $"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; start in an empty data folder, or put back a copy");
+                    $"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; "
+                    + "start in an empty data folder, or put back a copy");
             // The first can only be said of a new file, before anything is in it: its free pages can be given back (SqliteSpace).
             connection.Execute(
                 "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");
@@ -67,7 +68,9 @@ public static class SqliteDatabase
         return connection;
     }
 
-    /// <summary>What a connection to one of our databases is opened with, whoever opens it: what is written without checksums is found damaged.</summary>
+    /// <summary>
+    /// The connection string that every user of a node's databases must use. Pages written without checksums are later reported as damaged.
+    /// </summary>
     public static string ConnectionString(string path, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate, bool isPooled = false) =>
         new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = isPooled, Vfs = CheckedFiles.Name }.ToString();
 

@@ -1,8 +1,8 @@
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// The file of an actor's journal. Akka.Persistence.Sql reads and writes its tables, and would make them as they are here. The node makes them
-/// before, so that it can compare them later.
+/// The file of an actor's journal. Akka.Persistence.Sql reads and writes its tables, and would create them exactly as defined here. The
+/// node creates them first, so that it can compare the schema later.
 /// </summary>
 public static class SqliteJournal
 {

@@ -4,8 +4,8 @@ using SQLitePCL;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// A database file as it was at one moment, while others go on writing it: the write-ahead log keeps what a reader has begun to read. It cannot be
-/// emptied meanwhile, so a snapshot is not to be held longer than a copy takes. Used by one thread at a time.
+/// A point-in-time view of a database file that other connections keep writing. The write-ahead log preserves the reader's view and cannot
+/// be emptied meanwhile, so hold a snapshot only as long as a copy takes. Used by one thread at a time.
 /// </summary>
 public sealed class SqliteSnapshot : IDisposable
 {

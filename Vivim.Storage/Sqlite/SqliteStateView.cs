@@ -2,7 +2,10 @@ using Microsoft.Data.Sqlite;
 
 namespace Vivim.Storage.Sqlite;
 
-/// <summary>All values of a <c>state.db</c> as of one moment, while its writer goes on. To be closed soon: until then the write-ahead log cannot shrink.</summary>
+/// <summary>
+/// A point-in-time view of all values in a <c>state.db</c> while its writer continues. Close it soon, because the write-ahead log cannot
+/// shrink while it is open.
+/// </summary>
 public sealed class SqliteStateView : IDisposable
 {
     private readonly SqliteConnection connection;

@@ -6,9 +6,9 @@ using Vivim.Protocol;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// The log that a process leaves beside a database when it is killed. SQLite reads it up to the first frame whose checksum does not hold, and
-/// forgets the rest without a word. That is right for a write that was cut short, and wrong where a bit has changed in the middle. The two
-/// differ: no commit follows a write that was cut short, since each is on the disk before the next one is begun.
+/// The log that a killed process leaves beside a database. SQLite reads it up to the first frame with a bad checksum, and silently discards
+/// the rest. That is right for an interrupted write, but wrong if a bit has flipped in the middle. The cases can be distinguished: no
+/// commit comes after an interrupted write, because each commit reaches the disk before the next begins.
 /// </summary>
 public static class WriteAheadLog
 {

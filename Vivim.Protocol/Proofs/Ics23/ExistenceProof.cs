@@ -1,15 +1,17 @@
 namespace Vivim.Protocol.Proofs.Ics23;
 
-/// <summary>The way from one key and value to the root (cosmos/ics23, ExistenceProof). The path runs bottom to top.</summary>
+/// <summary>The path from one key and value to the root, bottom to top (cosmos/ics23, ExistenceProof).</summary>
 /// <param name="Leaf">Null when the proof came without one; such a proof is refused.</param>
 public sealed record ExistenceProof(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, LeafOp? Leaf, IReadOnlyList<InnerOp> Path)
 {
-    /// <summary>The root the path leads to. It means nothing before <see cref="CheckAgainst"/>.</summary>
+    /// <summary>
+    /// Calculates the root that the path leads to. The result is meaningless until <see cref="CheckAgainst"/> has passed.
+    /// </summary>
     /// <exception cref="ProofException">A step cannot be calculated.</exception>
     public byte[] CalculateRoot() => Path.Aggregate(RequiredLeaf().Apply(Key.Span, Value.Span), (child, step) => step.Apply(child));
 
     /// <summary>Checks that every step has the form the spec allows.</summary>
-    /// <exception cref="ProofException">One has not.</exception>
+    /// <exception cref="ProofException">A step does not match the spec.</exception>
     public void CheckAgainst(ProofSpec spec)
     {
         RequiredLeaf().CheckAgainst(spec.LeafSpec);
@@ -22,5 +24,7 @@ public sealed record ExistenceProof(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byt
     private LeafOp RequiredLeaf() => Leaf ?? throw new ProofException("the proof has no leaf operation");
 }
 
-/// <summary>Two neighbouring leaves, or the first or last one, between which the key would have to be (cosmos/ics23, NonExistenceProof).</summary>
+/// <summary>
+/// Proves a key absent by the two adjacent leaves around its position, or by the first or last leaf (cosmos/ics23, NonExistenceProof).
+/// </summary>
 public sealed record NonExistenceProof(ExistenceProof? Left, ExistenceProof? Right);

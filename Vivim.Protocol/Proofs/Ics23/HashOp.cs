@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 
 namespace Vivim.Protocol.Proofs.Ics23;
 
-/// <summary>A hash function of ICS-23, with its number in cosmos/ics23's proofs.proto. The verifier knows SHA-256 and SHA-512 and refuses the rest.</summary>
+/// <summary>
+/// A hash function of ICS-23, with its number in cosmos/ics23's proofs.proto. The verifier knows SHA-256 and SHA-512 and refuses the rest.
+/// </summary>
 public enum HashOp
 {
     None = 0,

@@ -1,14 +1,14 @@
 namespace Vivim.Protocol.Proofs.Ics23;
 
 /// <summary>
-/// Verifies ICS-23 proofs as cosmos/ics23's Go implementation does, with two differences: hash functions are limited to
-/// those of <see cref="HashOpExtensions.Hash"/>, and the extra checks of IAVL's and Tendermint's prefix bytes are left out,
-/// because those trees are not ours. The spec is the caller's and is trusted; the proof is not.
+/// Verifies ICS-23 proofs like the Go implementation in cosmos/ics23, with two differences. It supports only the hash functions of
+/// <see cref="HashOpExtensions.Hash"/>. It also omits the extra checks of IAVL's and Tendermint's prefix bytes, because we do not use those
+/// trees. The verifier trusts the caller's spec but not the proof.
 /// </summary>
 public static class Ics23Verifier
 {
     /// <summary>Checks that <paramref name="key"/> has <paramref name="value"/> under <paramref name="root"/>.</summary>
-    /// <exception cref="ProofException">The proof does not show it.</exception>
+    /// <exception cref="ProofException">The proof does not show that the key has this value.</exception>
     public static void VerifyMembership(
         ProofSpec spec, ReadOnlySpan<byte> root, ExistenceProof proof, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -18,7 +18,7 @@ public static class Ics23Verifier
     }
 
     /// <summary>Checks that <paramref name="key"/> has no value under <paramref name="root"/>.</summary>
-    /// <exception cref="ProofException">The proof does not show it.</exception>
+    /// <exception cref="ProofException">The proof does not show that the key is absent.</exception>
     public static void VerifyNonMembership(ProofSpec spec, ReadOnlySpan<byte> root, NonExistenceProof proof, ReadOnlySpan<byte> key)
     {
         var (left, right) = proof;

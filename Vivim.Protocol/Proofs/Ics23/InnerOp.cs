@@ -12,7 +12,7 @@ public sealed record InnerOp(HashOp Hash, ReadOnlyMemory<byte> Prefix, ReadOnlyM
     }
 
     /// <summary>Checks that the step fits the tree, and that no leaf can be passed off as an inner node.</summary>
-    /// <exception cref="ProofException">It does not, or the spec itself lets left and right be confused.</exception>
+    /// <exception cref="ProofException">The step does not fit, or the spec itself allows left and right to be confused.</exception>
     public void CheckAgainst(ProofSpec spec)
     {
         var inner = spec.InnerSpec;

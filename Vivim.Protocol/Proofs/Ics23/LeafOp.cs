@@ -1,6 +1,8 @@
 namespace Vivim.Protocol.Proofs.Ics23;
 
-/// <summary>How a key and a value become a leaf's hash: hash(prefix || length(prehash(key)) || length(prehash(value))) (cosmos/ics23, LeafOp).</summary>
+/// <summary>
+/// How a key and a value become a leaf's hash: hash(prefix || length(prehash(key)) || length(prehash(value))) (cosmos/ics23, LeafOp).
+/// </summary>
 public sealed record LeafOp(HashOp Hash, HashOp PrehashKey, HashOp PrehashValue, LengthOp Length, ReadOnlyMemory<byte> Prefix)
 {
     /// <summary>The leaf's hash.</summary>
@@ -13,7 +15,7 @@ public sealed record LeafOp(HashOp Hash, HashOp PrehashKey, HashOp PrehashValue,
     }
 
     /// <summary>Checks that this is the spec's own operation; the prefix may be longer than the spec's.</summary>
-    /// <exception cref="ProofException">It is not.</exception>
+    /// <exception cref="ProofException">The operation does not match the spec.</exception>
     public void CheckAgainst(LeafOp spec)
     {
         if (Hash != spec.Hash) throw new ProofException($"a leaf is hashed with {Hash}, not {spec.Hash}");

@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Vivim.Protocol.Proofs.Ics23;
 
-/// <summary>How a leaf's key and value are joined with their length, with its number in cosmos/ics23's proofs.proto. RLP is not supported, there as here.</summary>
+/// <summary>
+/// How a leaf encodes the lengths of its key and value, numbered as in cosmos/ics23's proofs.proto.
+/// Neither the reference nor this verifier supports RLP.
+/// </summary>
 public enum LengthOp
 {
     NoPrefix = 0,
@@ -19,8 +22,8 @@ public enum LengthOp
 /// <summary>Applies a <see cref="LengthOp"/>.</summary>
 public static class LengthOpExtensions
 {
-    /// <summary><paramref name="data"/> with its length before it, as <paramref name="op"/> wants.</summary>
-    /// <exception cref="ProofException">Data of another length than required, or an unsupported operation.</exception>
+    /// <summary>Prefixes <paramref name="data"/> with its length, as <paramref name="op"/> specifies.</summary>
+    /// <exception cref="ProofException">The data does not have the required length, or the operation is not supported.</exception>
     public static byte[] WithLength(this LengthOp op, ReadOnlySpan<byte> data)
     {
         Span<byte> length = stackalloc byte[8];

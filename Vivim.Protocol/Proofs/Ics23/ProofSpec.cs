@@ -1,16 +1,16 @@
 namespace Vivim.Protocol.Proofs.Ics23;
 
 /// <summary>
-/// What proofs of one kind of tree look like (cosmos/ics23, ProofSpec). A proof is only ever checked against a spec the
-/// verifier chose, because a freely chosen leaf operation could give one hash many meanings.
+/// The shape of proofs for one kind of tree (cosmos/ics23, ProofSpec).
+/// The verifier always chooses the spec, because a freely chosen leaf operation could give one hash many meanings.
 /// </summary>
-/// <param name="MinDepth">The fewest inner steps.</param>
-/// <param name="MaxDepth">The most inner steps; 0 stands for <see cref="DefaultMaxDepth"/>, as in the reference.</param>
+/// <param name="MinDepth">The minimum number of inner steps.</param>
+/// <param name="MaxDepth">The maximum number of inner steps. 0 means <see cref="DefaultMaxDepth"/>, as in the reference.</param>
 /// <param name="PrehashKeyBeforeComparison">Whether keys are ordered by their hash, as in trees addressed by hash.</param>
 public sealed record ProofSpec(
     LeafOp LeafSpec, InnerSpec InnerSpec, int MinDepth = 0, int MaxDepth = 0, bool PrehashKeyBeforeComparison = false)
 {
-    /// <summary>The depth allowed to a spec that does not say.</summary>
+    /// <summary>The maximum depth for a spec that sets none.</summary>
     public const int DefaultMaxDepth = 128;
 
     /// <summary>Which of two keys comes first in this tree: negative, zero or positive.</summary>
@@ -26,10 +26,13 @@ public sealed record ProofSpec(
 /// How inner nodes are laid out: prefix, left child, right child. The reference's child_order is not here: every tree we
 /// check is binary and in order.
 /// </summary>
-/// <param name="ChildSize">The size of a child in the preimage, at least 1, with its length byte where the tree writes one.</param>
-/// <param name="MinPrefixLength">The fewest bytes before the left child.</param>
-/// <param name="MaxPrefixLength">The most bytes before the left child; below MinPrefixLength + ChildSize, so that left and right cannot be confused.</param>
-/// <param name="EmptyChild">What stands for a child that is not there; empty when the tree has no such thing.</param>
+/// <param name="ChildSize">The size of a child in the preimage, at least 1, with its length byte if the tree writes one.</param>
+/// <param name="MinPrefixLength">The minimum number of bytes before the left child.</param>
+/// <param name="MaxPrefixLength">
+/// The maximum number of bytes before the left child.
+/// It must be below MinPrefixLength + ChildSize, so that left and right cannot be confused.
+/// </param>
+/// <param name="EmptyChild">The placeholder for a missing child, or empty if the tree uses none.</param>
 public sealed record InnerSpec(
     int ChildSize, int MinPrefixLength, int MaxPrefixLength, HashOp Hash, ReadOnlyMemory<byte> EmptyChild = default)
 {

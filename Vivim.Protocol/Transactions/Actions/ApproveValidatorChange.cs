@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>
-/// The sender agrees to the open proposal of <paramref name="Proposer"/>, the id of its transaction being <paramref name="ProposalId"/>.
+/// The sender approves the open proposal that <paramref name="Proposer"/> made in the transaction <paramref name="ProposalId"/>.
 /// </summary>
 public sealed record ApproveValidatorChange(PublicKey Proposer, Hash256 ProposalId) : AuthorityAction
 {

@@ -2,7 +2,7 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions.Actions;
 
-/// <summary>A registration that pays by <paramref name="Work"/>, or by an invitation where that is null.</summary>
+/// <summary>A registration that pays by <paramref name="Work"/>, or by an invitation if that is null.</summary>
 public sealed record PaidRegistration(Did Identity, PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys, RegistrationWork? Work)
     : RegisterIdentity(Identity, SigningKey, RotationKeys)
 {

@@ -51,6 +51,9 @@ internal static class LimitPipeline
         builder.Services.AddSingleton<LimitTally>();
         builder.Services.AddSingleton(services =>
             new BytesInFlight(settings.MaxBytesInFlight, services.GetRequiredService<TimeProvider>()));
+        builder.Services.AddSingleton<AcceptLimiter>().AddSingleton<SocketTransportFactory>().AddSingleton<LimitedTransport>();
+        // Kestrel binds by the transport that was added last.
+        builder.Services.AddSingleton<IConnectionListenerFactory>(services => services.GetRequiredService<LimitedTransport>());
         builder.Services.AddSingleton<ConnectionLimiter>();
         builder.Services.AddSingleton<InputLimiter>();
         // A compressed request of 200 bytes can be 128 KiB to decode, and the limits count what is on the wire.
@@ -80,6 +83,8 @@ internal static class LimitPipeline
     public static void UseLimits(this ListenOptions listen, HttpProtocols protocol)
     {
         listen.Protocols = protocol;
+        var transport = listen.ApplicationServices.GetRequiredService<LimitedTransport>();
+        listen.Use(next => connection => transport.Serve(connection, next));
         var limiter = listen.ApplicationServices.GetRequiredService<ConnectionLimiter>();
         listen.Use(next => connection => limiter.Serve(connection, next));
         var input = listen.ApplicationServices.GetRequiredService<InputLimiter>();

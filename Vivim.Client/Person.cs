@@ -118,8 +118,11 @@ public sealed class Person
     public Task<V1.Receipt> ApproveValidatorChangeAsync(Did proposer, Hash256 proposalId, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             KeyDid,
-            new V1.TransactionBody { ApproveValidatorChange =
-                new V1.ApproveValidatorChange { Proposer = proposer.ToString(), ProposalId = ByteString.CopyFrom(proposalId.Bytes) } },
+            new V1.TransactionBody
+            {
+                ApproveValidatorChange =
+                new V1.ApproveValidatorChange { Proposer = proposer.ToString(), ProposalId = ByteString.CopyFrom(proposalId.Bytes) }
+            },
             cancellationToken);
 
     /// <summary>Follows a did:vivim and waits for the receipt.</summary>

@@ -60,8 +60,13 @@ public sealed class MessagingSerializer(ExtendedActorSystem system) : ManifestSe
     }
 
     private static byte[] Write(RequestRefused refused) =>
-        new V1.RequestRefused { CorrelationId =
-            refused.CorrelationId, Failure = (V1.RequestFailure)(refused.Failure + 1), Message = refused.Message }.ToByteArray();
+        new V1.RequestRefused
+        {
+            CorrelationId =
+            refused.CorrelationId,
+            Failure = (V1.RequestFailure)(refused.Failure + 1),
+            Message = refused.Message
+        }.ToByteArray();
 
     private static RequestRefused ReadRefused(byte[] bytes)
     {

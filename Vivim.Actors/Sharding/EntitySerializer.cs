@@ -34,8 +34,11 @@ public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSeria
     }
 
     private static byte[] Write(Status.Failure failure) =>
-        new V1.Failure { Message =
-            failure.Cause?.Message is { } message ? message[..Math.Min(message.Length, MaxFailure)] : "" }.ToByteArray();
+        new V1.Failure
+        {
+            Message =
+            failure.Cause?.Message is { } message ? message[..Math.Min(message.Length, MaxFailure)] : ""
+        }.ToByteArray();
 
     private static byte[] Write(EntityStatus status) =>
         new V1.EntityStatus { Incarnation = status.Incarnation, Message = status.Message }.ToByteArray();

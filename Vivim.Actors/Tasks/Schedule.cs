@@ -46,7 +46,7 @@ public abstract record ScheduleTimes
             if (text.StartsWith("every ", StringComparison.Ordinal) && text.EndsWith(unit, StringComparison.Ordinal)
                 && int.TryParse(text.AsSpan()["every ".Length..^unit.Length], System.Globalization.NumberStyles.None, null, out var count)
                 && count > 0)
-                    return new IntervalTimes(count * length);
+                return new IntervalTimes(count * length);
         }
 
         throw new FormatException(

@@ -26,7 +26,7 @@ public enum TaskRefusal
 {
     None = 0,
     QueueFull = 1,
-    UnknownKind = 2,
+    UnknownJob = 2,
     Malformed = 3,
     IdTaken = 4,
     UnknownTask = 5,
@@ -103,7 +103,7 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
         if (System.Text.Encoding.UTF8.GetByteCount(argument) > WorkerTask.MaxArgument)
             return TaskVerdict.Refuse(TaskRefusal.Malformed, $"an argument has at most {WorkerTask.MaxArgument} bytes");
         if (JobOf(job) is not { IsIdempotent: var isIdempotent })
-            return TaskVerdict.Refuse(TaskRefusal.UnknownKind, $"{worker} has no job '{job}'; {KnownJobs()}");
+            return TaskVerdict.Refuse(TaskRefusal.UnknownJob, $"{worker} has no job '{job}'; {KnownJobs()}");
         if (Book.Find(id) is { } known)
             return known.Job == job && known.Argument == argument
                 ? TaskVerdict.Accept()

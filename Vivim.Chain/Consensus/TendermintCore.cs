@@ -233,7 +233,7 @@ public sealed class TendermintCore
     {
         if (Step != Step.Propose || !proposals.TryGetValue(Round, out var proposal)) return;
         var (validRound, value) = (proposal.ValidRound, proposal.BlockId);
-        var isNew = validRound == -1; // L22; a new value must be timely too, one that had a polka was (DESIGN §5)
+        var isNew = validRound == -1; // L22; a new value must be timely too, one that had a polka was (docs/spec/consensus.md)
         var wasValid = validRound >= 0 && validRound < Round && votes.HasQuorum(VoteType.Prevote, (uint)validRound, value); // L28
         if (!isNew && !wasValid) return;
         // L23 and L29: a lock binds, unless a polka that is not older than it says otherwise.

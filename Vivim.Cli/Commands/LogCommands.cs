@@ -89,8 +89,14 @@ internal static class LogCommands
 
     private static DateTimeOffset? TimeOf(string text)
     {
-        TimeSpan? unit = text[^1..] switch { "s" =>
-            TimeSpan.FromSeconds(1), "m" => TimeSpan.FromMinutes(1), "h" => TimeSpan.FromHours(1), _ => null };
+        TimeSpan? unit = text[^1..] switch
+        {
+            "s" =>
+            TimeSpan.FromSeconds(1),
+            "m" => TimeSpan.FromMinutes(1),
+            "h" => TimeSpan.FromHours(1),
+            _ => null
+        };
         if (unit is { } one && uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && number <= MaxAgo)
             return TimeProvider.System.GetUtcNow() - (number * one);

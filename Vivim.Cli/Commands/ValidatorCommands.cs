@@ -123,7 +123,7 @@ internal static class ValidatorCommands
                 power = v.Power,
                 nextPower = v.NextPower,
                 isNextProposer = v.IsNextProposer,
-                jailedAt = v.JailHeight == 0 ? (ulong?)null : v.JailHeight,
+                jailHeight = v.JailHeight == 0 ? (ulong?)null : v.JailHeight,
             }).ToList(),
             proposals = answer.Proposals.Select(p => new
             {

@@ -157,8 +157,15 @@ public sealed class GraphLoad(VivimClient client, FollowGraph graph, TimeProvide
             var nonce = turn.FirstNonce + (ulong)i;
             var followee = people.DidOf(graph.Follows[turn.Sender][(int)nonce]).ToString();
             transactions[i] = TransactionEnvelope.Sign(
-                new V1.TransactionBody { ChainId =
-                    chainId, Sender = sender, Nonce = nonce, ExpiryHeight = expiry, Follow = new V1.Follow { Followee = followee } }, key);
+                new V1.TransactionBody
+                {
+                    ChainId =
+                    chainId,
+                    Sender = sender,
+                    Nonce = nonce,
+                    ExpiryHeight = expiry,
+                    Follow = new V1.Follow { Followee = followee }
+                }, key);
         }
 
         return transactions;

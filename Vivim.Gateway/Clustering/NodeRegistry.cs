@@ -68,7 +68,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
     {
         // Not from the pool: its lock lives as long as it does.
         var address = new NpgsqlConnectionStringBuilder(
-            database.ConnectionString) { Pooling = false, ApplicationName = $"vivim {self.Name}" }.ConnectionString;
+            database.ConnectionString)
+        { Pooling = false, ApplicationName = $"vivim {self.Name}" }.ConnectionString;
         var holder = new NpgsqlConnection(address);
         try
         {

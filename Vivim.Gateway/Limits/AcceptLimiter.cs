@@ -7,7 +7,8 @@ namespace Vivim.Gateway.Limits;
 /// Bounds how fast an address connects, and how many sockets the server holds for it. Thread-safe.
 /// </summary>
 /// <remarks>
-/// <see cref="ConnectionLimiter"/> cannot do this. A socket waits in the thread pool before it gets a place there, and it outlives its place.
+/// <see cref="ConnectionLimiter"/> cannot do this.
+/// A socket waits in the thread pool before it gets a place there, and it outlives its place.
 /// </remarks>
 internal sealed class AcceptLimiter(LimitSettings settings, LimitTally tally) : IDisposable
 {

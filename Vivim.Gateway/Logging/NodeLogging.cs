@@ -32,8 +32,14 @@ internal static class NodeLogging
             services.GetRequiredService<TimeProvider>())));
         builder.Services.AddSingleton(new LogBook(settings.Logging.Keep));
         builder.Services.AddSingleton<ILoggerProvider, LogBookProvider>();
-        logging.SetMinimumLevel(settings.LogLevel switch { "DEBUG" =>
-            LogLevel.Debug, "INFO" => LogLevel.Information, "WARNING" => LogLevel.Warning, _ => LogLevel.Error });
+        logging.SetMinimumLevel(settings.LogLevel switch
+        {
+            "DEBUG" =>
+            LogLevel.Debug,
+            "INFO" => LogLevel.Information,
+            "WARNING" => LogLevel.Warning,
+            _ => LogLevel.Error
+        });
         // The frameworks' own news would drown the node's.
         if (settings.LogLevel != "DEBUG")
             logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("Grpc", LogLevel.Warning).AddFilter("Akka", LogLevel.Warning);

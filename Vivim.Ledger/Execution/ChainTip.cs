@@ -84,24 +84,24 @@ public sealed record ChainTip(
         IReadOnlyList<TransactionEnvelope> transactions,
         IReadOnlyList<Evidence> evidence,
         CommitCertificate? parentCertificate) => new()
-    {
-        Version = BlockHeader.CurrentVersion,
-        RulesVersion = System.RulesVersion,
-        ChainId = ChainId,
-        Height = Height + 1,
-        Round = round,
-        TimeMs = Math.Max(time, TimeMs + 1),
-        Parent = BlockId,
-        TransactionRoot = Block.TransactionRootOf(transactions),
-        ValidatorSetHash = Validators.Hash,
-        NextValidatorSetHash = NextValidators.Hash,
-        Proposer = proposer,
-        EvidenceRoot = Block.EvidenceRootOf(evidence),
-        ParentCertificateHash = Block.HashOf(parentCertificate),
-        StateRoot = StateRoot,
-        ReceiptRoot = ReceiptRoot,
-        EventRoot = EventRoot,
-    };
+        {
+            Version = BlockHeader.CurrentVersion,
+            RulesVersion = System.RulesVersion,
+            ChainId = ChainId,
+            Height = Height + 1,
+            Round = round,
+            TimeMs = Math.Max(time, TimeMs + 1),
+            Parent = BlockId,
+            TransactionRoot = Block.TransactionRootOf(transactions),
+            ValidatorSetHash = Validators.Hash,
+            NextValidatorSetHash = NextValidators.Hash,
+            Proposer = proposer,
+            EvidenceRoot = Block.EvidenceRootOf(evidence),
+            ParentCertificateHash = Block.HashOf(parentCertificate),
+            StateRoot = StateRoot,
+            ReceiptRoot = ReceiptRoot,
+            EventRoot = EventRoot,
+        };
 
     private static ChainTip With(
         Block block,

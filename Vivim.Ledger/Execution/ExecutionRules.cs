@@ -68,8 +68,8 @@ public sealed record ExecutionRules
     /// </summary>
     internal int MaxSetsByAuthorities { get; private init; }
 
-    /// <summary>An older program could not read a receipt with a later code.</summary>
-    private ReceiptCode LastReceiptCode { get; init; }
+    /// <summary>The highest code of a receipt. An older program could not read a later one.</summary>
+    public ReceiptCode LastReceiptCode { get; private init; }
 
     private ActionRule[] Actions { get; init; } = [];
 

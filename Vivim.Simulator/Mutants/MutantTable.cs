@@ -51,7 +51,8 @@ internal static class MutantTable
         new("L55-counts-twice", "who votes twice in a round counts twice for going there", new Edit(
             Votes,
             "if (prevotes?.First(i) is not null || precommits?.First(i) is not null) power += validators[i].Power;",
-            "if (prevotes?.First(i) is not null) power += validators[i].Power;\n            if (precommits?.First(i) is not null) power += validators[i].Power;")),
+            "if (prevotes?.First(i) is not null) power += validators[i].Power;\n"
+            + "            if (precommits?.First(i) is not null) power += validators[i].Power;")),
         new(
             "quorum-off-by-one",
             "of four validators two are a quorum",

@@ -44,7 +44,8 @@ internal sealed class World
         Network = new SimulatedNetwork(Agenda, Stream(1), nodes, (from, to, message) => Nodes![to].OnMessage(from, message));
         Oracle = new SafetyOracle(
             new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]),
-            Scheme) { HoldLimit = HeldPerNetwork + HeldPerNode * nodes };
+            Scheme)
+        { HoldLimit = HeldPerNetwork + HeldPerNode * nodes };
         Nodes = [.. Keys.Select((key, i) => new Node(this, i, key))];
     }
 

@@ -57,8 +57,11 @@ internal sealed class Authorities
     {
         var validator = ValidatorKeys.Real(guest).PublicKey;
         var proposal = Sign(
-            0, new TransactionBody { ProposeValidatorChange =
-                new ProposeValidatorChange { Validator = Did.OfKey(validator).ToString(), Power = joins ? GuestPower : 0 } });
+            0, new TransactionBody
+            {
+                ProposeValidatorChange =
+                new ProposeValidatorChange { Validator = Did.OfKey(validator).ToString(), Power = joins ? GuestPower : 0 }
+            });
         var approval = new ApproveValidatorChange
         {
             Proposer = Did.OfKey(ValidatorKeys.Real(0).PublicKey).ToString(),

@@ -9,6 +9,7 @@ public sealed partial class NamedTestsTests
     [Theory]
     [InlineData("invariants.md")]
     [InlineData("reliability.md")]
+    [InlineData("where-to-look.md")]
     public void Every_test_that_a_document_names_exists(string document)
     {
         var existing = typeof(NamedTestsTests).Assembly.GetTypes()

@@ -15,6 +15,10 @@ public sealed class RulesVersionTests
     private static readonly Person Ann = new("ann"), Bob = new("bob");
 
     [Fact]
+    public void The_newest_rules_have_every_receipt_code() =>
+        Assert.Equal(Enum.GetValues<ReceiptCode>().Max(), ExecutionRules.For(ExecutionRules.Newest, height: 1).LastReceiptCode);
+
+    [Fact]
     public void An_action_that_the_rules_lack_is_not_admitted_not_assembled_and_makes_a_block_invalid()
     {
         var chain = new TestChain(validators: TestChain.Validators(4));

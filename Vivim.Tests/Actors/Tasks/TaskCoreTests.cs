@@ -116,7 +116,7 @@ public sealed class TaskCoreTests
         Assert.Equal(TaskRefusal.QueueFull, small.Core.Submit("b", "store", new string('x', 10_000), 0, 0).Refusal);
         Assert.Equal(TaskRefusal.Malformed, small.Core.Submit("c", "store", new string('x', WorkerTask.MaxArgument + 1), 0, 0).Refusal);
         Assert.Equal(TaskRefusal.Malformed, small.Core.Submit("", "store", "", 0, 0).Refusal);
-        Assert.Equal(TaskRefusal.UnknownKind, small.Core.Submit("d", "nothing", "", 0, 0).Refusal);
+        Assert.Equal(TaskRefusal.UnknownJob, small.Core.Submit("d", "nothing", "", 0, 0).Refusal);
     }
 
     [Fact]

@@ -126,7 +126,7 @@ public sealed class ChainWorkerTests : ActorTests
         var height = await Ledger.Read(ledger => ledger.Tip.Height);
         await Eventually.Async(async () => await Ledger.Read(ledger => ledger.Tip.Height) > height + 1);
         var refused = await workers.Ask<TaskAnswer>(new SubmitTask("validator-1", "task", "vote", "", 0), Patience);
-        Assert.Equal((TaskRefusal.UnknownKind, "validator-1 has no job 'vote'; it has none"), (refused.Refusal, refused.Message));
+        Assert.Equal((TaskRefusal.UnknownJob, "validator-1 has no job 'vote'; it has none"), (refused.Refusal, refused.Message));
     }
 
     [Fact]

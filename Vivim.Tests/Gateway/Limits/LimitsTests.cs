@@ -156,6 +156,20 @@ public sealed class LimitsTests
     }
 
     [Fact]
+    public async Task An_address_that_connects_too_fast_is_refused_at_the_accept_and_others_are_served()
+    {
+        using var files = new NodeFiles();
+        await using var node = await NodeProcess.StartAsync(files, "limits { max-connections = 256, calls-per-second = 25 }");
+
+        // The node may reset a connection before the caller has seen it open.
+        for (var i = 0; i < 1_000; i++)
+            await Record.ExceptionAsync(async () => (await TestCallers.SocketAsync(node.Grpc, TestCallers.Stranger(1))).Dispose());
+
+        Assert.Null(await RefusedOrNullAsync(node, TestCallers.Stranger(2)));
+        await Eventually.Async(async () => await FigureAsync(node, "vivim_connections_refused_total{reason=\"too-fast\"}") > 0);
+    }
+
+    [Fact]
     public async Task An_address_that_opens_streams_far_beyond_its_calls_loses_connections()
     {
         using var files = new NodeFiles();

@@ -94,7 +94,8 @@ public sealed class WorkersTests : IDisposable
         Assert.Collection(
             Crash(),
             line => Assert.Matches("CrashedOnPurposeException: crashed on purpose by did:key:", line),
-            line => Assert.Matches("worker-changed .* Failed: its life [0-9]+ ended without a stop \\(initialized -> failed\\)$", line),
+            line =>
+                Assert.Matches("worker-changed .* Failed: its incarnation [0-9]+ ended without a stop \\(initialized -> failed\\)$", line),
             line => Assert.EndsWith("(failed -> restarting)", line, StringComparison.Ordinal),
             line => Assert.EndsWith("(restarting -> running)", line, StringComparison.Ordinal));
         var done = await DoneAsync(node);

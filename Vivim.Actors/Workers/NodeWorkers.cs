@@ -104,8 +104,10 @@ public sealed class NodeWorkers
     }
 
     /// <summary>The names of the nodes that are up.</summary>
-    private List<string> Hosts() => [.. Cluster.Get(system).State.Members.Where(member => member.Status == MemberStatus.Up).SelectMany(
-        member => member.Roles)
-        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)).Select(role => role[NodeRoles.HostPrefix.Length..])
-        .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+    private List<string> Hosts() => Cluster.Get(system).State.Members
+        .Where(member => member.Status == MemberStatus.Up)
+        .SelectMany(member => member.Roles)
+        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal))
+        .Select(role => role[NodeRoles.HostPrefix.Length..])
+        .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
 }

@@ -73,7 +73,7 @@ public sealed class WorkerRegistry
     public WorkerConfig? ConfigOf(string id)
     {
         if (TypeOf(id) is not { } type) return null;
-        var exists = type.IsHostBound ? WorkerId.Parse(id, type.Name).Partition.Length > 0 : NumberOf(type, id) is not null;
+        var exists = type.IsHostBound || NumberOf(type, id) is not null;
         return exists ? type.Template with { WorkerId = id } : null;
     }
 
@@ -101,11 +101,11 @@ public sealed class WorkerRegistry
         [.. config.Dependencies.SelectMany(name => Ids(types[name], [Host]))];
 
     /// <summary>The number of a worker's partition, or null if its type has no such partition, or none at all.</summary>
-    private static int? NumberOf(WorkerType type, string id) =>
-        WorkerId.Parse(id, type.Name).Number is { } number && number >= type.FirstPartition
-            && number < type.FirstPartition + type.Partitions
-            ? number
-            : null;
+    private static int? NumberOf(WorkerType type, string id)
+    {
+        var number = WorkerId.Parse(id, type.Name).Number;
+        return number >= type.FirstPartition && number < type.FirstPartition + type.Partitions ? number : null;
+    }
 
     private static IEnumerable<string> Ids(WorkerType type, IReadOnlyList<string> hosts) => type.IsHostBound
         ? hosts.Select(host => new WorkerId(type.Name, host).ToString())

@@ -235,11 +235,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     {
         var tail = LongestTail + (core.Count / WaitingPerEntry);
         if (isMoving || LastSequenceNr - core.SettledUpTo <= tail) return;
-        List<TransactionsAdmitted> events =
-        [
-            .. core.WaitingUpTo(LastSequenceNr - (tail / 2)).Select(t => t.Envelope).Chunk(MaxBatch)
-            .Select(chunk => new TransactionsAdmitted(chunk)),
-        ];
+        var envelopes = core.WaitingUpTo(LastSequenceNr - (tail / 2)).Select(t => t.Envelope);
+        var events = envelopes.Chunk(MaxBatch).Select(chunk => new TransactionsAdmitted(chunk)).ToList();
         var left = events.Count;
         if (left == 0) return;
         isMoving = true;

@@ -93,7 +93,9 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
         $"block {height} is no longer kept here, the oldest is {chain.Heights().Oldest}: ask a node that keeps all");
 
     private ProofFile ProofBy(BlockRecord record, IReadOnlyList<ProofEntry> entries) => new(
-        Block.FromBytes(record.Block).Header, CommitCertificate.FromBytes(record.Certificate), chain.SetChangesBelow(record.Height),
+        Block.FromBytes(record.Block).Header,
+        CommitCertificate.FromBytes(record.Certificate),
+        chain.SetChangesBelow(record.Height),
         entries);
 
     private static string NoBlockYet(ulong height, ulong newest) => $"there is no block {height} yet; the chain is at height {newest}";

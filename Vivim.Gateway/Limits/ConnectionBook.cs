@@ -95,19 +95,13 @@ internal sealed class ConnectionBook(int total)
     public Entry Enter(CallerAddress address, TimeSpan now, Action close)
     {
         var place = new ConnectionPlace(address, now, close);
-        if (shares.Fits(address, 1, Divisor)) return new Entry(Add(place), null);
-        // Of its own address where that is at its share, else of the address that has the most.
-        if (GivesWay(address) is not { } other) return EnterOnTrial(place, now);
-        Leave(other);
-        return new Entry(Add(place), other);
+        return EnterRegular(place) ?? EnterOnTrial(place, now);
     }
 
-    /// <summary>Gives a connection on trial a regular place, if one has become free.</summary>
-    public void Reconsider(ConnectionPlace place)
-    {
-        if (place.Kind == PlaceKind.Trial && shares.Fits(place.Address, 1, Divisor) && extra.Remove(place))
-            Add(place).Kind = PlaceKind.Regular;
-    }
+    /// <summary>Gives a connection on trial the regular place that a new connection would get now, if there is one.</summary>
+    /// <returns>The idle connection that must be closed for it, or null.</returns>
+    public ConnectionPlace? Reconsider(ConnectionPlace place) =>
+        place.Kind == PlaceKind.Trial && extra.Contains(place) ? EnterRegular(place)?.GaveWay : null;
 
     /// <summary>A connection has ended. Says nothing where it has left before.</summary>
     public void Leave(ConnectionPlace place)
@@ -121,8 +115,18 @@ internal sealed class ConnectionBook(int total)
     public IReadOnlyList<ConnectionPlace> Overdue(TimeSpan now, TimeSpan limit) =>
         [.. regular.Values.SelectMany(places => places).Concat(extra).Where(place => !place.HasCalled && now - place.Opened >= limit)];
 
+    private Entry? EnterRegular(ConnectionPlace place)
+    {
+        if (shares.Fits(place.Address, 1, Divisor)) return new Entry(Add(place), null);
+        if (GivesWay(place.Address) is not { } other) return null;
+        Leave(other);
+        return new Entry(Add(place), other);
+    }
+
     private ConnectionPlace Add(ConnectionPlace place)
     {
+        extra.Remove(place);
+        place.Kind = PlaceKind.Regular;
         shares.Charge(place.Address, 1);
         if (!regular.TryGetValue(place.Address, out var places)) regular[place.Address] = places = [];
         places.Add(place);

@@ -60,7 +60,9 @@ internal sealed class ConnectionLimiter(
     /// <returns>False where it is on trial, and not an operator's.</returns>
     public bool TryBegin(ConnectionPlace place, Func<bool> isOperators)
     {
-        lock (gate) book.Reconsider(place);
+        ConnectionPlace? idle;
+        lock (gate) idle = book.Reconsider(place);
+        if (idle is not null) End(idle, "gave-way");
         if (place.Kind == PlaceKind.Trial && !isOperators()) return false;
         lock (gate) place.Begin();
         return true;

@@ -101,8 +101,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.ResourceExhausted, "call less often: the header vivim-calls-left of each answer tells what is left");
     public static readonly ErrorReason AnswersLimited = Row(
         StatusCode.ResourceExhausted,
-        "calls under way, unfinished requests and answers that nobody has read occupy what the address may hold: end or read them, or "
-        + "try again");
+        "calls under way, unfinished requests and answers that nobody has read occupy what the address may hold: "
+        + "end or read them, or try again");
 
     // Administration
     public static readonly ErrorReason TokenMissing = Row(StatusCode.Unauthenticated, "send authorization: Bearer TOKEN");

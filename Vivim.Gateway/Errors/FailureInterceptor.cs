@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Errors;
 
@@ -17,7 +18,7 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Inte
         IAsyncStreamReader<TRequest> requestStream,
         ServerCallContext context,
         ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Guard(context, () => continuation(requestStream, context));
+        Guard(context, () => continuation(new Requests<TRequest>(requestStream), context));
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
@@ -31,7 +32,7 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Inte
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Guard(context, () => Streamed(continuation(requestStream, responseStream, context)));
+        Guard(context, () => Streamed(continuation(new Requests<TRequest>(requestStream), responseStream, context)));
 
     private static async Task<bool> Streamed(Task call)
     {
@@ -52,6 +53,24 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Inte
         catch (Exception e)
         {
             throw CallFailure.Explain(e, context.Method, log, context.CancellationToken).ToStatus().ToRpcException();
+        }
+    }
+
+    /// <summary>When a caller resets its stream, a read can fail before the server has cancelled the call's token.</summary>
+    private sealed class Requests<T>(IAsyncStreamReader<T> inner) : IAsyncStreamReader<T>
+    {
+        public T Current => inner.Current;
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await inner.MoveNext(cancellationToken);
+            }
+            catch (IOException)
+            {
+                throw ErrorReason.CallCancelled.Because("the caller has broken off its stream");
+            }
         }
     }
 }

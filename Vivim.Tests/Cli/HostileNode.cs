@@ -179,7 +179,7 @@ internal sealed class HostileNode : IAsyncDisposable
         "cursor" => "1:0",
         "next_page_token" => hostility == Hostility.Endless ? "more" : "",
         "type" when field.ContainingType.Name == nameof(Worker) => "backup",
-        "worker" when field.ContainingType.Name == nameof(Worker) => "backup-" + Text,
+        "worker_id" when field.ContainingType.Name == nameof(Worker) => "backup-" + Text,
         _ => Text,
     };
 }

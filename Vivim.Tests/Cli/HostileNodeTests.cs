@@ -156,7 +156,8 @@ public sealed class HostileNodeTests : IDisposable
         Assert.InRange(error.ToString().Length, 4_096, 4_100);
     }
 
-    private static bool Shows(string printed, bool json) => printed.Contains(json ? "\\u001B[2J" : "\\u{1B}[2J", StringComparison.Ordinal);
+    // The text's first escape: a table may break a cell inside any later one.
+    private static bool Shows(string printed, bool json) => printed.Contains(json ? "\\u001B]0;" : "\\u{1B}]0;", StringComparison.Ordinal);
 
     private static void AssertHarmless(string command, string printed)
     {

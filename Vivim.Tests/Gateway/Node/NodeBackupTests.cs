@@ -161,7 +161,7 @@ public sealed class NodeBackupTests : IDisposable
         await File.WriteAllTextAsync(Backups, "a file");
         await using var node = await StartAsync();
         await Eventually.Async(async () => (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray().Any(worker =>
-            Text(worker, "worker") == "backup-local" && Text(worker, "note").Contains("cannot be used", StringComparison.Ordinal)));
+            Text(worker, "workerId") == "backup-local" && Text(worker, "note").Contains("cannot be used", StringComparison.Ordinal)));
         Assert.Contains("cannot be used", await FailAsync(node, "backup", "create"), StringComparison.Ordinal);
         Assert.True(await node.IsReadyAsync());
     }
@@ -212,7 +212,7 @@ public sealed class NodeBackupTests : IDisposable
     private async Task<long> DoneAsync(NodeProcess node)
     {
         var worker = (await RunAsync(node, "workers", "list")).GetProperty("workers").EnumerateArray()
-            .First(w => Text(w, "worker") == "backup-local");
+            .First(w => Text(w, "workerId") == "backup-local");
         return worker.GetProperty("answered").GetBoolean() ? worker.GetProperty("metrics").GetProperty("done").GetInt64() : 0;
     }
 

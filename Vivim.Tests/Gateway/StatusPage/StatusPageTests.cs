@@ -58,7 +58,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
             }
             else
             {
-                Assert.Equal(("supervision", "at,change,kind,node,region"), (item.EventType, string.Join(',', Names(value))));
+                Assert.Equal(("supervision", "atMs,change,kind,node,region"), (item.EventType, string.Join(',', Names(value))));
                 kinds.Add(value.GetProperty("kind").GetString());
             }
 

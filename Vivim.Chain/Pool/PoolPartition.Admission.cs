@@ -15,7 +15,7 @@ namespace Vivim.Chain.Pool;
 public sealed partial class PoolPartition
 {
     /// <summary>Requests that wait for verification or are in it; one address has at most half of them.</summary>
-    private const int MaxChecking = 64;
+    private const int MaxChecking = 96;
 
     /// <summary>Requests that are with the verifiers at once. The others wait here, where addresses take turns.</summary>
     private const int MaxVerifying = 2;

@@ -109,7 +109,7 @@ public sealed partial class PoolPartitionTests
         for (var i = 0; i < Requests; i++) partition.Tell(Submission(forged) with { Origin = "192.0.2.1" });
         partition.Tell(Submission(Registration(person, 0)) with { Origin = "192.0.2.2" });
 
-        const int Places = 32;
+        const int Places = 48;
         for (var i = Places; i < Requests; i++) Assert.Equal(RefusalReason.PoolFull, await Outcome());
         await partition.Ask<PendingCount>(new CountPending(0), Patience);
 

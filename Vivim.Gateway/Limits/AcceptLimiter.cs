@@ -12,12 +12,13 @@ namespace Vivim.Gateway.Limits;
 /// </remarks>
 internal sealed class AcceptLimiter(LimitSettings settings, LimitTally tally) : IDisposable
 {
-    /// <summary>A new connection costs the node about as much as this many calls.</summary>
+    /// <summary>An address may open one connection for this many calls of its rate.</summary>
     private const int CallsPerConnection = 5;
 
     /// <summary>Sockets beyond the places: the server is still opening or closing them.</summary>
     private const int SpareSockets = 1_024;
 
+    /// <summary>An address may hold a quarter of the free sockets.</summary>
     private const int Divisor = 4;
 
     private readonly Lock gate = new();

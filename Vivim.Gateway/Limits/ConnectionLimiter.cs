@@ -30,10 +30,14 @@ internal sealed class ConnectionLimiter(
         }
     }
 
+    /// <summary>The address that the limits charge for a connection.</summary>
+    public static CallerAddress AddressOf(ConnectionContext connection) =>
+        CallerAddress.Of((connection.RemoteEndPoint as IPEndPoint)?.Address);
+
     /// <summary>Serves a connection for as long as it has a place.</summary>
     public async Task Serve(ConnectionContext connection, ConnectionDelegate next)
     {
-        var address = CallerAddress.Of((connection.RemoteEndPoint as IPEndPoint)?.Address);
+        var address = AddressOf(connection);
         var pool = connection.Features.GetRequiredFeature<IMemoryPoolFeature>().MemoryPool;
         var memory = new CountedMemory(pool, address, bytes, clock, TrimSoon);
         if (Enter(address, memory, connection) is not { } place) return;

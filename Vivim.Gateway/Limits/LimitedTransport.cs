@@ -19,12 +19,9 @@ internal sealed class LimitedTransport(SocketTransportFactory sockets, AcceptLim
         }
         finally
         {
-            limiter.Release(AddressOf(connection));
+            limiter.Release(ConnectionLimiter.AddressOf(connection));
         }
     }
-
-    private static CallerAddress AddressOf(ConnectionContext connection) =>
-        CallerAddress.Of((connection.RemoteEndPoint as IPEndPoint)?.Address);
 
     private sealed class Listener(IConnectionListener inner, AcceptLimiter limiter) : IConnectionListener
     {
@@ -34,7 +31,7 @@ internal sealed class LimitedTransport(SocketTransportFactory sockets, AcceptLim
         {
             while (await inner.AcceptAsync(cancellationToken) is { } connection)
             {
-                if (limiter.TryAccept(AddressOf(connection))) return connection;
+                if (limiter.TryAccept(ConnectionLimiter.AddressOf(connection))) return connection;
                 connection.Abort();
                 await connection.DisposeAsync();
             }

@@ -36,7 +36,8 @@ public sealed class SocialPart : INodePart
             ? node.Own(new ClusterClaims(shared.ConnectionString))
             : database;
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
-        await stores.HasOwnClaims(cancellation);
+        // With another table the node still serves its files. Only the gc refuses to work, and says why.
+        await stores.AdoptClaims(cancellation);
 
         yield return NodeStage.Cluster;
         var channel = new PeerChannel<ContentMessage>(node.Peers, "content", message => message.ToBytes(), ContentMessage.FromBytes);
@@ -69,8 +70,7 @@ public sealed class SocialPart : INodePart
         return
             from member in state.Members.Except(state.Unreachable)
             where member.Status is MemberStatus.Up or MemberStatus.Leaving && member.Address != cluster.SelfAddress
-            from role in member.Roles
-            where role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal)
-            select (role[NodeRoles.HostPrefix.Length..], new PeerId(member.Address.ToString()));
+            from host in NodeRoles.HostsIn(member.Roles)
+            select (host, new PeerId(member.Address.ToString()));
     }
 }

@@ -6,8 +6,14 @@ public static class NodeRoles
     /// <summary>Every node has this role.</summary>
     public const string Node = "node";
 
-    /// <summary>This prefix plus the node's name is the role by which host-bound workers find their node.</summary>
-    public const string HostPrefix = "host-";
+    private const string HostPrefix = "host-";
+
+    /// <summary>The role by which host-bound workers find the node of this name.</summary>
+    public static string Host(string name) => HostPrefix + name;
+
+    /// <summary>The names of the nodes that these roles name.</summary>
+    public static IEnumerable<string> HostsIn(IEnumerable<string> roles) =>
+        roles.Where(role => role.StartsWith(HostPrefix, StringComparison.Ordinal)).Select(role => role[HostPrefix.Length..]);
 
     /// <summary>A node has this role for each validator that is at home on it.</summary>
     public static string Home(int validator) => $"validator-{validator}";

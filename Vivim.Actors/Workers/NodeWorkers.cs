@@ -66,7 +66,7 @@ public sealed class NodeWorkers
             id => PropsOf(id, settings),
             ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
-            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, host => NodeRoles.HostPrefix + host)),
+            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, NodeRoles.Host)),
             new LeaveWorker());
         // Only this node wakes the workers bound to it. A scalable type wakes its own workers.
         var ids = registry.Ids([registry.Host]);
@@ -106,8 +106,6 @@ public sealed class NodeWorkers
     /// <summary>The names of the nodes that are up.</summary>
     private List<string> Hosts() => Cluster.Get(system).State.Members
         .Where(member => member.Status == MemberStatus.Up)
-        .SelectMany(member => member.Roles)
-        .Where(role => role.StartsWith(NodeRoles.HostPrefix, StringComparison.Ordinal))
-        .Select(role => role[NodeRoles.HostPrefix.Length..])
+        .SelectMany(member => NodeRoles.HostsIn(member.Roles))
         .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
 }

@@ -11,10 +11,11 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Chain.Workers;
 
 /// <summary>What of a node goes into its backups.</summary>
+/// <param name="Content">The path of the content database. A node without content lacks that file.</param>
 /// <param name="Journals">Paths of the journals, by their names in a backup; none where they are in the database of the cluster.</param>
 /// <param name="NotIncluded">What does not; a sentence for people.</param>
 internal sealed record BackupSource(
-    string Genesis, string Chain, string State, IReadOnlyDictionary<string, string> Journals, string NotIncluded)
+    string Genesis, string Chain, string State, string Content, IReadOnlyDictionary<string, string> Journals, string NotIncluded)
 {
     private static readonly string[] Groups = ["pool", "consensus"];
 
@@ -26,6 +27,7 @@ internal sealed record BackupSource(
         new NetworkFolder(network).GenesisFilePath,
         folder.ChainDatabase,
         folder.StateDatabase,
+        new ContentFolder(folder.FullPath).Database,
         database is DatabaseSettings.PostgreSql
             ? new Dictionary<string, string>(StringComparer.Ordinal)
             : Groups.ToDictionary(group => Path.GetFileName(folder.JournalDatabase(group)), folder.JournalDatabase, StringComparer.Ordinal),
@@ -88,8 +90,7 @@ internal sealed class NodeBackups(
         try
         {
             foreach (var (name, path) in source.Journals) databases[name] = new SqliteSnapshot(path);
-            if (new ContentFolder(Path.GetDirectoryName(source.Chain)!).Database is var content && File.Exists(content))
-                (databases[ContentFolder.DatabaseName] = new SqliteSnapshot(content)).Begin();
+            if (File.Exists(source.Content)) (databases[ContentFolder.DatabaseName] = new SqliteSnapshot(source.Content)).Begin();
             var chain = databases[BackupFolder.Chain] = new SqliteSnapshot(source.Chain);
             var state = databases[BackupFolder.State] = new SqliteSnapshot(source.State);
             // The journals first: what is settled leaves them only when it is in the chain, so that every transaction is in one of both.

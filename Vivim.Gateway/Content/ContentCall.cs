@@ -22,6 +22,9 @@ internal sealed class ContentCall(HttpContext http)
     /// <summary>Rebuilding a file's tree costs about as much as sending a thousandth of the file.</summary>
     private const int TreeShare = 1_024;
 
+    /// <summary>The memory that a tree needs for each leaf: its hash, its link in a node, and the checksums of its parts.</summary>
+    private const int TreeBytesPerLeaf = 128;
+
     private static readonly string[] FileHeaders = ["Cache-Control", "Content-Disposition", "Content-Length", "Content-Range", "ETag"];
 
     private readonly Caller caller = http.Features.GetRequiredFeature<Caller>();
@@ -85,7 +88,7 @@ internal sealed class ContentCall(HttpContext http)
 
     /// <summary>Takes the memory that reading a file needs, until the call is over.</summary>
     public Task TakeWindow(ContentReader reader) =>
-        Take(Math.Min(reader.Tree.Size, ContentReader.Window * UnixFs.LeafBytes) + (reader.Tree.Size / TreeShare / 8));
+        Take(Math.Min(reader.Tree.Size, ContentReader.Window * UnixFs.LeafBytes) + (reader.Tree.Leaves.Count * TreeBytesPerLeaf));
 
     /// <summary>Waits until the address may go on, and charges it with work that counts for this many bytes.</summary>
     public ValueTask Pace(long bytes) => limiter.Pace(caller.Address, bytes, Aborted);

@@ -31,29 +31,18 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
     {
         var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
         var upload = await call.Content.Uploads.Create(call.Caller, new NewUpload(request.Size, request.Key, request.Reason), call.Aborted);
-        return await GetUploadSession(new UploadSessionRequest { SessionId = upload.Id }, context);
+        return await SessionOf(call, upload.Id);
     }
 
     public override async Task<UploadSession> GetUploadSession(UploadSessionRequest request, ServerCallContext context)
     {
         var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Light);
-        var (upload, progress) = await call.Content.Uploads.Find(call.Caller, request.SessionId, call.Aborted);
-        call.Opened(upload.Size);
-        return new UploadSession
-        {
-            SessionId = upload.Id,
-            Size = (ulong)upload.Size,
-            PartBytes = Part.Bytes,
-            Offset = (ulong)progress.Offset,
-            Parts = Bitmap.Of(progress.Parts),
-            ExpiresAtMs = upload.ExpiresAtMs,
-            Cid = upload.Cid?.ToString() ?? "",
-        };
+        return await SessionOf(call, request.SessionId);
     }
 
     public override async Task<ChunkReceipt> UploadChunk(UploadChunkRequest request, ServerCallContext context)
     {
-        var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Light);
+        var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
         var writer = await call.Content.Uploads.Open(call.Caller, request.SessionId, call.Aborted);
         var receipt = await Put(call, writer, request);
         await writer.Sync(call.Aborted);
@@ -174,7 +163,7 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
 
     public override async Task<VerificationResult> VerifyDownload(VerifyDownloadRequest request, ServerCallContext context)
     {
-        var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Light);
+        var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
         var reader = call.Content.Downloads.Find(call.Caller, request.SessionId);
         await call.Content.Downloads.End(call.Caller, request.SessionId, call.Aborted);
         return new VerificationResult
@@ -218,6 +207,22 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
             NextPageToken = page.HasMore ? $"{page.Pins[^1].Pin.Cid} {page.Pins[^1].Pin.Owner}" : "",
             UsedBytes = (ulong)page.UsedBytes,
             QuotaBytes = (ulong)(page.QuotaBytes ?? 0),
+        };
+    }
+
+    private static async Task<UploadSession> SessionOf(ContentCall call, string id)
+    {
+        var (upload, progress) = await call.Content.Uploads.Find(call.Caller, id, call.Aborted);
+        call.Opened(upload.Size);
+        return new UploadSession
+        {
+            SessionId = upload.Id,
+            Size = (ulong)upload.Size,
+            PartBytes = Part.Bytes,
+            Offset = (ulong)progress.Offset,
+            Parts = Bitmap.Of(progress.Parts),
+            ExpiresAtMs = upload.ExpiresAtMs,
+            Cid = upload.Cid?.ToString() ?? "",
         };
     }
 

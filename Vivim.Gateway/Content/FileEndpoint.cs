@@ -47,7 +47,7 @@ internal static class FileEndpoint
 
     /// <summary>One range of bytes (RFC 9110 §14.1.2). A request for several gets the whole file, which the RFC allows.</summary>
     /// <returns>Null if the range lies beyond the end.</returns>
-    private static (long Offset, long Length)? RangeOf(HttpRequest request, long size)
+    internal static (long Offset, long Length)? RangeOf(HttpRequest request, long size)
     {
         if (size == 0 || request.GetTypedHeaders().Range is not { Unit.Value: "bytes", Ranges.Count: 1 } header) return (0, size);
         var range = header.Ranges.Single();

@@ -79,7 +79,7 @@ internal static class TrustlessEndpoint
     }
 
     /// <summary>The leaves that a range of bytes below a block touches. A negative number counts from the end.</summary>
-    private static (int First, int Last) LeavesOf(string range, TreeBlock root, long fileBytes)
+    internal static (int First, int Last) LeavesOf(string range, TreeBlock root, long fileBytes)
     {
         var start = UnixFs.LeafOffset(root.FirstLeaf);
         var size = Math.Min(fileBytes, UnixFs.LeafOffset(root.LastLeaf + 1)) - start;

@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Mvc;
 using Vivim.Gateway.Callers;
 using Vivim.Protocol.Content;
@@ -13,17 +11,10 @@ namespace Vivim.Gateway.Content;
 /// The upload sessions as tus 1.0.0 (tus.io/protocols/resumable-upload). An upload completes with its last byte.
 /// From then on, the header Vivim-Cid names the file.
 /// </summary>
-internal static partial class TusEndpoint
+internal static class TusEndpoint
 {
-    private const string Root = "/tus", Version = "1.0.0", Final = "final;";
+    private const string Root = "/tus", Version = "1.0.0";
     private const int ChecksumMismatch = 460;
-    private const int MaxMetadataLength = 2_048;
-
-    private static readonly Dictionary<string, HashAlgorithmName> Checksums = new(StringComparer.Ordinal)
-    {
-        ["sha1"] = HashAlgorithmName.SHA1,
-        ["sha256"] = HashAlgorithmName.SHA256,
-    };
 
     public static void Map(IEndpointRouteBuilder app)
     {
@@ -39,7 +30,7 @@ internal static partial class TusEndpoint
         var headers = http.Response.Headers;
         (headers["Tus-Resumable"], headers["Tus-Version"], headers["Tus-Max-Size"]) = (Version, Version, $"{UnixFs.MaxFileBytes}");
         headers["Tus-Extension"] = "creation,expiration,checksum,termination,concatenation";
-        headers["Tus-Checksum-Algorithm"] = string.Join(',', Checksums.Keys);
+        headers["Tus-Checksum-Algorithm"] = string.Join(',', TusHeaders.ChecksumNames);
         http.Response.StatusCode = StatusCodes.Status204NoContent;
         return Task.CompletedTask;
     }
@@ -60,23 +51,19 @@ internal static partial class TusEndpoint
 
     private static async Task Create(ContentCall call)
     {
-        var (uploads, metadata, concat) = (call.Content.Uploads, Header(call, "Upload-Metadata"), Header(call, "Upload-Concat"));
-        if (metadata.Length > MaxMetadataLength || (metadata.Length > 0 && !metadata.Split(',').All(MetadataPair().IsMatch)))
-            throw ErrorReason.InvalidArgument.Because(
-                $"Upload-Metadata is pairs of key and base64, in at most {MaxMetadataLength} characters");
-        if (!ConcatForm().IsMatch(concat)) throw ErrorReason.InvalidArgument.Because("Upload-Concat is 'partial', or 'final;' and URLs");
-        var isFinal = concat.StartsWith(Final, StringComparison.Ordinal);
-        var wanted = new NewUpload(isFinal ? 0 : (ulong)Number(call, "Upload-Length"), Metadata: metadata, Concat: concat);
+        var (uploads, headers) = (call.Content.Uploads, new TusHeaders(call.Http.Request.Headers));
+        var pieces = headers.Pieces;
+        var wanted = new NewUpload(pieces is null ? (ulong)headers.Length : 0, Metadata: headers.Metadata, Concat: headers.Concat);
         if (wanted.Size > UnixFs.MaxFileBytes)
         {
             await call.Refuse(StatusCodes.Status413PayloadTooLarge, $"a file has at most {UnixFs.MaxFileBytes} bytes");
             return;
         }
 
-        var upload = isFinal
-            ? await uploads.Join(call.Caller, wanted, IdsOf(concat[Final.Length..]), bytes => call.Pace(bytes), call.Aborted)
-            : await uploads.Create(call.Caller, wanted, call.Aborted);
-        await Report(call, upload, isFinal ? upload.Size : 0);
+        var upload = pieces is null
+            ? await uploads.Create(call.Caller, wanted, call.Aborted)
+            : await uploads.Join(call.Caller, wanted, pieces, bytes => call.Pace(bytes), call.Aborted);
+        await Report(call, upload, pieces is null ? 0 : upload.Size);
         call.Http.Response.Headers.Location = $"{Root}/{upload.Id}";
         call.Http.Response.StatusCode = StatusCodes.Status201Created;
     }
@@ -98,11 +85,12 @@ internal static partial class TusEndpoint
         const string type = "application/offset+octet-stream";
         if (call.Http.Request.ContentType != type)
             await call.Refuse(StatusCodes.Status415UnsupportedMediaType, $"send the bytes as {type}");
-        else if (upload.Concat.StartsWith(Final, StringComparison.Ordinal))
+        else if (upload.Concat.StartsWith(TusHeaders.Final, StringComparison.Ordinal))
             await call.Refuse(StatusCodes.Status403Forbidden, "a final upload takes no bytes");
         else
         {
-            var (offset, checksum) = (Number(call, "Upload-Offset"), ChecksumOf(Header(call, "Upload-Checksum")));
+            var headers = new TusHeaders(call.Http.Request.Headers);
+            var (offset, checksum) = (headers.Offset, headers.Checksum);
             await call.Take(Part.Bytes);
             var writer = await call.Content.Uploads.Open(call.Caller, upload.Id, call.Aborted);
             offset = await writer.Append(offset, Body(call, checksum), isAtomic: checksum is not null);
@@ -159,26 +147,5 @@ internal static partial class TusEndpoint
         }
     }
 
-    private static (HashAlgorithmName, string)? ChecksumOf(string header) => header.Split(' ') switch
-    {
-        [""] => null,
-        [var name, var value] when Checksums.TryGetValue(name, out var algorithm) => (algorithm, value),
-        _ => throw ErrorReason.InvalidArgument.Because($"Upload-Checksum is {string.Join(" or ", Checksums.Keys)}, a space, and base64"),
-    };
-
-    private static List<string> IdsOf(string urls) =>
-        [.. urls.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(url => url.Split('/')[^1])];
-
     private static string Header(ContentCall call, string name) => call.Http.Request.Headers[name].ToString();
-
-    private static long Number(ContentCall call, string name) =>
-        long.TryParse(Header(call, name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw ErrorReason.InvalidArgument.Because($"send the header {name} with a number of bytes");
-
-    [GeneratedRegex(@"^ ?[!-~]+( [A-Za-z0-9+/=]*)?\z", RegexOptions.ExplicitCapture, 1_000)]
-    private static partial Regex MetadataPair();
-
-    [GeneratedRegex(@"^(partial|final;[ -~]+)?\z", RegexOptions.ExplicitCapture, 1_000)]
-    private static partial Regex ConcatForm();
 }

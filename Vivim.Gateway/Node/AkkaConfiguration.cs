@@ -79,5 +79,5 @@ internal static class AkkaConfiguration
         """);
 
     private static IEnumerable<string> Roles(ClusterSettings cluster) =>
-        [NodeRoles.Node, NodeRoles.HostPrefix + cluster.NodeName, .. cluster.HomeOf.Select(NodeRoles.Home)];
+        [NodeRoles.Node, NodeRoles.Host(cluster.NodeName), .. cluster.HomeOf.Select(NodeRoles.Home)];
 }

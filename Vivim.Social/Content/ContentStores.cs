@@ -59,10 +59,11 @@ internal sealed class ContentStores(
     }
 
     /// <summary>
-    /// Whether the claims are those under which this node has stored its files. With another table, every file would seem unwanted.
-    /// A node without files adopts the table.
+    /// Records which table of claims governs this node's files. A node that has files keeps its earlier record.
+    /// With another table, every file would seem unwanted.
     /// </summary>
-    public async Task<bool> HasOwnClaims(CancellationToken cancellation)
+    /// <returns>Whether the record names the current table.</returns>
+    public async Task<bool> AdoptClaims(CancellationToken cancellation)
     {
         var id = await Claims(table => table.Id(), cancellation);
         return await Disk.Run(() => folder.Adopt(id, isForced: Files.List(null, 1).Count == 0), cancellation);

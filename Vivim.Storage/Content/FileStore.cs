@@ -72,7 +72,8 @@ public sealed class FileStore(ContentDatabase database, string folder)
     /// <returns>The bytes read, or null if the file is not here or cannot be read.</returns>
     public int? ReadLeaf(Cid cid, int leaf, Span<byte> into)
     {
-        if (database.Query("SELECT bytes FROM file WHERE cid = @p0 AND is_inline", row => (byte[])row[0], cid.ToString()) is [var inline])
+        if (cid.Codec == CidCodec.Raw
+            && database.Query("SELECT bytes FROM file WHERE cid = @p0 AND is_inline", row => (byte[])row[0], $"{cid}") is [var inline])
             return inline.AsSpan().TryCopyTo(into) ? inline.Length : null;
         try
         {
@@ -87,7 +88,7 @@ public sealed class FileStore(ContentDatabase database, string folder)
     }
 
     /// <summary>
-    /// Durably stores a file that has arrived whole, in place of any earlier copy. The rename follows the entry.
+    /// Durably stores a whole and synced part file, in place of any earlier copy. The rename follows the entry.
     /// So after a crash, either the stored file or the part file has the bytes. The caller deletes what remains of the part file.
     /// </summary>
     public ContentFile Add(FileTree tree, PartFile parts)
@@ -97,7 +98,6 @@ public sealed class FileStore(ContentDatabase database, string folder)
         var file = new ContentFile(tree.Cid, tree.Size, MediaType.Of(start));
         byte[] leaves = [.. MemoryMarshal.AsBytes<Hash256>([.. tree.Leaves])];
         byte[] checksums = [.. MemoryMarshal.AsBytes<uint>(parts.Checksums())];
-        parts.Sync();
         database.Transact(sql =>
         {
             sql.Execute(

@@ -31,7 +31,7 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
     public Task<int?> Leaf(Cid file, int leaf, Memory<byte> into, CancellationToken cancellation) =>
         stores.Disk.Run(() => store.ReadLeaf(file, leaf, into.Span), cancellation);
 
-    /// <summary>Believes no accusation: the copy counts as damaged only if the leaf is wrong here too.</summary>
+    /// <summary>Checks the leaf, because the sender may be mistaken. Marks the copy as damaged only if the leaf is wrong.</summary>
     public Task Blame(Cid file, int leaf, CancellationToken cancellation) => stores.Disk.Run(
         () =>
         {
@@ -60,6 +60,7 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
     /// <summary>Stores a file that has arrived whole, and deletes its part file. Blocks the thread.</summary>
     public ContentFile Add(FileTree tree, PartFile parts)
     {
+        // Outside the lock, because syncing a large file takes seconds.
         parts.Sync();
         lock (gate)
         {

@@ -30,22 +30,42 @@ internal sealed class PeerSource(string name, PeerId id, ContentPeers peers) : I
         }
     }
 
-    public async Task<Inventory?> Inventory(IReadOnlyList<Cid> files, bool keep, CancellationToken cancellation)
+    /// <summary>Decodes the answer about this many files.</summary>
+    /// <exception cref="MalformedException">The bytes are no such answer.</exception>
+    public static Inventory ReadInventory(ReadOnlySpan<byte> body, int files)
     {
-        var answer = await peers.Ask(id, keep ? ContentMessageKind.Keep : ContentMessageKind.Holdings, files, cancellation);
-        if (answer is not { } body || body.Length != sizeof(long) + files.Count) return null;
-        List<Holding> holdings = [.. body[sizeof(long)..].ToArray().Select(holding => (Holding)holding)];
-        return holdings.TrueForAll(Enum.IsDefined) ? new Inventory(new CanonicalReader(body.Span).I64(), holdings) : null;
+        var reader = new CanonicalReader(body);
+        var inventory = new Inventory(reader.I64(), [.. reader.Raw(files).ToArray().Select(holding => (Holding)holding)]);
+        reader.End();
+        return inventory.Holdings.All(Enum.IsDefined) ? inventory : throw new MalformedException("an inventory has an unknown holding");
     }
 
-    public async Task<ClaimedTree?> Tree(Cid file, CancellationToken cancellation)
+    /// <summary>Decodes the answer about a tree.</summary>
+    /// <exception cref="MalformedException">The bytes are no such answer.</exception>
+    public static ClaimedTree ReadTree(ReadOnlySpan<byte> body)
     {
-        if (await peers.Fetch(id, ContentMessageKind.Tree, file, 0, cancellation) is not { } body) return null;
-        var reader = new CanonicalReader(body.Span);
+        var reader = new CanonicalReader(body);
         var (size, nodes) = (reader.I64(), new List<byte[]>());
         while (reader.Remaining > 0 && nodes.Count <= UnixFs.MaxLinks) nodes.Add(reader.Bytes(FileNode.MaxBytes).ToArray());
         return new ClaimedTree(size, nodes);
     }
+
+    public async Task<Inventory?> Inventory(IReadOnlyList<Cid> files, bool keep, CancellationToken cancellation)
+    {
+        var answer = await peers.Ask(id, keep ? ContentMessageKind.Keep : ContentMessageKind.Holdings, files, cancellation);
+        try
+        {
+            return answer is { } body ? ReadInventory(body.Span, files.Count) : null;
+        }
+        catch (MalformedException)
+        {
+            // One node's nonsense must not fail the question to all. That node counts as silent.
+            return null;
+        }
+    }
+
+    public async Task<ClaimedTree?> Tree(Cid file, CancellationToken cancellation) =>
+        await peers.Fetch(id, ContentMessageKind.Tree, file, 0, cancellation) is { } body ? ReadTree(body.Span) : null;
 
     public async Task<int?> Leaf(Cid file, int leaf, Memory<byte> into, CancellationToken cancellation)
     {

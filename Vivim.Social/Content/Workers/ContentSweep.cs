@@ -20,7 +20,7 @@ internal sealed class ContentSweep(
     public async Task<string> Run(CancellationToken cancellation)
     {
         var unfinished = await uploads.Sweep(cancellation) + await replication.SweepCopies(cancellation);
-        if (!await stores.HasOwnClaims(cancellation))
+        if (!await stores.AdoptClaims(cancellation))
             throw new InvalidOperationException(
                 "no file is freed, because the pins of this node's files were in another database: "
                 + $"restore that database, or pin the files that matter and then delete {stores.Folder.PinsId}");

@@ -117,19 +117,24 @@ public sealed class InputTests
     }
 
     [Theory]
-    [InlineData(1, 60_000, false)]
-    [InlineData(6_000, 1, true)]
-    public async Task Many_small_frames_cost_more_than_their_bytes(int frames, int bytes, bool pauses)
+    [InlineData(1, 60_000, 0, false)]
+    [InlineData(6_000, 1, 0, true)]
+    [InlineData(6_000, 1, 1 << 30, true)]
+    public async Task Many_small_frames_cost_more_than_their_bytes_and_no_refund_pays_for_them(
+        int frames, int bytes, int refund, bool pauses)
     {
         var (clock, socket) = (new VirtualTime(), new Pipe());
         await using var connection = new DefaultConnectionContext { Transport = new Ends(socket.Reader, new Pipe().Writer) };
-        connection.Features.Set(new ConnectionPlace(CallerAddress.Of(IPAddress.Parse("192.0.2.1")), TimeSpan.Zero, () => { }));
+        var address = CallerAddress.Of(IPAddress.Parse("192.0.2.1"));
+        connection.Features.Set(new ConnectionPlace(address, TimeSpan.Zero, () => { }));
         using var tally = new LimitTally();
-        await new InputLimiter(TestSettings.Of().Limits, tally, clock).Serve(connection, HttpProtocols.Http2, async served =>
+        var limiter = new InputLimiter(TestSettings.Of().Limits, tally, clock);
+        await limiter.Serve(connection, HttpProtocols.Http2, async served =>
         {
             var (input, frame) = (served.Transport.Input, RawCaller.Frame(Data, 0, 1, new byte[bytes]));
             await socket.Writer.WriteAsync(Preface.Concat(Enumerable.Repeat(frame, frames).SelectMany(all => all)).ToArray());
             input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+            limiter.Refund(address, refund);
             await socket.Writer.WriteAsync(frame);
             Assert.Equal(pauses, !input.ReadAsync().AsTask().IsCompleted);
         });

@@ -2,19 +2,24 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Http;
+using Vivim.Gateway.Content;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Content.Sources;
+using Xunit.Abstractions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Protocol.Content;
+namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>
 /// Replays the corpus in tests/corpus. With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
 /// It then adds each input that ends in a new way. A decoder must refuse with its documented exception, or accept only the truth.
 /// </summary>
-public sealed partial class ContentFuzzTests
+public sealed partial class ContentFuzzTests(ITestOutputHelper output)
 {
     private static readonly byte[] Last = [.. "the last leaf"u8];
     private static readonly FileTree Tree = new((2L * UnixFs.LeafBytes) + Last.Length, [Hash256.Zero, Hash256.Zero, Hash256.Of(Last)]);
@@ -22,7 +27,7 @@ public sealed partial class ContentFuzzTests
     /// <summary>Each decoder has valid inputs, and returns a word for what it has accepted.</summary>
     private static readonly Dictionary<string, (byte[][] Valid, Func<byte[], string> Decode)> Decoders = new()
     {
-        ["cid"] = ([Encoding.Latin1.GetBytes($"{Tree.Cid}")], bytes =>
+        ["cid"] = (Texts($"{Tree.Cid}"), bytes =>
             Same(bytes, Encoding.Latin1.GetBytes($"{Cid.Parse(Encoding.Latin1.GetString(bytes))}"))),
         ["tree"] = ([Tree.Nodes[0]], DecodeTree),
         ["proof"] = ([.. Enum.GetValues<V1.ContentEncoding>().Select(form => LeafProof.Of(Tree, 2, Last, form)!.ToByteArray())], bytes =>
@@ -35,6 +40,12 @@ public sealed partial class ContentFuzzTests
                 [.. " <P>"u8],
             ],
             bytes => MediaType.Of(bytes)),
+        ["tree-answer"] = ([new CanonicalWriter().I64(Tree.Size).Bytes(Tree.Nodes[0]).ToArray()], DecodeTreeAnswer),
+        ["inventory"] = ([new CanonicalWriter().I64(7).Raw([0, 1, 2]).ToArray()], bytes =>
+            Same(bytes[sizeof(long)..], [.. PeerSource.ReadInventory(bytes, 3).Holdings.Select(holding => (byte)holding)])),
+        ["tus"] = (Texts("11\nname YQ==,empty\npartial\nsha1 YQ==", "0\n\nfinal;/tus/a /tus/b\n"), DecodeTus),
+        ["range"] = (Texts("bytes=1-2097160", "bytes=-5", "bytes=9223372036854775807-", "bytes=0-1,4-5"), DecodeRange),
+        ["entity-bytes"] = (Texts("0:*", "-9223372036854775808:1048576", "2097152:9223372036854775807"), DecodeEntityBytes),
     };
 
     [Fact]
@@ -45,12 +56,13 @@ public sealed partial class ContentFuzzTests
             Task.Factory.StartNew(() => Fuzz(name, time), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
     }
 
-    private static void Fuzz(string name, TimeSpan time)
+    private void Fuzz(string name, TimeSpan time)
     {
         var (path, (valid, decode)) = (Repository.PathOf("tests", "corpus", $"{name}.txt"), Decoders[name]);
         List<byte[]> corpus = [.. valid, .. File.ReadLines(path).Select(Convert.FromBase64String)];
         var (outcomes, clock, random) = (corpus.Select(input => Outcome(decode, input)).ToHashSet(), Stopwatch.StartNew(), new Random());
-        while (clock.Elapsed < time)
+        var tried = 0L;
+        for (; clock.Elapsed < time; tried++)
         {
             var input = Mutation.Of(corpus[random.Next(corpus.Count)], random);
             if (!outcomes.Add(Outcome(decode, input))) continue;
@@ -58,6 +70,7 @@ public sealed partial class ContentFuzzTests
             File.AppendAllLines(path, [Convert.ToBase64String(input)]);
         }
 
+        output.WriteLine($"{name}: {tried} inputs, {outcomes.Count} outcomes");
         Assert.True(outcomes.Count > 1, $"the corpus of {name} has only one outcome");
     }
 
@@ -67,7 +80,7 @@ public sealed partial class ContentFuzzTests
         {
             return decode(input);
         }
-        catch (Exception e) when (e is MalformedException or InvalidProtocolBufferException)
+        catch (Exception e) when (e is MalformedException or InvalidProtocolBufferException or CallRefusedException)
         {
             return Variable().Replace(e.Message, "");
         }
@@ -83,6 +96,42 @@ public sealed partial class ContentFuzzTests
         Same(bytes, node.ToBytes());
         return Same(bytes, FileTree.Verify(Cid.Of(CidCodec.DagPb, bytes), node.FileBytes, [bytes]).Nodes[0]);
     }
+
+    private static string DecodeTreeAnswer(byte[] bytes)
+    {
+        var claimed = PeerSource.ReadTree(bytes);
+        Assert.Equal(Tree.Size, FileTree.Verify(Tree.Cid, claimed.Size, claimed.Nodes).Size);
+        return "accepted";
+    }
+
+    /// <summary>Each line is one header. The node repeats two of them in its answers, where the server allows only printable ASCII.</summary>
+    private static string DecodeTus(byte[] bytes)
+    {
+        string[] names = ["Upload-Length", "Upload-Metadata", "Upload-Concat", "Upload-Checksum"];
+        var lines = new HeaderDictionary();
+        foreach (var (name, line) in names.Zip(Encoding.Latin1.GetString(bytes).Split('\n'))) lines[name] = line;
+        var headers = new TusHeaders(lines);
+        Assert.True(headers.Length >= 0 && (headers.Metadata + headers.Concat).All(letter => letter is >= ' ' and <= '~'));
+        return $"pieces: {headers.Pieces is not null}, checksum: {headers.Checksum is not null}";
+    }
+
+    private static string DecodeRange(byte[] bytes)
+    {
+        var request = new DefaultHttpContext().Request;
+        request.Headers.Range = Encoding.Latin1.GetString(bytes);
+        if (FileEndpoint.RangeOf(request, Tree.Size) is not var (offset, length)) return "beyond the end";
+        Assert.True(offset >= 0 && length > 0 && length <= Tree.Size - offset);
+        return length == Tree.Size ? "whole" : "part";
+    }
+
+    private static string DecodeEntityBytes(byte[] bytes)
+    {
+        var (first, last) = TrustlessEndpoint.LeavesOf(Encoding.Latin1.GetString(bytes), Tree.Blocks.First(), Tree.Size);
+        Assert.True(first >= 0 && last < Tree.Leaves.Count);
+        return first > last ? "no leaf" : "leaves";
+    }
+
+    private static byte[][] Texts(params string[] texts) => [.. texts.Select(Encoding.Latin1.GetBytes)];
 
     private static string Same(byte[] expected, byte[] actual)
     {

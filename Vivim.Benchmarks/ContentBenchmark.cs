@@ -16,6 +16,7 @@ namespace Vivim.Benchmarks;
 /// <summary>
 /// What `-- content` prints. Rates and ratios are medians of the rounds, each of which measures the node and the bare server.
 /// </summary>
+/// <param name="BareCpuSecondsPerGibIn">What receiving, writing and syncing alone cost. The bare server hashes nothing.</param>
 /// <param name="ImporterCpuSecondsPerGib">Null if tests/interop is not installed. The CIDs of node and importer are compared.</param>
 /// <param name="RssAfterWarmUpMb">After 64 MiB in each direction.</param>
 internal sealed record ContentReport(
@@ -26,6 +27,7 @@ internal sealed record ContentReport(
     double BareOutMibPerSecond,
     double OutRatio,
     double NodeCpuSecondsPerGibIn,
+    double BareCpuSecondsPerGibIn,
     double? ImporterCpuSecondsPerGib,
     double? CpuRatio,
     double RssAfterWarmUpMb,
@@ -59,7 +61,8 @@ internal static class ContentBenchmark
             using var key = SigningKey.ReadFrom(Path.Combine(folder, "keys", "operator.key"));
             using var channel = GrpcChannel.ForAddress((await server.StandardOutput.ReadLineAsync(cancellation))!);
             using var process = Process.GetProcessById(node.ProcessId);
-            return await Measure(new Sides(client.Content(key), new(channel), process, Path.Combine(folder, "source.bin")), cancellation);
+            var sides = new Sides(client.Content(key), new(channel), process, server, Path.Combine(folder, "source.bin"));
+            return await Measure(sides, cancellation);
         }
         finally
         {
@@ -79,7 +82,7 @@ internal static class ContentBenchmark
         return new ContentReport(
             Median(round => Mib / round.In), Median(round => Mib / round.BareIn), Median(round => round.BareIn / round.In),
             Median(round => Mib / round.Out), Median(round => Mib / round.BareOut), Median(round => round.BareOut / round.Out),
-            cpu, importer, importer is { } seconds ? Math.Round(cpu / seconds, 2) : null,
+            cpu, Median(round => round.BareCpuIn), importer, importer is { } seconds ? Math.Round(cpu / seconds, 2) : null,
             warm >> 20, sides.Node.PeakWorkingSet64 >> 20, Environment.ProcessorCount);
 
         double Median(Func<Seconds, double> figure) => Math.Round(rounds.Select(figure).Order().ElementAt(Rounds / 2), 2);
@@ -96,22 +99,23 @@ internal static class ContentBenchmark
             : throw new InvalidDataException($"the importer computes another CID than {cid}");
     }
 
-    private sealed record Seconds(Cid Cid, double In, double CpuIn, double BareIn, double Out, double BareOut);
+    private sealed record Seconds(Cid Cid, double In, double CpuIn, double BareIn, double BareCpuIn, double Out, double BareOut);
 
-    private sealed record Sides(ContentClient Content, V1.Content.ContentClient Bare, Process Node, string Source)
+    private sealed record Sides(ContentClient Content, V1.Content.ContentClient Bare, Process Node, Process Server, string Source)
     {
         public async Task<Seconds> Round(int mib, CancellationToken cancellation)
         {
             await using var file = new FileStream(Source, FileMode.Create, FileAccess.ReadWrite, FileShare.Read, bufferSize: 0);
             for (var i = 0; i < mib; i++) await file.WriteAsync(RandomNumberGenerator.GetBytes(1 << 20), cancellation);
             file.Flush(flushToDisk: true);
-            var (cid, cpu) = (default(Cid), CpuSeconds());
+            var (cid, cpu, bareCpu) = (default(Cid), CpuSeconds(Node), CpuSeconds(Server));
             var put = await Time(async () => cid = (await Content.PutAsync(file, cancellationToken: cancellation)).File.Cid);
             return new Seconds(
                 cid,
                 put,
-                CpuSeconds() - cpu,
+                CpuSeconds(Node) - cpu,
                 await Time(() => BareIn(file, cancellation)),
+                CpuSeconds(Server) - bareCpu,
                 await Time(() => Content.GetAsync(cid, Stream.Null, cancellationToken: cancellation)),
                 await Time(() => BareOut(cancellation)));
         }
@@ -123,10 +127,10 @@ internal static class ContentBenchmark
             return clock.Elapsed.TotalSeconds;
         }
 
-        private double CpuSeconds()
+        private static double CpuSeconds(Process process)
         {
-            Node.Refresh();
-            return Node.TotalProcessorTime.TotalSeconds;
+            process.Refresh();
+            return process.TotalProcessorTime.TotalSeconds;
         }
 
         private async Task BareIn(FileStream file, CancellationToken cancellation)

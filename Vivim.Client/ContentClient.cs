@@ -30,6 +30,9 @@ public sealed class ContentClient
     /// <summary>The reason if the connected node itself sends or stores something else than the CID names.</summary>
     public const string ContentWrong = "CONTENT_WRONG";
 
+    /// <summary>The reason if a file changes while it is uploaded. The client then aborts the upload.</summary>
+    public const string FileChanged = "FILE_CHANGED";
+
     private readonly TokenCalls calls;
     private readonly V1.Content.ContentClient content;
     private readonly TimeProvider time;
@@ -38,7 +41,7 @@ public sealed class ContentClient
         (this.calls, this.content, this.time) = (calls, content, time);
 
     /// <summary>Uploads a file and pins it.</summary>
-    /// <param name="file">Must be seekable, and must not change.</param>
+    /// <param name="file">Must be seekable. If its length or its time of last write changes, the call fails with FILE_CHANGED.</param>
     /// <param name="key">Names the upload, in at most 64 bytes, so that a later call can resume it.</param>
     /// <param name="resume">Whether to continue the upload of this key. Otherwise that upload begins anew.</param>
     /// <param name="reason">A note on why the file is kept.</param>
@@ -50,25 +53,41 @@ public sealed class ContentClient
         TransferProgress? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var create = new V1.CreateUploadSessionRequest { Size = (ulong)file.Length, Key = key, Reason = reason };
+        var before = VersionOf(file);
+        var create = new V1.CreateUploadSessionRequest { Size = (ulong)before.Length, Key = key, Reason = reason };
         var session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken);
-        var named = new V1.UploadSessionRequest { SessionId = session.SessionId };
         if (!resume && (session.Cid.Length > 0 || session.Parts.Any(bits => bits != 0)))
         {
-            await calls.CallAsync(o => content.AbortUploadAsync(named, o), cancellationToken);
+            await AbortUploadAsync(session.SessionId, cancellationToken);
             session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken);
         }
 
-        var (tree, sent) = await SendAsync(file, session, progress, cancellationToken);
-        var start = new byte[Math.Min(tree.Size, MediaType.HeaderBytes)];
+        var start = new byte[MediaType.HeaderBytes];
         file.Position = 0;
-        await file.ReadExactlyAsync(start, cancellationToken);
+        var begun = await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+        // A file may also have more bytes than its length says, as in /proc.
+        if (await SendAsync(file, before.Length, session, progress, cancellationToken) is not var (tree, sent)
+            || await file.ReadAsync(new byte[1], cancellationToken) > 0 || VersionOf(file) != before)
+        {
+            await AbortUploadAsync(session.SessionId, cancellationToken);
+            throw new VivimException(FileChanged, "the file has changed during its upload, so nothing is stored: upload a copy of it");
+        }
+
+        var named = new V1.UploadSessionRequest { SessionId = session.SessionId };
         var stored = await calls.CallAsync(o => content.CompleteUploadAsync(named, o), cancellationToken);
         return stored.Cid == tree.Cid.ToString()
-            ? new Uploaded(new ContentFile(tree.Cid, tree.Size, MediaType.Of(start)), sent)
+            ? new Uploaded(new ContentFile(tree.Cid, tree.Size, MediaType.Of(start.AsSpan(0, begun))), sent)
             : throw new VivimException(
                 ContentWrong, $"the file is {tree.Cid}, but the node has stored {stored.Cid}: if the file has changed, upload it anew");
     }
+
+    /// <summary>Lists the caller's unfinished uploads at this node. Each counts against the quota until it expires.</summary>
+    public async Task<IReadOnlyList<V1.UploadSession>> ListUploadsAsync(CancellationToken cancellationToken = default) =>
+        (await calls.CallAsync(o => content.ListUploadSessionsAsync(new(), o), cancellationToken)).Sessions;
+
+    /// <summary>Deletes an unfinished upload, and frees its share of the quota.</summary>
+    public Task AbortUploadAsync(string sessionId, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => content.AbortUploadAsync(new V1.UploadSessionRequest { SessionId = sessionId }, o), cancellationToken);
 
     /// <summary>Downloads a file, and writes each leaf only after it has verified the leaf.</summary>
     /// <param name="target">
@@ -131,6 +150,9 @@ public sealed class ContentClient
         calls.CallAsync(
             o => content.ListPinsAsync(new V1.ListPinsRequest { AllOwners = allOwners, PageToken = pageToken }, o), cancellationToken);
 
+    private static (long Length, DateTime? WrittenAt) VersionOf(Stream file) =>
+        (file.Length, file is FileStream { SafeFileHandle: var handle } ? File.GetLastWriteTimeUtc(handle) : null);
+
     private Task<V1.DownloadSession> OpenAsync(Cid cid, CancellationToken cancellationToken) => calls.CallAsync(
         o => content.CreateDownloadSessionAsync(new V1.CreateDownloadSessionRequest { Cid = cid.ToString() }, o), cancellationToken);
 
@@ -149,10 +171,11 @@ public sealed class ContentClient
     }
 
     /// <summary>Reads the whole file to compute its tree, and sends the parts that the session lacks.</summary>
-    private async Task<(FileTree Tree, long Sent)> SendAsync(
-        Stream file, V1.UploadSession session, TransferProgress? progress, CancellationToken cancellationToken)
+    /// <returns>Null if the file ends before its size.</returns>
+    private async Task<(FileTree Tree, long Sent)?> SendAsync(
+        Stream file, long size, V1.UploadSession session, TransferProgress? progress, CancellationToken cancellationToken)
     {
-        var (size, leaves) = (file.Length, new List<Hash256>());
+        var leaves = new List<Hash256>();
         var missing = Bitmap.Missing(session.Parts, Part.Count(size)).ToHashSet();
         var sent = missing.Sum(part => (long)Part.Size(size, part));
         using var call = content.UploadChunks(await calls.HeadersAsync(cancellationToken), cancellationToken: cancellationToken);
@@ -164,7 +187,7 @@ public sealed class ContentClient
             for (var leaf = 0; leaf < UnixFs.LeafCount(size); leaf++)
             {
                 var bytes = buffer.AsMemory(0, UnixFs.LeafSize(size, leaf));
-                await file.ReadExactlyAsync(bytes, cancellationToken);
+                if (await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken) < bytes.Length) break;
                 leaves.Add(Hash256.Of(bytes.Span));
                 foreach (var part in Enumerable.Range(leaf * Part.PerLeaf, Part.PerLeaf).Where(missing.Contains))
                     await SendPartAsync(part, bytes.Slice(part % Part.PerLeaf * Part.Bytes, Part.Size(size, part)));
@@ -180,7 +203,7 @@ public sealed class ContentClient
         }
 
         await receipts;
-        return (new FileTree(size, leaves), sent);
+        return leaves.Count < UnixFs.LeafCount(size) ? null : (new FileTree(size, leaves), sent);
 
         Task SendPartAsync(int part, ReadOnlyMemory<byte> bytes) => call.RequestStream.WriteAsync(
             new V1.UploadChunkRequest

@@ -12,6 +12,10 @@ internal readonly partial struct FileStatus
 
     private const uint BasicFields = 0x7FF;
 
+    /// <summary>The number of the file's names.</summary>
+    [FieldOffset(16)]
+    public readonly uint Links;
+
     [FieldOffset(20)]
     public readonly uint Owner;
 

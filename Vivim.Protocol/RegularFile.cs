@@ -49,6 +49,14 @@ public static partial class RegularFile
         return TextOf(Read(file, path, MaxSecretBytes));
     }
 
+    /// <summary>
+    /// Whether writing to an open file changes nothing else: it is regular, this user owns it, and it has no second name.
+    /// Outside Linux, this only checks that the file is seekable.
+    /// </summary>
+    public static bool IsOwn(FileStream file) => OperatingSystem.IsLinux()
+        ? StatusOf(file.SafeFileHandle, file.Name) is { Kind: FileStatus.Regular, Links: 1 } status && status.Owner == UserId()
+        : file.CanSeek;
+
     private static string TextOf(byte[] bytes)
     {
         using var reader = new StreamReader(new MemoryStream(bytes));

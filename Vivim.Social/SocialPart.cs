@@ -44,6 +44,7 @@ public sealed class SocialPart : INodePart
         var peers = node.Own(new ContentPeers(channel.Send, () => Members(node.System), node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.Listen(peers.Receive);
+        await content.Uploads.DeleteUnfinishedJoins(cancellation);
 
         yield return NodeStage.Workers;
         node.Offers.Add(content);

@@ -12,6 +12,9 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim content</c>: files, named by their CIDs.</summary>
 internal static class ContentCommands
 {
+    /// <summary>A hostile node may send thousands of rows, and laying them out would take minutes.</summary>
+    private const int DefaultRows = 100;
+
     public static Command Build(CommandRunner vivim) => new("content", "Store, fetch, verify and pin files by their CIDs")
     {
         Put(vivim),
@@ -20,6 +23,8 @@ internal static class ContentCommands
         Pin(vivim),
         Unpin(vivim),
         Pins(vivim),
+        Uploads(vivim),
+        Abort(vivim),
     };
 
     private static Command Put(CommandRunner vivim)
@@ -32,7 +37,8 @@ internal static class ContentCommands
             var (source, arguments) = (context.Arguments.GetRequiredValue(file), context.Arguments);
             await using var bytes = RegularFile.Open(source.FullName);
             // The key tells the node nothing, and a changed file gets another session.
-            var key = Hash256.Of(Encoding.UTF8.GetBytes($"{source.FullName} {source.LastWriteTimeUtc.Ticks}")).ToString();
+            var writtenAt = File.GetLastWriteTimeUtc(bytes.SafeFileHandle);
+            var key = Hash256.Of(Encoding.UTF8.GetBytes($"{source.FullName} {writtenAt.Ticks}")).ToString();
             var (stored, sent) = await TransferAsync(context, "upload", "add --resume to continue", progress =>
                 content.PutAsync(bytes, key, arguments.GetValue(resume), arguments.GetValue(reason) ?? "", progress, cancellationToken));
             context.Terminal.Show(
@@ -116,7 +122,7 @@ internal static class ContentCommands
     private static Command Pins(CommandRunner vivim)
     {
         var all = new Option<bool>("--all") { Description = "List the pins of all owners, as an operator" };
-        var limit = new Option<int>("--limit", "-n") { Description = "The most pins to list", DefaultValueFactory = _ => 100 };
+        var limit = new Option<int>("--limit", "-n") { Description = "The most pins to list", DefaultValueFactory = _ => DefaultRows };
         var command = new Command("pins", "List your pins, the nodes that hold each file, and your quota") { all, limit };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
@@ -132,6 +138,29 @@ internal static class ContentCommands
             Show(context.Terminal, [.. pins.Take(most)], page, ofAll);
             if (pins.Count > most || page.NextPageToken.Length > 0) context.Terminal.Remark($"There are more pins: raise --limit.");
             return ExitCodes.Success;
+        });
+    }
+
+    private static Command Uploads(CommandRunner vivim) => Run(
+        vivim,
+        new Command("uploads", "List your unfinished uploads at this node; each counts against your quota"),
+        async (content, context, cancellationToken) =>
+        {
+            var uploads = (await content.ListUploadsAsync(cancellationToken)).Take(DefaultRows).ToList();
+            context.Terminal.Show(
+                new { uploads = uploads.Select(upload => new { upload.SessionId, upload.Size, upload.ExpiresAtMs }) },
+                page => page.Table(["session", "bytes"], uploads.Select(upload => (object?[])[upload.SessionId, upload.Size])));
+        });
+
+    private static Command Abort(CommandRunner vivim)
+    {
+        var session = new Argument<string>("SESSION") { Description = "The upload, as 'vivim content uploads' lists it" };
+        var command = new Command("abort", "Delete an unfinished upload") { session };
+        return Run(vivim, command, async (content, context, cancellationToken) =>
+        {
+            var id = context.Arguments.GetRequiredValue(session);
+            await content.AbortUploadAsync(id, cancellationToken);
+            context.Terminal.ShowLine(new { aborted = id }, $"{id} is aborted");
         });
     }
 

@@ -36,8 +36,12 @@ internal static class OutputFile
     {
         RequireNew(file);
         var unfinished = new FileInfo($"{file.FullName}.{tag}.partial");
+        if (file.Directory is { Exists: false } folder) throw new DirectoryNotFoundException($"there is no folder {folder.FullName}");
         if (unfinished.LinkTarget is not null) throw Exists(unfinished);
-        await using var bytes = new FileStream(unfinished.FullName, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Delete, 0);
+        var mode = unfinished.Exists ? FileMode.Open : FileMode.CreateNew;
+        await using var bytes = new FileStream(unfinished.FullName, mode, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+        // Anybody can predict the name, and could have put a pipe there, or a second name of another file.
+        if (mode == FileMode.Open && !RegularFile.IsOwn(bytes)) throw Exists(unfinished);
         try
         {
             var result = await fill(bytes);

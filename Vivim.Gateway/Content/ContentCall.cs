@@ -30,6 +30,7 @@ internal sealed class ContentCall(HttpContext http)
     private readonly Caller caller = http.Features.GetRequiredFeature<Caller>();
     private readonly ContentLimiter limiter = http.RequestServices.GetRequiredService<ContentLimiter>();
     private readonly InputLimiter input = http.RequestServices.GetRequiredService<InputLimiter>();
+    private ContentLimiter.Transfer? transfer;
 
     public HttpContext Http => http;
 
@@ -82,9 +83,10 @@ internal sealed class ContentCall(HttpContext http)
     /// <summary>Answers INVALID_ARGUMENT with an HTTP status that the route's specification prescribes.</summary>
     public Task Refuse(int status, string message) => EarlyRefusal.Write(http, ErrorReason.InvalidArgument.Because(message), status);
 
-    /// <summary>Takes memory until the call is over.</summary>
+    /// <summary>Takes memory until the call is over. The node may then end the call if it is slow while memory is scarce.</summary>
     /// <exception cref="CallRefusedException">ANSWERS_LIMITED.</exception>
-    public async Task Take(long bytes) => http.Response.RegisterForDispose(await limiter.Take(caller.Address, bytes, Aborted));
+    public async Task Take(long bytes) =>
+        http.Response.RegisterForDispose(transfer = await limiter.Take(caller.Address, bytes, http.Abort, Aborted));
 
     /// <summary>Takes the memory that reading a file needs, until the call is over.</summary>
     public Task TakeWindow(ContentReader reader) =>
@@ -99,7 +101,9 @@ internal sealed class ContentCall(HttpContext http)
     /// <summary>Charges a leaf that was read, however little of it the caller wants, and waits until the address may go on.</summary>
     public ValueTask Read(ContentReader reader)
     {
-        limiter.Charge(caller.Address, Math.Min(reader.Tree.Size, UnixFs.LeafBytes));
+        var bytes = Math.Min(reader.Tree.Size, UnixFs.LeafBytes);
+        limiter.Charge(caller.Address, bytes);
+        transfer?.Moved(bytes);
         return Pace(0);
     }
 
@@ -107,6 +111,7 @@ internal sealed class ContentCall(HttpContext http)
     public ValueTask Received(int bytes)
     {
         input.Refund(caller.Address, bytes - ReadingPace.CallBytes);
+        transfer?.Moved(bytes);
         return Pace(Math.Max(bytes, Light));
     }
 

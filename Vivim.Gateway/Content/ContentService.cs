@@ -40,6 +40,12 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
         return await SessionOf(call, request.SessionId);
     }
 
+    public override async Task<ListUploadSessionsResponse> ListUploadSessions(ListUploadSessionsRequest request, ServerCallContext context)
+    {
+        var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Light);
+        return new() { Sessions = { (await call.Content.Uploads.List(call.Caller, call.Aborted)).Select(MessageOf) } };
+    }
+
     public override async Task<ChunkReceipt> UploadChunk(UploadChunkRequest request, ServerCallContext context)
     {
         var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
@@ -153,12 +159,13 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
         var reader = call.Content.Downloads.Find(call.Caller, request.SessionId);
         if (request.Leaf >= reader.Tree.Leaves.Count || !Enum.IsDefined(request.Encoding))
             throw ErrorReason.InvalidArgument.Because($"name a known encoding, and a leaf below {reader.Tree.Leaves.Count}");
-        // As text, a leaf takes up to three times its size, and JSON may escape every byte.
-        await context.TakeBytes(3L * reader.Tree.LeafSize((int)request.Leaf));
-        await call.Read(reader);
+        // As escaped text, a leaf takes up to three times its size.
+        var bytes = 3L * reader.Tree.LeafSize((int)request.Leaf);
+        await call.Pace(bytes);
+        await context.TakeBytes(bytes);
         var proof = await reader.Read([(int)request.Leaf], call.Aborted)
             .Select(read => LeafProof.Of(reader.Tree, read.Leaf, read.Bytes.Span, request.Encoding)).FirstAsync(call.Aborted);
-        return proof ?? throw ErrorReason.InvalidArgument.Because($"leaf {request.Leaf} is no UTF-8 text: ask for another encoding");
+        return proof ?? throw ErrorReason.InvalidArgument.Because($"leaf {request.Leaf} is no plain UTF-8 text: ask for another encoding");
     }
 
     public override async Task<VerificationResult> VerifyDownload(VerifyDownloadRequest request, ServerCallContext context)
@@ -214,16 +221,7 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
     {
         var (upload, progress) = await call.Content.Uploads.Find(call.Caller, id, call.Aborted);
         call.Opened(upload.Size);
-        return new UploadSession
-        {
-            SessionId = upload.Id,
-            Size = (ulong)upload.Size,
-            PartBytes = Part.Bytes,
-            Offset = (ulong)progress.Offset,
-            Parts = Bitmap.Of(progress.Parts),
-            ExpiresAtMs = upload.ExpiresAtMs,
-            Cid = upload.Cid?.ToString() ?? "",
-        };
+        return new UploadSession(MessageOf(upload)) { Offset = (ulong)progress.Offset, Parts = Bitmap.Of(progress.Parts) };
     }
 
     private static async Task<ChunkReceipt> Put(ContentCall call, UploadWriter writer, UploadChunkRequest part)
@@ -272,6 +270,15 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
             written.Complete(e);
         }
     }
+
+    private static UploadSession MessageOf(Upload upload) => new()
+    {
+        SessionId = upload.Id,
+        Size = (ulong)upload.Size,
+        PartBytes = Part.Bytes,
+        ExpiresAtMs = upload.ExpiresAtMs,
+        Cid = upload.Cid?.ToString() ?? "",
+    };
 
     private static ContentPin MessageOf(PinState state) => new()
     {

@@ -110,7 +110,7 @@ internal static class TrustlessEndpoint
     }
 
     private static string? Parameter(MediaTypeHeaderValue? type, string name) =>
-        NameValueHeaderValue.Find(type?.Parameters, name)?.Value.Value;
+        NameValueHeaderValue.Find(type?.Parameters, name)?.GetUnescapedValue().Value;
 
     private static void Describe(ContentCall call, string cid, string type, string variant)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Unicode;
 using Google.Protobuf;
 using Vivim.Protocol.Encoding;
@@ -10,8 +11,12 @@ public static class LeafProof
     /// <summary>The path of the largest file has a root and one more node.</summary>
     private const int MaxDepth = 2;
 
+    /// <summary>The control characters that text may not have. JSON would write each as six bytes.</summary>
+    private static readonly SearchValues<char> Controls =
+        SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(code => (char)code).Where(char.IsControl).Except("\t\n\f\r")]);
+
     /// <summary>Proves one leaf.</summary>
-    /// <returns>Null if the encoding is UTF-8 and the leaf is no UTF-8 text.</returns>
+    /// <returns>Null if the encoding is UTF-8 and the leaf is no UTF-8 text, or has control characters other than white space.</returns>
     public static V1.ContentVerification? Of(FileTree tree, int leaf, ReadOnlySpan<byte> bytes, V1.ContentEncoding encoding)
     {
         var proof = new V1.MerkleProof { Leaf = (uint)leaf, Path = { tree.PathTo(leaf).Select(ByteString.CopyFrom) } };
@@ -19,6 +24,7 @@ public static class LeafProof
         else if (encoding != V1.ContentEncoding.Utf8) proof.Data = ByteString.CopyFrom(bytes);
         else if (Utf8.IsValid(bytes)) proof.Text = System.Text.Encoding.UTF8.GetString(bytes);
         else return null;
+        if (proof.Text.AsSpan().ContainsAny(Controls)) return null;
         return new V1.ContentVerification
         {
             Cid = tree.Cid.ToString(),

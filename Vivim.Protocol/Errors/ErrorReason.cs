@@ -71,7 +71,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason StorageQuotaExceeded =
         Row(StatusCode.ResourceExhausted, "remove pins, abort uploads, or end downloads: ListPins shows what is used");
     public static readonly ErrorReason UploadsLimited =
-        Row(StatusCode.ResourceExhausted, "too many uploads are open: complete or abort one, or wait until one expires");
+        Row(StatusCode.ResourceExhausted, "too many uploads are open: complete or abort one; see: vivim content uploads");
     public static readonly ErrorReason SessionUnknown =
         Row(StatusCode.NotFound, "the session has ended, is at another node, or belongs to somebody else: create a new one");
     public static readonly ErrorReason ChecksumMismatch = Row(StatusCode.DataLoss, "the bytes changed on the way: send the part again");

@@ -75,8 +75,8 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>The number of pins of all owners, and the sum of their sizes in bytes.</summary>
     public (long Pins, long Bytes) Total() => database.Query($"{Totals} WHERE {IsPin}", row => (row.GetInt64(1), row.GetInt64(0)))[0];
 
-    /// <summary>Whether this owner has pinned a file.</summary>
-    public bool HasPin(string owner, Cid cid) => Read($"{Pins} AND owner = @p0 AND name = @p1", owner, cid.ToString()).Count > 0;
+    /// <summary>An owner's pin of a file, or null.</summary>
+    public Pin? Find(string owner, Cid cid) => Read($"{Pins} AND owner = @p0 AND name = @p1", owner, cid.ToString()).SingleOrDefault();
 
     /// <summary>The bytes of a file that anybody has pinned, or null if nobody has.</summary>
     public long? WantedSize(Cid cid) => Read($"{Pins} AND name = @p0 LIMIT 1", cid.ToString()) is [var pin] ? pin.Size : null;

@@ -16,6 +16,12 @@ public sealed class UploadTable(ContentDatabase database)
     /// <summary>The sessions that expire at or before a time, in Unix milliseconds.</summary>
     public List<Upload> ExpiredAt(long nowMs) => Read("expires_at_ms <= @p0", nowMs);
 
+    /// <summary>The unfinished sessions of one owner, whether they have expired or not.</summary>
+    public List<Upload> UnfinishedOf(string owner) => Read("owner = @p0 AND cid = '' ORDER BY rowid", owner);
+
+    /// <summary>The unfinished sessions that join others.</summary>
+    public List<Upload> UnfinishedJoins() => Read("concat LIKE @p0 AND cid = ''", "final;%");
+
     /// <summary>Counts the sessions that are neither complete nor expired: of one owner, of one address, and in all.</summary>
     public (long OfOwner, long OfOrigin, long InAll) CountOpen(string owner, string origin, long nowMs) => database.Query(
         "SELECT count(*) FILTER (WHERE owner = @p0), count(*) FILTER (WHERE origin = @p1), count(*) FROM upload "

@@ -44,6 +44,8 @@ public sealed class HostileNodeTests : IDisposable
         ["content verify"] = [Cid],
         ["content pin"] = [Cid],
         ["content unpin"] = [Cid],
+        ["content uploads"] = [],
+        ["content abort"] = ["0123"],
         ["content pins"] = ["--limit", "10"],
         ["status"] = [],
         ["events"] = ["--author", Examples.Bob.KeyDid.ToString()],

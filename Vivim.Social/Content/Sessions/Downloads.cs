@@ -31,7 +31,7 @@ public sealed class Downloads
     {
         var reader = await sources.Open(cid, cancellation);
         var expiresAtMs = stores.NowMs + (long)Duration.TotalMilliseconds;
-        if (!reader.IsLocal && !await stores.Claims(claims => claims.HasPin(caller.Owner, cid), cancellation))
+        if (!reader.IsLocal && await stores.Claims(claims => claims.Find(caller.Owner, cid), cancellation) is null)
         {
             await stores.Claims(
                 claims => claims.Reserve(caller.Owner, Reservation(cid), reader.Tree.Size, expiresAtMs, stores.QuotaOf(caller)),

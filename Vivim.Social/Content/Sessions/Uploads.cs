@@ -54,6 +54,10 @@ public sealed class Uploads : IDisposable
             : (upload, new UploadProgress(upload.Size, new BitArray(Part.Count(upload.Size), defaultValue: true))),
         cancellation);
 
+    /// <summary>Lists the caller's sessions that are neither complete nor expired, the oldest first.</summary>
+    public Task<List<Upload>> List(ContentCaller caller, CancellationToken cancellation) =>
+        stores.Disk.Run(() => stores.Uploads.UnfinishedOf(caller.Owner).FindAll(upload => upload.ExpiresAtMs > stores.NowMs), cancellation);
+
     /// <summary>Opens a session for writing.</summary>
     /// <exception cref="CallRefusedException">SESSION_UNKNOWN.</exception>
     public Task<UploadWriter> Open(ContentCaller caller, string id, CancellationToken cancellation) =>
@@ -71,7 +75,9 @@ public sealed class Uploads : IDisposable
             return stored;
         }
 
-        var pin = (await pins.Add(caller, upload.Cid!.Value, upload.Reason, cancellation)).Pin;
+        var cid = upload.Cid!.Value;
+        var reason = (await stores.Claims(claims => claims.Find(caller.Owner, cid), cancellation))?.Reason ?? upload.Reason;
+        var pin = (await pins.Add(caller, cid, reason, cancellation)).Pin;
         return await stores.Disk.Run(() => stores.Files.Find(pin.Cid), cancellation) ?? new(pin.Cid, pin.Size, MediaType.Unknown);
     }
 
@@ -105,11 +111,11 @@ public sealed class Uploads : IDisposable
         }
         catch
         {
-            await Delete(whole);
+            await DeleteIfThere(whole);
             throw;
         }
 
-        foreach (var piece in found) await Delete(piece.Upload);
+        foreach (var piece in found) await DeleteIfThere(piece.Upload);
         return whole;
 
         async IAsyncEnumerable<ReadOnlyMemory<byte>> Pieces()
@@ -128,13 +134,22 @@ public sealed class Uploads : IDisposable
 
     public void Dispose() => creating.Dispose();
 
+    /// <summary>
+    /// Deletes the joins that an earlier process has left unfinished. Their owners never learned their ids, so nobody can resume them.
+    /// Call it before the first call.
+    /// </summary>
+    internal async Task DeleteUnfinishedJoins(CancellationToken cancellation)
+    {
+        foreach (var join in await stores.Disk.Run(stores.Uploads.UnfinishedJoins, cancellation)) await Delete(join);
+    }
+
     /// <summary>Deletes expired sessions, and files that a crash has left without a session.</summary>
     /// <returns>The bytes freed.</returns>
     internal async Task<long> Sweep(CancellationToken cancellation)
     {
         var freed = 0L;
         foreach (var upload in await stores.Disk.Run(() => stores.Uploads.ExpiredAt(stores.NowMs), cancellation))
-            freed += await Delete(upload);
+            freed += await DeleteIfThere(upload);
         await creating.WaitAsync(cancellation);
         try
         {
@@ -238,6 +253,20 @@ public sealed class Uploads : IDisposable
         await stores.Claims(claims => claims.Add(pin, Quota.Unlimited, Reservation(upload.Id)), cancellation);
         await stores.Disk.Run(() => stores.Uploads.Complete(upload, tree.Cid), CancellationToken.None);
         return await file.Use(parts => local.Add(tree, parts), CancellationToken.None);
+    }
+
+    /// <returns>The bytes freed.</returns>
+    private async Task<long> DeleteIfThere(Upload upload)
+    {
+        try
+        {
+            return await Delete(upload);
+        }
+        catch (CallRefusedException e) when (e.Reason == ErrorReason.SessionUnknown)
+        {
+            // Another call has deleted the session first.
+            return 0;
+        }
     }
 
     /// <summary>The row goes last, because a new session may then take the id.</summary>

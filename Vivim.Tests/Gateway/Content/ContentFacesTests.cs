@@ -41,9 +41,34 @@ public sealed class ContentFacesTests(AdministeredNode fixture) : IClassFixture<
             Assert.Equal(text, Encoding.UTF8.GetString((await Content.ProveLeafAsync(file.Cid, last, encoding)).Bytes));
         Assert.Equal(file.Bytes.Length, (await Content.GetAsync(file.Cid, new MemoryStream())).Size);
 
-        await PutAsync(Large);
-        var binary = await Assert.ThrowsAsync<VivimException>(() => Content.ProveLeafAsync(Large.Cid, 0, V1.ContentEncoding.Utf8));
-        Assert.Equal("INVALID_ARGUMENT", binary.Reason);
+        foreach (var noText in new[] { await PutAsync(Large), await PutAsync(new SampleFile([1])) })
+        {
+            var refusal = await Assert.ThrowsAsync<VivimException>(() => Content.ProveLeafAsync(noText.Cid, 0, V1.ContentEncoding.Utf8));
+            Assert.Equal("INVALID_ARGUMENT", refusal.Reason);
+        }
+    }
+
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_file_that_changes_during_its_upload_is_not_stored_and_leaves_no_session(int growth)
+    {
+        using var folder = new TemporaryFolder();
+        var (path, open) = (folder.PathOf("changing"), await Content.ListUploadsAsync());
+        await File.WriteAllBytesAsync(path, Large.Bytes);
+        File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch);
+        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+
+        var failure = await Assert.ThrowsAsync<VivimException>(() => Content.PutAsync(file, progress: Change));
+
+        Assert.Equal(ContentClient.FileChanged, failure.Reason);
+        Assert.Equal(open, await Content.ListUploadsAsync());
+
+        void Change(long done, long total)
+        {
+            if (done == 0) File.WriteAllBytes(path, new byte[total + growth]);
+        }
     }
 
     [Fact]

@@ -41,8 +41,7 @@ public sealed partial class ContentFuzzTests(ITestOutputHelper output)
             ],
             bytes => MediaType.Of(bytes)),
         ["tree-answer"] = ([new CanonicalWriter().I64(Tree.Size).Bytes(Tree.Nodes[0]).ToArray()], DecodeTreeAnswer),
-        ["inventory"] = ([new CanonicalWriter().I64(7).Raw([0, 1, 2]).ToArray()], bytes =>
-            Same(bytes[sizeof(long)..], [.. PeerSource.ReadInventory(bytes, 3).Holdings.Select(holding => (byte)holding)])),
+        ["inventory"] = ([new CanonicalWriter().I64(7).Raw([0, 1, 2]).ToArray()], DecodeInventory),
         ["tus"] = (Texts("11\nname YQ==,empty\npartial\nsha1 YQ==", "0\n\nfinal;/tus/a /tus/b\n"), DecodeTus),
         ["range"] = (Texts("bytes=1-2097160", "bytes=-5", "bytes=9223372036854775807-", "bytes=0-1,4-5"), DecodeRange),
         ["entity-bytes"] = (Texts("0:*", "-9223372036854775808:1048576", "2097152:9223372036854775807"), DecodeEntityBytes),
@@ -104,7 +103,9 @@ public sealed partial class ContentFuzzTests(ITestOutputHelper output)
         return "accepted";
     }
 
-    /// <summary>Each line is one header. The node repeats two of them in its answers, where the server allows only printable ASCII.</summary>
+    /// <summary>
+    /// Each line is one header. The node repeats two of them in its answers, where the server allows only printable ASCII.
+    /// </summary>
     private static string DecodeTus(byte[] bytes)
     {
         string[] names = ["Upload-Length", "Upload-Metadata", "Upload-Concat", "Upload-Checksum"];

@@ -159,4 +159,41 @@ public sealed class UploadTests
             new DirectoryInfo("/proc/self/fd").GetFiles(), open => open.LinkTarget?.Contains(id, StringComparison.Ordinal) == true);
         await Refused(ErrorReason.SessionUnknown, () => idle.Sync(default));
     }
+
+    [Fact]
+    public async Task A_join_that_a_kill_has_cut_short_gives_its_quota_back_and_can_be_repeated()
+    {
+        using var cluster = new ContentCluster(usual => usual with { Quota = new Quota(File.Bytes.Length, 100) });
+        var piece = await cluster[1].Uploads.Create(Ann, new NewUpload((ulong)File.Bytes.Length, Concat: Uploads.Partial), default);
+        await cluster[1].Send(piece.Id, File, Enumerable.Range(0, File.Parts));
+        var (wanted, copying) = (new NewUpload(0, Concat: $"final;{piece.Id}"), new TaskCompletionSource());
+        _ = cluster[1].Uploads.Join(Ann, wanted, [piece.Id], Hang, default);
+        await copying.Task;
+        Assert.Equal(2, (await cluster[1].Uploads.List(Ann, default)).Count);
+
+        await cluster.Restart(1).Uploads.DeleteUnfinishedJoins(default);
+
+        Assert.Equal([piece], await cluster[1].Uploads.List(Ann, default));
+        Assert.Equal(File.Cid, (await cluster[1].Uploads.Join(Ann, wanted, [piece.Id], _ => default, default)).Cid);
+
+        ValueTask Hang(int bytes)
+        {
+            copying.SetResult();
+            return new ValueTask(new TaskCompletionSource().Task);
+        }
+    }
+
+    [Fact]
+    public async Task Completing_again_keeps_the_reason_that_the_pin_has_now()
+    {
+        using var cluster = new ContentCluster();
+        var id = await cluster[1].Begin(File);
+        await cluster[1].Send(id, File, Enumerable.Range(0, File.Parts));
+        await cluster[1].Uploads.Complete(Ann, id, default);
+        await cluster[1].Content.Pins.Add(Ann, File.Cid, "important", default);
+
+        await cluster[1].Uploads.Complete(Ann, id, default);
+
+        Assert.Equal("important", (await cluster[1].Content.Pins.List(Ann, false, null, default)).Pins.Single().Pin.Reason);
+    }
 }

@@ -45,10 +45,11 @@ internal readonly partial struct FileStatus
     }
 
     /// <summary>The status of the file at a path, or null if there is no such file. Does not open the file.</summary>
-    public static FileStatus? Of(string path)
+    /// <param name="followsLinks">If false, a symbolic link has its own status.</param>
+    public static FileStatus? Of(string path, bool followsLinks = true)
     {
-        const int fromWorkingDirectory = -100, resolveLinks = 0;
-        return Read(fromWorkingDirectory, path, resolveLinks, BasicFields, out var status) == 0 ? status : null;
+        const int fromWorkingDirectory = -100, noFollow = 0x100;
+        return Read(fromWorkingDirectory, path, followsLinks ? 0 : noFollow, BasicFields, out var status) == 0 ? status : null;
     }
 
     public static string NameOf(int kind) => kind switch

@@ -50,11 +50,13 @@ public static partial class RegularFile
     }
 
     /// <summary>
-    /// Whether writing to an open file changes nothing else: it is regular, this user owns it, and it has no second name.
+    /// Whether writing to an open file changes nothing else. The file must be regular and this user's.
+    /// It must have no second name, and no link may have led to it.
     /// Outside Linux, this only checks that the file is seekable.
     /// </summary>
     public static bool IsOwn(FileStream file) => OperatingSystem.IsLinux()
         ? StatusOf(file.SafeFileHandle, file.Name) is { Kind: FileStatus.Regular, Links: 1 } status && status.Owner == UserId()
+            && FileStatus.Of(file.Name, followsLinks: false)?.Identity == status.Identity
         : file.CanSeek;
 
     private static string TextOf(byte[] bytes)

@@ -90,6 +90,23 @@ load() {
 
 verify() { vivim "$1" chain verify --json | tee "$work/verify" && grep -q '"matches":true' "$work/verify"; }
 
+# A file that one node has taken gets its second replica, and another node serves it.
+file_travels() {
+  local cid
+  vivim 1 key new ann
+  vivim 1 id register --key ann
+  head -c 3000000 /dev/urandom > "$work/file"
+  cid=$(vivim 1 content put "$work/file" --key ann --json | cut -d '"' -f 4)
+  vivim 2 content get "$cid" -o "$work/copy" --key ann
+  cmp "$work/file" "$work/copy"
+  for _ in $(seq 30); do
+    vivim 3 content pins --key ann | tee "$work/pins"
+    ! grep -q '[2-4] of 2' "$work/pins" || return 0
+    sleep 1
+  done
+  return 1
+}
+
 # Prometheus hears from every node, and all of them see four members.
 watched() {
   for _ in $(seq 20); do
@@ -214,6 +231,7 @@ check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
+check "a file travels between nodes" file_travels
 check "Prometheus sees every node" watched
 check "the nodes are confined" confined
 check "a worker crashed on purpose comes back" worker_crashes

@@ -83,10 +83,10 @@ internal sealed class ContentCall(HttpContext http)
     /// <summary>Answers INVALID_ARGUMENT with an HTTP status that the route's specification prescribes.</summary>
     public Task Refuse(int status, string message) => EarlyRefusal.Write(http, ErrorReason.InvalidArgument.Because(message), status);
 
-    /// <summary>Takes memory until the call is over. The node may then end the call if it is slow while memory is scarce.</summary>
+    /// <summary>Takes memory until the call is over. The node may then end the call if it is slow while others lack memory.</summary>
     /// <exception cref="CallRefusedException">ANSWERS_LIMITED.</exception>
     public async Task Take(long bytes) =>
-        http.Response.RegisterForDispose(transfer = await limiter.Take(caller.Address, bytes, http.Abort, Aborted));
+        http.Response.RegisterForDispose(transfer = await limiter.Take(caller.Address, bytes, End, Aborted));
 
     /// <summary>Takes the memory that reading a file needs, until the call is over.</summary>
     public Task TakeWindow(ContentReader reader) =>
@@ -160,5 +160,12 @@ internal sealed class ContentCall(HttpContext http)
             return !HttpMethods.IsHead(http.Request.Method);
         http.Response.StatusCode = StatusCodes.Status304NotModified;
         return false;
+    }
+
+    /// <summary>A gRPC client reads this reset as RESOURCE_EXHAUSTED. HTTP/1.1 can only lose its connection.</summary>
+    private void End()
+    {
+        if (http.Features.Get<IHttpResetFeature>() is { } stream) stream.Reset(CallUnderWay.EnhanceYourCalm);
+        else http.Abort();
     }
 }

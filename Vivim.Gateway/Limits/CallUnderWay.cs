@@ -9,7 +9,7 @@ internal sealed class CallUnderWay(
     CallerAddress address, IFeatureCollection features, BytesInFlight bytes, LimitTally tally, TimeProvider clock)
 {
     /// <summary>ENHANCE_YOUR_CALM of RFC 9113: clients show it as RESOURCE_EXHAUSTED.</summary>
-    private const int EnhanceYourCalm = 0xb;
+    public const int EnhanceYourCalm = 0xb;
 
     private readonly Lock gate = new();
     private readonly IHttpRequestLifetimeFeature lifetime = features.GetRequiredFeature<IHttpRequestLifetimeFeature>();

@@ -29,6 +29,8 @@ internal static class BackupFiles
         var leftOut = 0;
         using (var database = new ContentDatabase(backup.Database))
         {
+            // One sync at the end serves all deletions. An unfinished backup never counts.
+            database.Execute("PRAGMA synchronous = OFF");
             database.Execute("DELETE FROM upload; DELETE FROM claim WHERE expires_at_ms IS NOT NULL");
             foreach (var cid in Copy(database, node, backup, time, cancellation))
             {
@@ -63,6 +65,7 @@ internal static class BackupFiles
         {
             foreach (var file in page)
             {
+                cancellation.ThrowIfCancellationRequested();
                 var isTooLate = file.Size > FileStore.InlineBytes && clock.Elapsed >= time;
                 if (isTooLate || !TryCopy(source, file, to, buffer, cancellation)) yield return file.Cid;
             }

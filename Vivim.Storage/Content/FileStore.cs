@@ -80,7 +80,7 @@ public sealed class FileStore(ContentDatabase database, string folder)
             using var file = RegularFile.Open(PathOf(cid));
             return RandomAccess.Read(file.SafeFileHandle, into, UnixFs.LeafOffset(leaf));
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // Another node may have the leaf. The reader reports the failure if none has.
             return null;
@@ -102,7 +102,7 @@ public sealed class FileStore(ContentDatabase database, string folder)
         {
             sql.Execute(
                 "INSERT INTO file VALUES (@p0, @p1, @p2, 0, @p3, @p4, @p5, @p6) "
-                + "ON CONFLICT DO UPDATE SET leaves = excluded.leaves, bytes = excluded.bytes",
+                + "ON CONFLICT DO UPDATE SET size = @p1, leaves = @p4, checksums = @p5, bytes = @p6",
                 cid, file.Size, file.MediaType, isInline, leaves, checksums, isInline ? start : []);
             foreach (var block in tree.Blocks) sql.Execute("INSERT OR IGNORE INTO block VALUES (@p0, @p1)", block.Cid.ToString(), cid);
         });

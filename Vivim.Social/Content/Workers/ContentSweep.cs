@@ -2,6 +2,7 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sessions;
 using Vivim.Social.Content.Sources;
+using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Workers;
 
@@ -53,8 +54,7 @@ internal sealed class ContentSweep(
         {
             var withPin = await stores.Claims(claims => files.FindAll(file => claims.WantedSize(file) is not null), cancellation);
             var survey = await sources.Survey(withPin, keep: false, cancellation);
-            files = withPin.FindAll(file =>
-                !Placement.Surplus(file, survey.Replicas(file), stores.Settings.Replicas).Contains(sources.Local.Name));
+            files = withPin.FindAll(file => !IsSurplus(file, survey));
             return page.FindAll(file => !files.Contains(file.Cid));
         }
         finally
@@ -63,4 +63,9 @@ internal sealed class ContentSweep(
             await stores.Disk.Run(() => sources.Local.Keep(files), CancellationToken.None);
         }
     }
+
+    /// <summary>An entry whose bytes are gone is surplus too, once other nodes have replaced it. Every backup would report it.</summary>
+    private bool IsSurplus(Cid file, Survey survey) => survey.Of(sources.Local.Name, file) == Holding.None
+        ? survey.Replicas(file).Count >= stores.Settings.Replicas
+        : Placement.Surplus(file, survey.Replicas(file), stores.Settings.Replicas).Contains(sources.Local.Name);
 }

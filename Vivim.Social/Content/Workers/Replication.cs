@@ -26,6 +26,11 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
     private readonly Channel<Cid> notices =
         Channel.CreateBounded<Cid>(new BoundedChannelOptions(MaxNotices) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly SemaphoreSlim copying = new(1);
+
+    /// <summary>
+    /// The part files that this process has checked. A stuck copy is retried in every pass, and must not be read each time.
+    /// </summary>
+    private readonly HashSet<string> resumed = new(StringComparer.Ordinal);
     private Cid? cursor;
     private long pass;
 
@@ -137,7 +142,9 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         {
             if (await stores.Disk.Run(() => stores.Files.HoldingOf(file), cancellation) == Holding.Whole) return;
             var reader = await sources.Open(file, cancellation);
-            await stores.Resume(PathOf(file), reader.Tree.Size, cancellation);
+            resumed.RemoveWhere(path => !File.Exists(path));
+            if (!resumed.Contains(PathOf(file))) await stores.Resume(PathOf(file), reader.Tree.Size, cancellation);
+            resumed.Add(PathOf(file));
             using var parts = await stores.Disk.Run(() => new PartFile(PathOf(file), reader.Tree.Size), cancellation);
             var arrived = (await stores.Disk.Run(parts.Progress, cancellation)).Parts;
             var lacking = Enumerable.Range(0, arrived.Length).Where(part => !arrived[part]).Select(part => part / Part.PerLeaf).Distinct();

@@ -103,6 +103,12 @@ public sealed partial class ContentFuzzTests(ITestOutputHelper output)
         return "accepted";
     }
 
+    private static string DecodeInventory(byte[] bytes)
+    {
+        var (spareBytes, holdings) = PeerSource.ReadInventory(bytes, files: 3);
+        return Same(bytes, new CanonicalWriter().I64(spareBytes).Raw([.. holdings.Select(holding => (byte)holding)]).ToArray());
+    }
+
     /// <summary>
     /// Each line is one header. The node repeats two of them in its answers, where the server allows only printable ASCII.
     /// </summary>

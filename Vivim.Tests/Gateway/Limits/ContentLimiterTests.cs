@@ -7,32 +7,34 @@ public sealed class ContentLimiterTests
 {
     private const long Held = 2 << 20;
 
-    [Theory]
-    [InlineData(40, false)]
-    [InlineData(60, true)]
-    public async Task Slow_transfers_are_ended_only_while_memory_is_scarce_and_a_fast_one_never(int addresses, bool isScarce)
-    {
-        var (clock, ended, transfers) = (new VirtualTime(), new List<int>(), new List<ContentLimiter.Transfer>());
-        using var tally = new LimitTally();
-        var limiter = new ContentLimiter(TestSettings.Of().Limits, tally, clock);
-        foreach (var number in Enumerable.Range(0, addresses))
-            transfers.Add(await limiter.Take(Address(number), Held, () => ended.Add(number), default));
-        var newcomer = limiter.Take(Address(200), Held, () => { }, default);
-        Assert.Equal(isScarce, !newcomer.IsCompleted);
+    private readonly VirtualTime clock = new();
+    private readonly List<int> ended = [];
 
+    /// <summary>Sixty transfers fill the memory. Address 0 has two of them, and each other address has one.</summary>
+    [Theory]
+    [InlineData(200, 1, true)]
+    [InlineData(200, Held / 2, false)]
+    [InlineData(7, 1, false)]
+    public async Task Only_a_slow_transfer_makes_room_and_only_for_an_address_without_one(int waiter, long bytesPerSecond, bool makesRoom)
+    {
+        using var tally = new LimitTally();
+        var (limiter, transfers) = (new ContentLimiter(TestSettings.Of().Limits, tally, clock), new List<ContentLimiter.Transfer>());
+        foreach (var address in Enumerable.Range(0, 59).Prepend(0))
+            transfers.Add(await limiter.Take(Address(address), Held, () => ended.Add(address), default));
+        var waiting = limiter.Take(Address(waiter), Held, () => { }, default);
         for (var second = 0; second < 4; second++)
         {
             clock.Advance(TimeSpan.FromSeconds(1));
-            transfers[0].Moved(Held / 2);
-            foreach (var trickle in transfers.Skip(1)) trickle.Moved(1);
+            transfers.ForEach(transfer => transfer.Moved(transfer.Address == Address(0) ? 2 * bytesPerSecond : bytesPerSecond));
         }
 
         limiter.Sweep();
-        ended.ForEach(number => transfers[number].Dispose());
 
-        Assert.Equal(isScarce ? 12 : 0, ended.Count);
-        Assert.DoesNotContain(0, ended);
-        await newcomer.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.False(waiting.IsCompleted);
+        Assert.Equal(makesRoom ? [0] : [], ended);
+        if (!makesRoom) return;
+        transfers[0].Dispose();
+        await waiting.WaitAsync(TimeSpan.FromSeconds(30));
     }
 
     private static CallerAddress Address(int number) => CallerAddress.Of(IPAddress.Parse($"192.0.2.{number}"));

@@ -1,8 +1,10 @@
+using Microsoft.Data.Sqlite;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sources;
 using Vivim.Storage.Content;
+using Vivim.Storage.Sqlite;
 using static Vivim.Tests.Social.Content.ContentCluster;
 
 namespace Vivim.Tests.Social.Content;
@@ -40,7 +42,7 @@ public sealed class ReplicaTests
             (from, message) => from == "node1" && message.Body.Length > 100 ? message with { Body = message.Body[..^1] } : message;
 
         Assert.Equal("node1", Assert.Single(await cluster[2].Get(file)).Node);
-        // Nobody believes an accusation.
+        // The blamed node checks its copy, and finds it whole.
         Assert.Equal(["node1", "node3"], await cluster.Holders());
 
         cluster.Tamper = (_, message) => message.Body.Length > 100 ? message with { Body = message.Body[..^1] } : message;
@@ -211,5 +213,36 @@ public sealed class ReplicaTests
         await cluster[1].Get(Small);
         File.Delete(cluster[1].Folder.PinsId);
         Assert.StartsWith($"freed {Small.Bytes.Length} bytes", await cluster[1].Sweep(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_entry_of_a_lost_copy_goes_only_when_other_nodes_have_replaced_it()
+    {
+        using var cluster = new ContentCluster();
+        await Task.WhenAll(cluster[1].Put(Small), cluster[2].Put(Small));
+        File.Delete(cluster[1].PathOf(Small));
+        await cluster[1].Sweep();
+        Assert.Equal(1, cluster[1].Content.Summary.Files);
+
+        await cluster[3].Put(Small);
+        await cluster[1].Sweep();
+
+        Assert.Equal(0, cluster[1].Content.Summary.Files);
+    }
+
+    [Fact]
+    public async Task A_copy_whose_index_is_damaged_is_found_by_the_scrub_and_repaired()
+    {
+        using var cluster = new ContentCluster();
+        await Task.WhenAll(cluster[1].Put(Small), cluster[2].Put(Small));
+        using (var database = SqliteDatabase.OpenWriter(cluster[1].Folder.Database))
+        using (var damage = new SqliteCommand("UPDATE file SET checksums = x'00'", database))
+            damage.ExecuteNonQuery();
+
+        await cluster[1].Content.Scrub.Run(default);
+        Assert.Equal(["node2"], await cluster.Holders());
+        await cluster[1].Content.Replication.Run(default);
+
+        Assert.EndsWith("0 files are damaged or gone", await cluster[1].Content.Scrub.Run(default), StringComparison.Ordinal);
     }
 }

@@ -18,7 +18,8 @@ public sealed class ContentLimiterTests
     public async Task Only_a_slow_transfer_makes_room_and_only_for_an_address_without_one(int waiter, long bytesPerSecond, bool makesRoom)
     {
         using var tally = new LimitTally();
-        var (limiter, transfers) = (new ContentLimiter(TestSettings.Of().Limits, tally, clock), new List<ContentLimiter.Transfer>());
+        var limiter = new ContentLimiter(TestSettings.Of().Limits with { MaxContentBytesInFlight = 64 * Held }, tally, clock);
+        var transfers = new List<ContentLimiter.Transfer>();
         foreach (var address in Enumerable.Range(0, 59).Prepend(0))
             transfers.Add(await limiter.Take(Address(address), Held, () => ended.Add(address), default));
         var waiting = limiter.Take(Address(waiter), Held, () => { }, default);

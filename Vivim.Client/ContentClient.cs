@@ -150,6 +150,27 @@ public sealed class ContentClient
         calls.CallAsync(
             o => content.ListPinsAsync(new V1.ListPinsRequest { AllOwners = allOwners, PageToken = pageToken }, o), cancellationToken);
 
+    private static async Task SendPartAsync(
+        IClientStreamWriter<V1.UploadChunkRequest> stream, string session, int part, ReadOnlyMemory<byte> bytes)
+    {
+        var request = new V1.UploadChunkRequest
+        {
+            SessionId = session,
+            Offset = (ulong)Part.Offset(part),
+            Data = UnsafeByteOperations.UnsafeWrap(bytes),
+            Crc32C = Part.Checksum(bytes.Span),
+        };
+        try
+        {
+            await stream.WriteAsync(request, CancellationToken.None);
+        }
+        catch (IOException e)
+        {
+            // A broken connection must not look like a file that cannot be read.
+            throw new RpcException(new Status(StatusCode.Unavailable, e.Message, e));
+        }
+    }
+
     private static (long Length, DateTime? WrittenAt) VersionOf(Stream file) =>
         (file.Length, file is FileStream { SafeFileHandle: var handle } ? File.GetLastWriteTimeUtc(handle) : null);
 
@@ -190,7 +211,10 @@ public sealed class ContentClient
                 if (await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken) < bytes.Length) break;
                 leaves.Add(Hash256.Of(bytes.Span));
                 foreach (var part in Enumerable.Range(leaf * Part.PerLeaf, Part.PerLeaf).Where(missing.Contains))
-                    await SendPartAsync(part, bytes.Slice(part % Part.PerLeaf * Part.Bytes, Part.Size(size, part)));
+                {
+                    var data = bytes.Slice(part % Part.PerLeaf * Part.Bytes, Part.Size(size, part));
+                    await SendPartAsync(call.RequestStream, session.SessionId, part, data);
+                }
             }
 
             await call.RequestStream.CompleteAsync();
@@ -204,16 +228,6 @@ public sealed class ContentClient
 
         await receipts;
         return leaves.Count < UnixFs.LeafCount(size) ? null : (new FileTree(size, leaves), sent);
-
-        Task SendPartAsync(int part, ReadOnlyMemory<byte> bytes) => call.RequestStream.WriteAsync(
-            new V1.UploadChunkRequest
-            {
-                SessionId = session.SessionId,
-                Offset = (ulong)Part.Offset(part),
-                Data = UnsafeByteOperations.UnsafeWrap(bytes),
-                Crc32C = Part.Checksum(bytes.Span),
-            },
-            CancellationToken.None);
 
         async Task CountReceiptsAsync()
         {

@@ -10,6 +10,9 @@ internal static class WorkerTask
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>After a node was killed, its workers count as failed until their first retry. That takes up to 10 s by default.</summary>
+    private static readonly TimeSpan RestartPatience = TimeSpan.FromSeconds(12);
+
     /// <param name="failure">The reason that the command fails with.</param>
     /// <exception cref="CommandFailedException">An attempt has failed, or the worker cannot start.</exception>
     public static async Task RunAsync(
@@ -17,7 +20,7 @@ internal static class WorkerTask
     {
         var id = $"{job}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         var task = (await operation.SubmitTaskAsync(worker, id, job, cancellationToken: cancellationToken)).Task;
-        while (task.Phase is V1.TaskPhase.Intended or V1.TaskPhase.Started)
+        for (var waited = TimeSpan.Zero; task.Phase is V1.TaskPhase.Intended or V1.TaskPhase.Started; waited += Poll)
         {
             await Task.Delay(Poll, cancellationToken);
             task = (await operation.SubmitTaskAsync(worker, id, job, cancellationToken: cancellationToken)).Task;
@@ -25,6 +28,7 @@ internal static class WorkerTask
             // The node retries by itself, but the user learns of the failure at once.
             if (task.Outcome.Length > 0)
                 throw new CommandFailedException(failure, $"{worker}: {task.Outcome}; it tries again: vivim workers tasks {worker}");
+            if (waited < RestartPatience) continue;
             // A worker that cannot start begins no task, so no task would say why.
             if ((await operation.ShowAsync(worker, cancellationToken)).Worker is { State: V1.WorkerState.Failed } failed)
                 throw new CommandFailedException(failure, $"{worker} has failed, and the task waits for it: {failed.Note}");

@@ -28,17 +28,18 @@ public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<P
         var (source, small) = (files.PathOf("big.bin"), files.PathOf("small.txt"));
         await File.WriteAllBytesAsync(source, Big.Bytes);
         await File.WriteAllTextAsync(small, "hello world");
-        // Slow enough to be killed in the middle.
-        await using (var slow = await NodeProcess.StartAsync(files, "limits.content-bytes-per-second = 1048576"))
+        var backups = $"workers.backup.directory = \"{files.PathOf("backups")}\"";
+        // Slow enough to be killed in the middle. The backup below then has to wait for its worker's restart.
+        await using (var slow = await NodeProcess.StartAsync(files, $"{backups}, limits.content-bytes-per-second = 1048576"))
         {
             await Vivim.RegisterAsync(slow);
-            var putting = Vivim.RunAsync(slow, "content", "put", source);
+            var putting = Vivim.RunAsync(slow, "content", "put", source, "--json");
             await HasArrivedAsync(files.Data, putting);
             await slow.KillAsync();
             Assert.Equal(1, (await putting).ExitCode);
+            Assert.DoesNotContain("IO_ERROR", (await putting).Error, StringComparison.Ordinal);
         }
 
-        var backups = $"workers.backup.directory = \"{files.PathOf("backups")}\"";
         var operatorKey = Path.Combine(files.Data, "keys", "operator.key");
         await using (var node = await NodeProcess.StartAsync(files, backups))
         {

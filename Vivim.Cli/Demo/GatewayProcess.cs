@@ -11,7 +11,8 @@ internal sealed class GatewayProcess : IDisposable
     private const string Assembly = "Vivim.Gateway.dll";
     private const int KeptLines = 20;
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    /// <summary>Longer than the two minutes that a node gives its own pool to start, which a busy machine may need.</summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
     private readonly string program;
@@ -59,7 +60,7 @@ internal sealed class GatewayProcess : IDisposable
     }
 
     /// <summary>Starts it and waits until it is ready.</summary>
-    /// <exception cref="CommandFailedException">It ended, or is not ready after a minute.</exception>
+    /// <exception cref="CommandFailedException">It ended, or is not ready after three minutes.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         process = Process.Start(StartInfo()) ?? throw new CommandFailedException("NODE_FAILED", $"{program} does not start");

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Gateway;
 internal sealed partial class NodeProcess : IAsyncDisposable
 {
     /// <summary>Generous: it only bounds a failure.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     private readonly Process process;
     private readonly StringBuilder output = new();

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json;
 using Vivim.Faults.Processes;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
@@ -27,10 +28,16 @@ public sealed class ContentInteropTests
         var sizes = Enumerable.Range(0, 200).Select(i => Math.Abs(boundaries[i % 8] + (i < 24 ? (i / 8) - 1 : random.Next(-300, 300))));
         var files = published.Concat(sizes.Select(size => (Seed: $"{size}", Size: size, Cid: (string?)null))).ToList();
 
-        var trees = await Interop.RunAsync("content.mjs", ["trees", .. files.Select(file => $"{file.Seed}:{file.Size}")]);
+        // On a busy machine, two files of a gibibyte take longer than one program may run.
+        var trees = new List<JsonElement>();
+        foreach (var some in new[] { files[..3], files[3..4], files[4..] })
+        {
+            var found = await Interop.RunAsync("content.mjs", ["trees", .. some.Select(file => $"{file.Seed}:{file.Size}")]);
+            trees.AddRange(found.EnumerateArray());
+        }
 
-        Assert.Equal(files.Count, trees.GetArrayLength());
-        Assert.All(files.Zip(trees.EnumerateArray(), (file, tree) => (File: file, Tree: tree)), pair =>
+        Assert.Equal(files.Count, trees.Count);
+        Assert.All(files.Zip(trees, (file, tree) => (File: file, Tree: tree)), pair =>
         {
             var leaves = pair.Tree.GetProperty("leaves").EnumerateArray().Select(leaf => Hash256.FromHex(leaf.GetString()!));
             var own = new FileTree(pair.File.Size, leaves).Cid.ToString();

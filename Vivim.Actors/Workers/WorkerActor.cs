@@ -29,6 +29,9 @@ public sealed record WorkerSettings(
 
     /// <summary>The interval between load samples of a scalable type.</summary>
     public TimeSpan ScaleInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a scalable type waits for a worker's answer. A retired worker must restart within this time.</summary>
+    public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(3);
 }
 
 /// <summary>

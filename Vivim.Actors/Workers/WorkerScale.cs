@@ -17,8 +17,6 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     /// <summary>After this many journal entries, all but the last are deleted.</summary>
     private const int KeepEntries = 64;
 
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
-
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Dictionary<string, Sample> samples = new(StringComparer.Ordinal);
     private readonly IActorRef self = Context.Self;
@@ -86,13 +84,13 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         else Find(others, submit, replyTo, count, region).PipeTo(self);
     }
 
-    private static async Task<Placed> Find(IReadOnlyList<string> workers, SubmitTask submit, IActorRef replyTo, int count, IActorRef region)
+    private async Task<Placed> Find(IReadOnlyList<string> workers, SubmitTask submit, IActorRef replyTo, int count, IActorRef region)
     {
         foreach (var worker in workers)
         {
             try
             {
-                var found = await region.Ask<TaskAnswer>(new FindTask(worker, submit.Id), AnswerLimit);
+                var found = await region.Ask<TaskAnswer>(new FindTask(worker, submit.Id), settings.AnswerLimit);
                 if (found.Task is not null) return new Placed(submit, replyTo, count, found, null);
             }
             catch (AskTimeoutException)
@@ -138,13 +136,13 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         Ask(workers, settings.Region()).PipeTo(self);
     }
 
-    private static async Task<Sampled> Ask(IReadOnlyList<string> workers, IActorRef region)
+    private async Task<Sampled> Ask(IReadOnlyList<string> workers, IActorRef region)
     {
         var reports = await Task.WhenAll(workers.Select(async worker =>
         {
             try
             {
-                return await region.Ask<WorkerReport>(new ReadWorker(worker), AnswerLimit);
+                return await region.Ask<WorkerReport>(new ReadWorker(worker), settings.AnswerLimit);
             }
             catch (AskTimeoutException)
             {

@@ -138,6 +138,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
             0.5)
         {
             ScaleInterval = TimeSpan.FromMilliseconds(200),
+            AnswerLimit = Patience,
         };
         region = await ClusterSharding.Get(Sys).StartAsync(
             "workers",

@@ -18,6 +18,9 @@ public abstract record DatabaseSettings
         /// <summary>The timeout for a statement or a connection attempt, in seconds.</summary>
         private const int Limit = 10;
 
+        private const int KeepAliveIdleSeconds = 3;
+        private const int KeepAliveIntervalSeconds = 2;
+
         /// <summary>The database's location, for messages. It never contains the password.</summary>
         public string Place => $"{Host}:{Port}/{Name}";
 
@@ -26,7 +29,7 @@ public abstract record DatabaseSettings
 
         /// <summary>
         /// The Npgsql connection string. Writes must survive a database crash, whatever the server's own setting is.
-        /// Keep-alives on both sides detect a dead connection within about ten seconds.
+        /// By keep-alives, the server detects a dead connection within 9 s. The node needs 21 s with Linux's default of nine probes.
         /// </summary>
         public string ConnectionString => new NpgsqlConnectionStringBuilder
         {
@@ -39,11 +42,11 @@ public abstract record DatabaseSettings
             CommandTimeout = Limit,
             MaxPoolSize = 16,
             TcpKeepAlive = true,
-            TcpKeepAliveTime = 3_000,
-            TcpKeepAliveInterval = 2_000,
+            TcpKeepAliveTime = KeepAliveIdleSeconds,
+            TcpKeepAliveInterval = KeepAliveIntervalSeconds,
             Options =
-                "-c synchronous_commit=on -c tcp_keepalives_idle=3 -c tcp_keepalives_interval=2 "
-                + "-c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
+                $"-c synchronous_commit=on -c tcp_keepalives_idle={KeepAliveIdleSeconds} "
+                + $"-c tcp_keepalives_interval={KeepAliveIntervalSeconds} -c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
             ApplicationName = "vivim",
             // The node uses a password. Without this setting, the driver looks for a Kerberos library and reports it missing.
             GssEncryptionMode = GssEncryptionMode.Disable,

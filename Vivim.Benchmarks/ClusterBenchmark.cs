@@ -13,6 +13,7 @@ namespace Vivim.Benchmarks;
 /// <summary>What `-- cluster` prints.</summary>
 /// <param name="CommittedPerSecond">At saturation, four nodes, PostgreSQL and client on this machine.</param>
 /// <param name="CommitP50Ms">The median time from sending a transaction to seeing its block at any node, at half of saturation.</param>
+/// <param name="ColdCommitP50Ms">The median in the first 20 s of that traffic, while the runtime still optimizes its code.</param>
 /// <param name="PauseAfterKillMs">The longest time without a block after kill -9 of a node.</param>
 /// <param name="FailoverMs">The time from the kill until the moved validator signs a block. Null if that takes over a minute.</param>
 /// <param name="FormationMs">From starting four processes to all of them being ready.</param>
@@ -21,6 +22,7 @@ internal sealed record ClusterReport(
     double CommittedPerSecond,
     double CommitP50Ms,
     double CommitP99Ms,
+    double ColdCommitP50Ms,
     double PauseAfterKillMs,
     double? FailoverMs,
     double FormationMs,
@@ -52,6 +54,7 @@ internal static class ClusterBenchmark
     private const int SaturatingTransactions = 20_000;
     private const double PerSecondAtKill = 50;
     private const int Killed = 3;
+    private static readonly TimeSpan PacedWarmUp = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PacedDuration = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan KillDuration = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
@@ -72,11 +75,11 @@ internal static class ClusterBenchmark
         var perSecond = await Saturate(nodes, cancellation);
         await using var watch = new BlockWatch(nodes);
         await watch.ReachesAsync((await nodes[0].GetStatusAsync(cancellation)).Height, Limit, cancellation);
-        var (p50, p99) = await Paced(nodes, watch, genesis.ChainId, pacedPerSecond ?? perSecond / 2, cancellation);
+        var (p50, p99, coldP50) = await Paced(nodes, watch, genesis.ChainId, pacedPerSecond ?? perSecond / 2, cancellation);
         var rss = cluster.Nodes.Max(node => ChainBenchmark.PeakRssMb(node.ProcessId));
         var (pause, failover) = await Kill(cluster, watch, genesis, cancellation);
         return new ClusterReport(
-            Math.Round(perSecond), p50, p99, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss),
+            Math.Round(perSecond), p50, p99, coldP50, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss),
             Environment.ProcessorCount);
     }
 
@@ -110,16 +113,27 @@ internal static class ClusterBenchmark
         }
     }
 
-    private static async Task<(double P50, double P99)> Paced(
+    /// <summary>
+    /// Measures latency at a steady rate, after a warm-up.
+    /// Single calls run other code than the saturating streams, and optimizing it takes up to a third of two cores.
+    /// </summary>
+    private static async Task<(double P50, double P99, double ColdP50)> Paced(
         IReadOnlyList<VivimClient> nodes, BlockWatch watch, string chainId, double perSecond, CancellationToken cancellation)
     {
         await using var traffic = await SteadyTraffic.StartAsync(nodes, watch, chainId, People, perSecond, cancellation);
-        await Task.Delay(PacedDuration, cancellation);
+        var start = Stopwatch.GetTimestamp();
+        await Task.Delay(PacedWarmUp + PacedDuration, cancellation);
         await traffic.StopAsync(Limit);
         await watch.CommittedAsync(traffic.Acknowledged, Limit, cancellation);
-        var latencies = traffic.Submitted.Select(s => Stopwatch.GetElapsedTime(s.At, watch.CommittedAt(s.Id)!.Value).TotalMilliseconds)
-            .Order().ToList();
-        return (Math.Round(latencies[latencies.Count / 2]), Math.Round(latencies[latencies.Count * 99 / 100]));
+        return (Percentile(50, PacedWarmUp), Percentile(99, PacedWarmUp), Percentile(50, TimeSpan.Zero));
+
+        double Percentile(int percent, TimeSpan from)
+        {
+            var latencies = traffic.Submitted
+                .Where(s => Stopwatch.GetElapsedTime(start, s.At) is var sent && sent >= from && sent < from + PacedDuration)
+                .Select(s => Stopwatch.GetElapsedTime(s.At, watch.CommittedAt(s.Id)!.Value).TotalMilliseconds).Order().ToList();
+            return Math.Round(latencies[latencies.Count * percent / 100]);
+        }
     }
 
     private static async Task<(double Pause, double? Failover)> Kill(

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
@@ -22,11 +23,11 @@ public sealed class ChainPart : INodePart
         Journals = ChainStores.Journals,
         Regions = ChainEntities.Regions,
         // What may block does so on threads of its own.
-        ActorSettings = """
+        ActorSettings = $$"""
             vivim-dispatchers {
-              ledger.type = PinnedDispatcher
-              consensus { type = ForkJoinDispatcher, throughput = 10, dedicated-thread-pool.thread-count = 2 }
-              verification { type = ForkJoinDispatcher, throughput = 1, dedicated-thread-pool.thread-count = 2 }
+              ledger { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 1, throughput = 100 }
+              consensus { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 2, throughput = 10 }
+              verification { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 2, throughput = 1 }
             }
             """,
     };

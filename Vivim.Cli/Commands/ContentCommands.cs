@@ -122,7 +122,7 @@ internal static class ContentCommands
     private static Command Pins(CommandRunner vivim)
     {
         var all = new Option<bool>("--all") { Description = "List the pins of all owners, as an operator" };
-        var limit = new Option<int>("--limit", "-n") { Description = "The most pins to list", DefaultValueFactory = _ => DefaultRows };
+        var limit = LimitOption.Of("The most pins to list", DefaultRows);
         var command = new Command("pins", "List your pins, the nodes that hold each file, and your quota") { all, limit };
         return vivim.Run(command, async (context, cancellationToken) =>
         {

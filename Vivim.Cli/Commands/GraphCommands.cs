@@ -8,7 +8,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim follow|unfollow|followers</c>.</summary>
 internal static class GraphCommands
 {
-    private const uint LargestPage = 1_000;
+    private const int LargestPage = 1_000;
 
     public static Command Follow(CommandRunner vivim) => Change(vivim, "follow", "Follow somebody", follow: true);
 
@@ -17,16 +17,7 @@ internal static class GraphCommands
     public static Command Followers(CommandRunner vivim)
     {
         var who = IdentityCommands.Who();
-        var limit = new Option<uint>("--limit")
-        {
-            Description = $"Followers a page, 1 to {LargestPage}",
-            HelpName = "N",
-            DefaultValueFactory = static _ => 100,
-        };
-        limit.Validators.Add(static result =>
-        {
-            if (result.GetValueOrDefault<uint>() is 0 or > LargestPage) result.AddError($"--limit must be 1 to {LargestPage}");
-        });
+        var limit = LimitOption.Of($"Followers a page, 1 to {LargestPage}", usual: 100, LargestPage);
         var page = new Option<string>("--page")
         {
             Description = "The next page, as the last one named it",
@@ -38,7 +29,7 @@ internal static class GraphCommands
         {
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var answer = await context.Client.ListFollowersAsync(
-                did, context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
+                did, (uint)context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
             ShowFollowers(context.Terminal, did, answer);
             return ExitCodes.Success;
         });

@@ -20,15 +20,7 @@ internal static class PoolCommands
 
     private static Command Senders(CommandRunner vivim)
     {
-        var limit = new Option<int>("--limit", "-n")
-        {
-            Description = "Senders to list, those with the most places",
-            DefaultValueFactory = _ => 50,
-        };
-        limit.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() < 1) result.AddError("--limit is at least 1");
-        });
+        var limit = LimitOption.Of("Senders to list, those with the most places", usual: 50);
         var command = new Command("senders", "List the senders that hold the most places of the pool") { limit };
         return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {

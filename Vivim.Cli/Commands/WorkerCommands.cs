@@ -112,15 +112,7 @@ internal static class WorkerCommands
     {
         var phase = new Option<string?>("--phase") { Description = "Only these: intended, started, done, in-doubt or failed" };
         phase.AcceptOnlyFromAmong("intended", "started", "done", "in-doubt", "failed");
-        var limit = new Option<int>("--limit", "-n")
-        {
-            Description = "Tasks to list, in the order of their names",
-            DefaultValueFactory = _ => DefaultTasks,
-        };
-        limit.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() < 1) result.AddError("--limit is at least 1");
-        });
+        var limit = LimitOption.Of("Tasks to list, in the order of their names", DefaultTasks);
         var command = new Command("tasks", "List a worker's open tasks, and the last that are over") { Worker, phase, limit };
         return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {

@@ -57,6 +57,7 @@ command.Subcommands.Add(healthCheck);
 
 // Whoever can open a node's file can lock it, and so stop the node.
 FileMask.KeepToOwner();
+NativeHeap.LimitArenas();
 
 var parsed = command.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
 if (parsed.Action is ParseErrorAction)

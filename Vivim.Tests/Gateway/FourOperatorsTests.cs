@@ -92,15 +92,14 @@ public sealed class FourOperatorsTests : IAsyncLifetime
             network.Cut(to, from);
         }
 
-        // What was under way at the cut may still be committed, once.
-        await Task.Delay(TimeSpan.FromSeconds(1));
-        var at = await Task.WhenAll(nodes.Select(node => node.Tip()));
+        // A quorum needs a vote from before the cut, so only the next height can still be committed, however late.
+        var last = (await Task.WhenAll(nodes.Select(node => node.Tip()))).Max(tip => tip.Height) + 1;
         var person = new Person("split");
         await nodes[0].Submit(person.Register());
-        // No event marks a commit that never comes. Connected nodes commit a waiting transaction well within 4 s.
+        // No event marks a commit that never comes. Within 4 s, connected nodes commit a transaction and a block that certifies it.
         await Task.Delay(TimeSpan.FromSeconds(4));
         var later = await Task.WhenAll(nodes.Select(node => node.Tip()));
-        Assert.All(at.Zip(later), pair => Assert.Equal(pair.Item1.Height, pair.Item2.Height));
+        Assert.All(later, tip => Assert.InRange(tip.Height, 1UL, last));
 
         network.Heal();
         await Committed(nodes, [person]);

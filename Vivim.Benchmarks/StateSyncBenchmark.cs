@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
@@ -67,8 +68,8 @@ internal static class StateSyncBenchmark
             snapshots.Complete(draft, source.Chain);
             var (keys, root) = (source.Ledger.KeyCount, source.Ledger.Tip.StateRoot);
 
-            using var system = ActorSystem.Create(
-                "bench", ConfigurationFactory.ParseString("akka.loglevel = ERROR\nvivim-dispatchers.ledger.type = PinnedDispatcher"));
+            var ledgerThread = $"vivim-dispatchers.ledger {{ type = Dispatcher, executor = \"{OwnThreads.Name}\", threads = 1 }}";
+            using var system = ActorSystem.Create("bench", ConfigurationFactory.ParseString($"akka.loglevel = ERROR\n{ledgerThread}"));
             var network = new Network();
             var peerLedger = LedgerOf(system, source.Ledger);
             foreach (var name in (string[])[.. Honest, Poisoner])

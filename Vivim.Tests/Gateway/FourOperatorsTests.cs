@@ -100,6 +100,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         await Task.Delay(TimeSpan.FromSeconds(4));
         var later = await Task.WhenAll(nodes.Select(node => node.Tip()));
         Assert.All(later, tip => Assert.InRange(tip.Height, 1UL, last));
+        Assert.All(nodes, node => Assert.Null(node.Chain.Find(person.Register().IdOn(TestChain.ChainId))));
 
         network.Heal();
         await Committed(nodes, [person]);

@@ -28,6 +28,7 @@ public sealed class VivimCommand
         {
             KeyCommands.Build(runner),
             IdentityCommands.Build(runner),
+            DeviceCommands.Build(runner),
             GraphCommands.Follow(runner),
             GraphCommands.Unfollow(runner),
             GraphCommands.Followers(runner),

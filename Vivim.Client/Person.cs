@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -11,7 +12,7 @@ namespace Vivim.Client;
 /// Acts for a key and its DID through one client. Each action builds, signs and submits a transaction, then waits for the receipt. Run one
 /// action at a time. To send many at once, build them with <see cref="Sign"/>. Does not own the key.
 /// </summary>
-public sealed class Person
+public sealed partial class Person
 {
     /// <summary>The default number of heights until a transaction expires.</summary>
     public const ulong DefaultExpiry = 1_000;
@@ -32,44 +33,54 @@ public sealed class Person
     private readonly VivimClient client;
     private readonly SigningKey key;
 
-    internal Person(VivimClient client, SigningKey key)
+    /// <summary>The last height at which the key may act, if it is a device with such a limit; else 0.</summary>
+    private readonly ulong lastHeight;
+
+    internal Person(VivimClient client, SigningKey key, Did did, ulong lastHeight = 0)
     {
         this.client = client;
         this.key = key;
         KeyDid = Did.OfKey(key.PublicKey);
-        Did = DidOf(key.PublicKey);
+        Did = did;
+        this.lastHeight = lastHeight;
     }
 
-    /// <summary>The did:vivim that <see cref="RegisterAsync"/> creates.</summary>
-    public Did Did { get; }
+    /// <summary>The did:vivim that the key acts for. A successful <see cref="RegisterAsync"/> sets it.</summary>
+    public Did Did { get; private set; }
 
     /// <summary>The did:key of the signing key.</summary>
     public Did KeyDid { get; }
 
-    /// <summary>Builds a registration in which the signing key is also the only rotation key.</summary>
-    public static V1.RegisterIdentity Registration(PublicKey key)
+    /// <summary>Builds a registration. The signing key is also the weakest rotation key.</summary>
+    /// <param name="recoveryKey">A stronger rotation key. Without one, nothing can undo a theft or replace a lost key.</param>
+    public static V1.RegisterIdentity Registration(PublicKey key, PublicKey? recoveryKey = null)
     {
-        var did = Did.OfKey(key).ToString();
-        return new V1.RegisterIdentity { SigningKey = did, RotationKeys = { did } };
+        var registration = new V1.RegisterIdentity { SigningKey = TextOf(key), RotationKeys = { TextOf(key) } };
+        if (recoveryKey is { } stronger) registration.RotationKeys.Insert(0, TextOf(stronger));
+        return registration;
     }
 
-    /// <summary>The did:vivim that a key's <see cref="Registration"/> creates. Needs no node.</summary>
-    public static Did DidOf(PublicKey key) => Did.OfRegistration(Registration(key).ToByteArray());
+    /// <summary>The did:vivim that a <see cref="Registration"/> creates. Needs no node.</summary>
+    public static Did DidOf(PublicKey key, PublicKey? recoveryKey = null) =>
+        Did.OfRegistration(Registration(key, recoveryKey).ToByteArray());
 
     /// <summary>
-    /// Registers <see cref="Did"/> and waits for the receipt. If the chain charges for registration, pays with the key's invitation or else
+    /// Registers an identity and waits for the receipt. If the chain charges for registration, pays with the key's invitation or else
     /// with a proof of work. Repeats the work if the price has risen in the meantime.
     /// </summary>
+    /// <param name="recoveryKey">See <see cref="Registration"/>.</param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as IDENTITY_EXISTS.</exception>
-    public async Task<V1.Receipt> RegisterAsync(CancellationToken cancellationToken = default)
+    public async Task<V1.Receipt> RegisterAsync(PublicKey? recoveryKey = null, CancellationToken cancellationToken = default)
     {
         for (var attempt = 1; ; attempt++)
         {
             V1.TransactionBody? body = null;
-            while (body is null) body = await PayAsync(cancellationToken);
+            while (body is null) body = await PayAsync(recoveryKey, cancellationToken);
             try
             {
-                return await ExecuteAsync(body, cancellationToken);
+                var receipt = await ExecuteAsync(body, cancellationToken);
+                Did = DidOf(key.PublicKey, recoveryKey);
+                return receipt;
             }
             catch (VivimException e) when (e.Reason == ErrorReason.RegistrationUnpaid.Name && attempt < MaxPayments)
             {
@@ -139,13 +150,13 @@ public sealed class Person
     public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
 
     /// <returns>Null if the search found no proof of work within one time slice.</returns>
-    private async Task<V1.TransactionBody?> PayAsync(CancellationToken cancellationToken)
+    private async Task<V1.TransactionBody?> PayAsync(PublicKey? recoveryKey, CancellationToken cancellationToken)
     {
         var account = await client.GetAccountAsync(KeyDid, cancellationToken);
         var status = await client.GetStatusAsync(cancellationToken);
         var body = new V1.TransactionBody { Sender = KeyDid.ToString(), Nonce = account.Nonce };
-        if (status.WorkBits == 0) body.RegisterIdentity = Registration(key.PublicKey);
-        else body.PaidRegistration = new() { Registration = Registration(key.PublicKey) };
+        if (status.WorkBits == 0) body.RegisterIdentity = Registration(key.PublicKey, recoveryKey);
+        else body.PaidRegistration = new() { Registration = Registration(key.PublicKey, recoveryKey) };
         if (status.WorkBits == 0 || account is { InvitedBy.Length: > 0, Nonce: 0 }) return body;
         if (status.WorkBits > MaxWorkBits)
         {
@@ -157,7 +168,8 @@ public sealed class Person
         using var slice = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         slice.CancelAfter(WorkSlice);
         var first = new RegistrationWork(anchor, (ulong)Random.Shared.NextInt64());
-        if (await Task.Run(() => first.CountOn(Did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work)
+        var did = DidOf(key.PublicKey, recoveryKey);
+        if (await Task.Run(() => first.CountOn(did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work)
             return null;
         (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
         return body;
@@ -176,15 +188,18 @@ public sealed class Person
         var status = await client.GetStatusAsync(cancellationToken);
         body.ChainId = status.ChainId;
         body.ExpiryHeight = status.Height + DefaultExpiry;
+        if (lastHeight > status.Height) body.ExpiryHeight = Math.Min(body.ExpiryHeight, lastHeight);
         var envelope = Sign(body);
         var answer = await client.SubmitAsync(envelope, cancellationToken);
         var receipt = answer.Receipt ?? await client.AwaitReceiptAsync(envelope.IdOn(body.ChainId), cancellationToken);
         return receipt.Code == Succeeded ? receipt : throw new VivimException(receipt.Code, WhyFailed(receipt));
     }
 
+    private static string TextOf(PublicKey key) => Did.OfKey(key).ToString();
+
     private static string WhyFailed(V1.Receipt receipt) => receipt.Code switch
     {
-        "IDENTITY_EXISTS" or "KEY_IN_USE" => "this key is registered already; make another one to be another person",
+        "IDENTITY_EXISTS" or "KEY_IN_USE" => "that key signs for an identity already; make another key",
         "FOLLOWEE_UNKNOWN" => "the person to follow is not registered; they register first",
         "SELF_FOLLOW" => "nobody follows themselves; name somebody else",
         "ALREADY_FOLLOWING" => "you follow this person already; there is nothing left to do",
@@ -196,6 +211,11 @@ public sealed class Person
         "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at least 2 heights after this vote; see: vivim status",
         "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 heights, a validator 100 in each window",
         "KEY_NOT_NEW" => "that key is invited already, or has been used; it needs no invitation",
+        "KEYS_CHANGED" => "the identity's keys changed earlier in the same block; see: vivim id history",
+        "UNDO_TOO_LATE" => "the undo window closed just before this block",
+        "TOO_MANY_DEVICES" => $"an identity has at most {Device.MaxCount} devices; remove one first",
+        "NO_CONSENT" => "the new key has agreed to sign for another identity or chain; make the request again",
+        "DEVICE_UNKNOWN" => "that key is not one of your devices; see: vivim device list",
         _ => $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",
     };
 }

@@ -84,8 +84,11 @@ public sealed partial class VivimClient : IDisposable
         return new VivimClient(node, GrpcChannel.ForAddress(node, options), time ?? TimeProvider.System, patience ?? TimeSpan.Zero);
     }
 
-    /// <summary>Acts as the owner of a key.</summary>
-    public Person As(SigningKey key) => new(this, key);
+    /// <summary>
+    /// Acts as the owner of a key, without asking the node. That suits a key that is about to register, or a validator's key.
+    /// For a key that has registered with a recovery key, or was added later, use <see cref="AsAsync"/>.
+    /// </summary>
+    public Person As(SigningKey key) => new(this, key, Person.DidOf(key.PublicKey));
 
     /// <summary>Stores and reads files with the key of a registered person or an operator.</summary>
     public ContentClient Content(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Content.ContentClient(channel), time);

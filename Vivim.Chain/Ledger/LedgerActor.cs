@@ -76,9 +76,10 @@ public sealed class LedgerActor : ReceiveActor
         if (message.Block.Header.Height <= ledger.Tip.Height || !HasNextRules()) return;
 
         IReadOnlyList<Receipt> receipts;
+        IReadOnlyList<LedgerEvent> events;
         try
         {
-            receipts = ledger.Commit(message.Block, message.Certificate, IsSigned).Receipts;
+            (_, receipts, events) = ledger.Commit(message.Block, message.Certificate, IsSigned);
         }
         catch (Exception e)
         {
@@ -88,7 +89,10 @@ public sealed class LedgerActor : ReceiveActor
 
         if (!HasNextRules()) return;
         var committed = new BlockCommitted(
-            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence);
+            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence)
+        {
+            Revokers = events.Where(happened => happened.RevokesKey).Select(happened => happened.Actor).ToHashSet(),
+        };
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
         log.Info(

@@ -36,7 +36,11 @@ public sealed record BlockCommitted(
     IReadOnlyDictionary<Did, ulong> NextNonces,
     uint RegistrationsLeft,
     IReadOnlyList<Evidence> Evidence)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The identities that lost a key in this block. Null after a snapshot, when any identity may have lost one.</summary>
+    public IReadOnlyCollection<Did>? Revokers { get; init; }
+}
 
 /// <summary>Put a verified snapshot in the place of the chain; answered by <see cref="SnapshotInstalled"/>.</summary>
 /// <param name="Rows">Keys and values of its chunks, which are read on the ledger's thread.</param>

@@ -21,6 +21,10 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.TooLarge => "the chain has lowered its limit for the size of a transaction: sign a smaller one",
         RefusalReason.ExpiryTooFar => "the chain has lowered its limit for expiries: sign again with an earlier expiry",
         RefusalReason.DroppedByOperator => "an operator has dropped what its sender had waiting: ask them, or use another node",
+        RefusalReason.SignerNotAuthorized => "its signer may no longer sign for the sender: sign again with a present key",
+        RefusalReason.PreviousUnknown or RefusalReason.KeyTooWeak or RefusalReason.TooManyKeyOperations or RefusalReason.KeyInUse =>
+            "another key operation came first: read the identity's key operations, and decide again",
+        RefusalReason.UndoTooLate => "the undo window closed while the transaction waited",
         _ => "the pool was full, and its sender held the most places: send the same bytes again after the next block",
     });
 }

@@ -3,6 +3,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Chain.Pool;
 
@@ -103,6 +104,24 @@ public sealed partial class PoolCore
 
         return gone;
     }
+
+    /// <summary>
+    /// The waiting transactions whose signers a block may have ruled out. Key operations are always among them, because undo windows close.
+    /// </summary>
+    /// <param name="revokers">The identities that lost a key, or null if any may have.</param>
+    public IReadOnlyList<Transaction> SignersInDoubt(IReadOnlyCollection<Did>? revokers) =>
+    [
+        .. senders.Values.Where(queue => queue.Sender.Method == DidMethod.Key || revokers?.Contains(queue.Sender) != false)
+            .SelectMany(queue => queue.Transactions)
+            .Where(transaction => transaction.Sender.Method == DidMethod.Vivim || transaction.Action is KeyOperation),
+    ];
+
+    /// <summary>
+    /// Drops transactions whose signers are ruled out. A thief's transactions would hold the owner's nonces until they expire.
+    /// </summary>
+    /// <returns>The drops, to be journalled.</returns>
+    public IReadOnlyList<DroppedTransaction> DropUnauthorized(IEnumerable<(Hash256 Id, RefusalReason Reason)> refused) =>
+        [.. refused.Where(one => byId.ContainsKey(one.Id)).Select(one => Drop(byId[one.Id], one.Reason))];
 
     /// <summary>Transactions of a sender that are dropped, and the journal does not say so yet.</summary>
     public int LeavingOf(Did sender) => leaving.Values.Count(waiting => waiting.Transaction.Sender == sender);

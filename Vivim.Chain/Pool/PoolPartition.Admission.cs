@@ -7,7 +7,6 @@ using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;
@@ -45,7 +44,7 @@ public sealed partial class PoolPartition
         DateTimeOffset Begun,
         IReadOnlyList<CheckedTransaction> Transactions) : INoSerializationVerificationNeeded
     {
-        public SenderView View { get; init; } = new(0, ImmutableDictionary<Did, SenderState>.Empty);
+        public SenderView View { get; init; } = new(0, ImmutableDictionary<Hash256, SenderState>.Empty);
 
         /// <summary>For each transaction whose nonce is used: its receipt, or null if another transaction used the nonce.</summary>
         public ImmutableDictionary<Hash256, Receipt?> Receipts { get; init; } = [];
@@ -57,8 +56,8 @@ public sealed partial class PoolPartition
     /// <summary>What is to be told when it is durable.</summary>
     private sealed record Answer(Guid RequestId, IActorRef To, SubmitOutcomes Outcomes, string TraceParent, DateTimeOffset Begun);
 
-    /// <summary>The senders of a batch as of a height.</summary>
-    private sealed record SenderView(ulong Height, IReadOnlyDictionary<Did, SenderState> Senders);
+    /// <summary>The senders of a batch as of a height, by transaction id.</summary>
+    private sealed record SenderView(ulong Height, IReadOnlyDictionary<Hash256, SenderState> Senders);
 
     private sealed record FlushBatch : INoSerializationVerificationNeeded;
 
@@ -126,18 +125,17 @@ public sealed partial class PoolPartition
     private async Task<Checked> Read(Checked check)
     {
         var transactions = check.Transactions.Select(t => t.Transaction).OfType<Transaction>().ToList();
-        var senders = transactions.Select(t => t.Sender).Distinct().ToList();
-        var view = await settings.Ledger.Read(ledger => View(ledger, senders));
+        var view = await settings.Ledger.Read(ledger => View(ledger, transactions));
         // Anyone can resend committed transactions, so addresses take turns at the lookup, and the partition stays free.
-        var resent = transactions.FindAll(t => t.Nonce < view.Senders[t.Sender].Account.Nonce && !check.Receipts.ContainsKey(t.Id));
+        var resent = transactions.FindAll(t => t.Nonce < view.Senders[t.Id].Account.Nonce && !check.Receipts.ContainsKey(t.Id));
         if (resent.Count == 0) return check with { View = view };
         using var turn = await settings.Lookups.Next(OriginShares.CountedAs(check.Request.Origin), CancellationToken.None);
         var found = resent.Select(t => KeyValuePair.Create(t.Id, settings.Chain.FindReceipt(t.Id)));
         return check with { View = view, Receipts = check.Receipts.SetItems(found) };
     }
 
-    private static SenderView View(NodeLedger ledger, IReadOnlyList<Did> senders) =>
-        new(ledger.Tip.Height, senders.ToDictionary(did => did, did => SenderState.Read(ledger.State, did, ledger.Tip.Validators)));
+    private static SenderView View(NodeLedger ledger, IEnumerable<Transaction> transactions) =>
+        new(ledger.Tip.Height, transactions.DistinctBy(t => t.Id).ToDictionary(t => t.Id, new SenderStates(ledger.State, ledger.Tip).Of));
 
     private void OnChecked(Checked message)
     {
@@ -207,7 +205,7 @@ public sealed partial class PoolPartition
     private SubmitOutcome Admit(CheckedTransaction checkedOne, Checked message)
     {
         if (checkedOne.Transaction is not { } transaction) return new SubmitOutcome(checkedOne.Id, null, checkedOne.Refusal);
-        var sender = message.View.Senders[transaction.Sender];
+        var sender = message.View.Senders[transaction.Id];
         if (message.Receipts.GetValueOrDefault(transaction.Id) is { } receipt) return new SubmitOutcome(transaction.Id, receipt, null);
         var admission = core.Admit(transaction, sender, message.Request.Origin);
         if (admission.Admit) batch.Add(transaction);

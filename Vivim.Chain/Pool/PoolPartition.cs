@@ -131,7 +131,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     }
 
     private static Dictionary<Did, AccountRecord> Accounts(NodeLedger ledger, IEnumerable<Did> senders) =>
-        senders.ToDictionary(did => did, did => SenderState.Read(ledger.State, did, ledger.Tip.Validators).Account);
+        senders.ToDictionary(did => did, did => AccountRecord.FromState(ledger.State.Get(StateKey.Account(did))));
 
     /// <summary>Serves when the journal has what is too much, and that this incarnation has begun.</summary>
     private void Start(Recovered state)
@@ -178,6 +178,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<FlushBatch>(_ => Flush());
         Command<BlockCommitted>(OnCommitted);
         Command<AccountsRead>(read => core.Refresh(read.Accounts));
+        Command<SignersReviewed>(OnSignersReviewed);
         Command<ReadFailed>(failed => throw failed.Cause);
         Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
@@ -217,6 +218,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         dropped.AddRange(core.DropRuledOut());
         if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();
+        ReviewSigners(isNext ? block.Revokers : null);
         traced.RemoveGone(core);
         CheckAgain();
         AnnounceWork();

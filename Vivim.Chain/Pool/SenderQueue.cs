@@ -68,6 +68,8 @@ internal sealed class SenderQueue
     /// <summary>The transactions in the order of their nonces.</summary>
     public WaitingTransaction this[int index] => byNonce.GetValueAtIndex(index);
 
+    public IEnumerable<Transaction> Transactions => byNonce.Values.Select(waiting => waiting.Transaction);
+
     public bool Contains(ulong nonce) => byNonce.ContainsKey(nonce);
 
     public WaitingTransaction? Find(ulong nonce) => byNonce.GetValueOrDefault(nonce);
@@ -160,7 +162,8 @@ internal sealed class SenderQueue
     private static RefusalReason? Blocks(WaitingTransaction waiting, PoolTip tip) => waiting.Transaction.Action switch
     {
         RegisterIdentity when tip.RegistrationsLeft == 0 => RefusalReason.RegistrationsExceeded,
-        not RegisterIdentity when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 => RefusalReason.NotAnAuthority,
+        RegisterIdentity or KeyOperation => null,
+        _ when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 => RefusalReason.NotAnAuthority,
         _ => null,
     };
 

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
@@ -8,7 +9,21 @@ namespace Vivim.Chain.Queries;
 /// <summary>An identity that was asked for.</summary>
 /// <param name="Did">Its did:vivim; null where a did:key was asked for that signs for nobody.</param>
 /// <param name="Record">Null where it is not registered.</param>
-public sealed record FoundIdentity(Did? Did, IdentityRecord? Record);
+public sealed record FoundIdentity(Did? Did, IdentityRecord? Record)
+{
+    public IReadOnlyList<Device> Devices { get; init; } = [];
+
+    public IReadOnlyList<ServiceEndpoint> Endpoints { get; init; } = [];
+
+    /// <summary>Whether a token by this key counts as the identity's token at a height.</summary>
+    public bool AcceptsTokenOf(PublicKey key, ulong height) =>
+        Record?.SigningKey == key
+        || Devices.Any(device => device.Key == key && device.Permissions.Contains(DevicePermission.Token) && device.IsValidAt(height));
+}
+
+/// <summary>Consecutive key operations of an identity.</summary>
+/// <param name="BlockTimeMs">The time of the latest block, in milliseconds since 1970 (UTC).</param>
+public sealed record KeyLogPage(IReadOnlyList<KeyLogEntry> Entries, bool HasMore, long BlockTimeMs);
 
 /// <summary>An account, and the actions that the next block would allow it.</summary>
 /// <param name="QuotaRenewalHeight">The first height of the next quota window.</param>
@@ -18,9 +33,19 @@ public sealed record FoundAccount(AccountRecord Record, uint QuotaLeft, ulong Qu
 /// <summary>Reads identities and accounts. With a proof, each query may be refused with NOT_YET_CERTIFIED.</summary>
 public sealed class IdentityQueries(StateReads reads)
 {
+    private const int KeyLogPageSize = 100;
+
     /// <summary>The identity with a did:vivim, or the identity that a did:key signs for.</summary>
     public Task<StateAnswer<FoundIdentity>> Find(string caller, Did did, bool prove, CancellationToken cancellation) =>
         reads.Read(caller, prove, state => Find(state, did), cancellation);
+
+    /// <summary>Up to 100 key operations of a did:vivim, from a number on.</summary>
+    public Task<StateAnswer<KeyLogPage>> KeyLog(string caller, Did did, uint from, bool prove, CancellationToken cancellation) =>
+        reads.Read(caller, prove, state => KeyLog(state, did, from), cancellation);
+
+    /// <summary>The first did:vivim whose identifier starts with these bytes, or null.</summary>
+    public Task<StateAnswer<Did?>> Complete(string caller, byte[] start, CancellationToken cancellation) =>
+        reads.Read(caller, prove: false, state => Complete(state, StateKey.IdentitiesPrefix(start)), cancellation);
 
     /// <summary>The account of a sender; an empty one where it has sent nothing.</summary>
     public Task<StateAnswer<FoundAccount>> Account(string caller, Did did, bool prove, CancellationToken cancellation) =>
@@ -34,8 +59,24 @@ public sealed class IdentityQueries(StateReads reads)
             did = new Did(DidMethod.Vivim, new Hash256(identifier));
         }
 
-        return new FoundIdentity(did, state.Get(StateKey.Identity(did)) is { } bytes ? IdentityRecord.FromBytes(bytes) : null);
+        if (state.Get(StateKey.Identity(did)) is not { } bytes) return new FoundIdentity(did, null);
+        return new FoundIdentity(did, IdentityRecord.FromBytes(bytes))
+        {
+            Devices = Device.FromState(state.Get(StateKey.Devices(did))),
+            Endpoints = ServiceEndpoint.FromState(state.Get(StateKey.Endpoints(did))),
+        };
     }
+
+    private static KeyLogPage KeyLog(StateView state, Did did, uint from)
+    {
+        var entries = new List<KeyLogEntry>();
+        while (entries.Count < KeyLogPageSize && KeyLogEntry.Read(state.Get, did, from + (uint)entries.Count) is { } entry)
+            entries.Add(entry);
+        return new KeyLogPage(entries, entries.Count == KeyLogPageSize, state.Tip.TimeMs);
+    }
+
+    private static Did? Complete(StateView state, byte[] prefix) =>
+        state.Page(prefix, prefix, size: 1).Rows is [var row] ? StateKey.ParseIdentity(row.Key) : null;
 
     private static FoundAccount Account(StateView state, Did did)
     {

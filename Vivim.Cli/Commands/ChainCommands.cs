@@ -48,7 +48,7 @@ internal static class ChainCommands
             ("health", Health(status)),
             ("chain", status.ChainId),
             ("genesis", status.GenesisHash),
-            ("height", $"{status.Height} ({Time(status.BlockTimeMs)}){CatchUp(status)}"),
+            ("height", $"{status.Height} ({UtcTime.Of(status.BlockTimeMs)}){CatchUp(status)}"),
             ("clock", Clock(status)),
             ("block", status.BlockId),
             ("state root", status.StateRoot),
@@ -161,7 +161,7 @@ internal static class ChainCommands
             view,
             ("height", header.Height),
             ("block", block.Id),
-            ("time", Time(header.TimeMs)),
+            ("time", UtcTime.Of(header.TimeMs)),
             ("round", certificate.Round),
             ("proposer", proposer),
             ("parent", header.Parent),
@@ -188,6 +188,4 @@ internal static class ChainCommands
         code = receipt.Code,
         eventCount = receipt.EventCount,
     };
-
-    private static string Time(long milliseconds) => $"{DateTimeOffset.FromUnixTimeMilliseconds(milliseconds):yyyy-MM-dd HH:mm:ss} UTC";
 }

@@ -90,6 +90,11 @@ internal sealed class CommandContext : IDisposable
     /// <exception cref="CommandFailedException">Nobody is found.</exception>
     public Task<Did> ResolveAsync(string who, CancellationToken cancellationToken) => People.ResolveAsync(who, Client, cancellationToken);
 
+    /// <summary>Acts for the identity that a key signs for.</summary>
+    /// <exception cref="CommandFailedException">Nobody registered the key.</exception>
+    public async Task<Person> PersonAsync(SigningKey key, CancellationToken cancellationToken) =>
+        await Client.AsAsync(key, await People.ResolveAsync(Did.OfKey(key.PublicKey), Client, cancellationToken), cancellationToken);
+
     /// <summary>Does what prints as it goes, for as long as somebody reads that.</summary>
     /// <exception cref="ReaderGoneException">Nobody does any more.</exception>
     public async Task<T> PrintAsync<T>(Func<CancellationToken, Task<T>> print, CancellationToken cancellationToken)

@@ -4,6 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Proofs;
 
 namespace Vivim.Cli.Commands;
 
@@ -25,6 +26,15 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             return ExitCodes.Success;
         });
 
+    /// <summary>Gives a command a body that acts for the identity of the key that --key names.</summary>
+    public Command Act(Command command, Func<Person, CommandContext, CancellationToken, Task> body) =>
+        Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            await body(await context.PersonAsync(key, cancellationToken), context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
     /// <summary>Gives a command its body, and failures their one sentence and exit code.</summary>
     public Command Run(Command command, CommandBody body)
     {
@@ -43,6 +53,10 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             catch (CommandFailedException e)
             {
                 terminal.Fail(e.Reason, e.Message);
+            }
+            catch (ProofException e)
+            {
+                terminal.Fail("PROOF_REFUSED", $"the proof is refused: {e.Message}");
             }
             catch (ReaderGoneException)
             {

@@ -38,10 +38,8 @@ internal static class GraphCommands
     private static Command Change(CommandRunner vivim, string name, string description, bool follow)
     {
         var who = IdentityCommands.Who();
-        return vivim.Run(new Command(name, description) { who }, async (context, cancellationToken) =>
+        return vivim.Act(new Command(name, description) { who }, async (person, context, cancellationToken) =>
         {
-            using var key = context.OpenKey();
-            var person = context.Client.As(key);
             var followee = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var receipt = follow
                 ? await person.FollowAsync(followee, cancellationToken)
@@ -58,7 +56,6 @@ internal static class GraphCommands
                 (follow ? "follows" : "no longer follows", followee),
                 ("height", receipt.Height),
                 ("transaction", receipt.TransactionId));
-            return ExitCodes.Success;
         });
     }
 

@@ -1,21 +1,25 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim id register|invite|show</c>: identities on the chain.</summary>
+/// <summary><c>vivim id</c>: identities on the chain.</summary>
 internal static class IdentityCommands
 {
     public static Command Build(CommandRunner vivim)
     {
-        var register = new Command("register", "Register the identity of the key that --key names");
-        vivim.Run(register, RegisterAsync);
-
         var who = Who();
         var show = new Command("show", "Show somebody's identity and account") { who };
         vivim.Run(show, (context, cancellationToken) => ShowAsync(context, context.Arguments.GetRequiredValue(who), cancellationToken));
-        return new Command("id", "Identities on the chain") { register, Invite(vivim), show };
+        return new Command("id", "Identities on the chain")
+        {
+            Register(vivim), Invite(vivim), show, RotationCommands.Rotate(vivim), RotationCommands.Undo(vivim),
+            RotationCommands.Recover(vivim), KeyHistoryCommand.Build(vivim), DeviceCommands.List(vivim, "devices"), Endpoints(vivim),
+        };
     }
 
     /// <summary>The argument that names a person.</summary>
@@ -35,7 +39,9 @@ internal static class IdentityCommands
         {
             using var key = context.OpenKey();
             var did = context.Arguments.GetValue(invited);
-            var receipt = await context.Client.As(key).InviteAsync(did, context.Arguments.GetValue(asValidator), cancellationToken);
+            var isValidator = context.Arguments.GetValue(asValidator);
+            var inviter = isValidator ? context.Client.As(key) : await context.PersonAsync(key, cancellationToken);
+            var receipt = await inviter.InviteAsync(did, isValidator, cancellationToken);
             context.Terminal.Show(
                 new { invited = did.ToString(), height = receipt.Height, transactionId = receipt.TransactionId },
                 ("invited", did), ("height", receipt.Height), ("transaction", receipt.TransactionId));
@@ -43,37 +49,78 @@ internal static class IdentityCommands
         });
     }
 
-    private static async Task<int> RegisterAsync(CommandContext context, CancellationToken cancellationToken)
+    private static Command Register(CommandRunner vivim)
+    {
+        var target = new Option<FileInfo?>("--recovery")
+        {
+            Description = "Write the recovery code to this new file, instead of showing it",
+            HelpName = "FILE",
+        };
+        var command = new Command("register", "Register an identity for the key that --key names, and make its recovery code") { target };
+        return vivim.Run(command, (context, cancellationToken) =>
+            RegisterAsync(context, context.Arguments.GetValue(target), cancellationToken));
+    }
+
+    private static async Task<int> RegisterAsync(CommandContext context, FileInfo? target, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
-        var person = context.Client.As(key);
-        var receipt = await person.RegisterAsync(cancellationToken);
+        OutputFile.RequireNew(target);
+        var keyDid = Did.OfKey(key.PublicKey);
+        var present = await context.Client.GetIdentityAsync(keyDid, cancellationToken);
+        var undelivered = context.Keys.UndeliveredCodeOf(key.PublicKey);
+        var code = undelivered.Exists ? RecoveryFile.Read(undelivered) : null;
+        if (present.Found && !(Did.TryParse(present.Did, out var earlier) && code?.IsFor(earlier) == true))
+            throw new CommandFailedException("KEY_IN_USE", $"this key signs for {present.Did} already; make another key");
+
+        code ??= RecoveryFile.Create(undelivered, recoveryKey => Person.DidOf(key.PublicKey, recoveryKey));
+        using var recovery = code.RotationKey();
+        var did = Person.DidOf(key.PublicKey, recovery.PublicKey);
+        // An earlier run may have registered, and then ended before it delivered the code.
+        var receipt = present.Found ? null : await context.Client.As(key).RegisterAsync(recovery.PublicKey, cancellationToken);
+        context.Keys.Remember(key.PublicKey, did);
+        if (target is not null) RecoveryFile.Write(target, code);
+        var (height, shown) = (receipt?.Height ?? present.RegistrationHeight, target is null ? code.ToText() : null);
         context.Terminal.Show(
-            new
-            {
-                did = person.Did.ToString(),
-                keyDid = person.KeyDid.ToString(),
-                height = receipt.Height,
-                transactionId = receipt.TransactionId,
-            },
-            ("did", person.Did), ("key", person.KeyDid), ("height", receipt.Height), ("transaction", receipt.TransactionId));
+            new { did = $"{did}", keyDid = $"{keyDid}", height, transactionId = receipt?.TransactionId, recoveryCode = shown },
+            ("did", did), ("key", keyDid), ("height", height), ("transaction", receipt?.TransactionId),
+            ("recovery code", shown ?? $"in {target}"));
+        context.Terminal.Remark($"Keep the recovery code away from this machine. Only that code can replace a lost or stolen key.");
+        undelivered.Delete();
         return ExitCodes.Success;
+    }
+
+    private static Command Endpoints(CommandRunner vivim)
+    {
+        var pairs = new Argument<string[]>("TYPE=URI") { Description = "Up to 8 services, such as mailbox=https://example.org; or none" };
+        pairs.Validators.Add(static result =>
+        {
+            if (result.Tokens.Any(token => !token.Value.Contains('=', StringComparison.Ordinal))) result.AddError("write TYPE=URI");
+        });
+        var set = new Command("set-endpoints", "Replace all your service endpoints") { pairs };
+        return vivim.Act(set, async (person, context, cancellationToken) =>
+        {
+            var endpoints = (context.Arguments.GetValue(pairs) ?? []).Select(pair => pair.Split('=', 2))
+                .Select(pair => new ServiceEndpoint(pair[0], pair[1])).ToList();
+            var receipt = await person.SetEndpointsAsync(endpoints, cancellationToken);
+            context.Terminal.Show(
+                new { endpoints, height = receipt.Height, transactionId = receipt.TransactionId },
+                ("endpoints", endpoints.Count), ("height", receipt.Height), ("transaction", receipt.TransactionId));
+        });
     }
 
     private static async Task<int> ShowAsync(CommandContext context, string who, CancellationToken cancellationToken)
     {
-        var did = context.People.Find(who);
+        var did = await context.ResolveAsync(who, cancellationToken);
         var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
-        if (!identity.Found)
-            throw new CommandFailedException(
-                "NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
-        var account = await context.Client.GetAccountAsync(Did.Parse(identity.Did), cancellationToken);
+        if (!identity.Found) throw People.NotRegistered(did);
+        var account = await context.Client.GetAccountAsync(did, cancellationToken);
         context.Terminal.Show(
             new
             {
                 did = identity.Did,
                 signingKey = identity.SigningKey,
                 rotationKeys = identity.RotationKeys.ToArray(),
+                endpoints = identity.Endpoints.Select(endpoint => new { endpoint.Type, endpoint.Uri }),
                 registrationHeight = identity.RegistrationHeight,
                 nonce = account.Nonce,
                 quotaLeft = account.QuotaLeft,
@@ -83,6 +130,7 @@ internal static class IdentityCommands
                 height = account.Height,
             },
             ("did", identity.Did), ("signing key", identity.SigningKey), ("rotation keys", identity.RotationKeys),
+            ("endpoints", identity.Endpoints.Count > 0 ? identity.Endpoints.Select(endpoint => $"{endpoint.Type}={endpoint.Uri}") : null),
             ("registered at", identity.RegistrationHeight),
             ("nonce", account.Nonce),
             ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewalHeight}"),

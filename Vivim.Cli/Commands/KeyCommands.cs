@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands;
@@ -8,7 +7,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim key new|show|list</c>: the keys on this machine. Needs no node.</summary>
 internal static class KeyCommands
 {
-    private sealed record KeyView(string Name, string Did, string KeyDid);
+    private sealed record KeyView(string Name, string? Did, string KeyDid);
 
     public static Command Build(CommandRunner vivim)
     {
@@ -68,13 +67,13 @@ internal static class KeyCommands
         if (keys.Count == 0) context.Terminal.Remark($"No keys yet; make one with: vivim key new default");
         context.Terminal.Show(new { keys }, text =>
         {
-            if (keys.Count > 0) text.Table(["name", "did"], keys.Select(key => (string[])[key.Name, key.Did]));
+            if (keys.Count > 0) text.Table(["name", "did"], keys.Select(key => (string[])[key.Name, key.Did ?? key.KeyDid]));
         });
     }
 
     private static KeyView View(CommandContext context, string name)
     {
         using var key = context.Keys.Open(name);
-        return new KeyView(name, Person.DidOf(key.PublicKey).ToString(), Did.OfKey(key.PublicKey).ToString());
+        return new KeyView(name, context.Keys.IdentityOf(key.PublicKey)?.ToString(), Did.OfKey(key.PublicKey).ToString());
     }
 }

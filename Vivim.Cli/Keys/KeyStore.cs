@@ -4,11 +4,16 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Keys;
 
-/// <summary>The user's keys: one file each, readable by its owner only, in <c>~/.config/vivim/keys</c>.</summary>
+/// <summary>
+/// The user's keys: one file each, readable by its owner only, in <c>~/.config/vivim/keys</c>.
+/// Hidden files beside them remember which identity each key signs for.
+/// </summary>
 public sealed class KeyStore(string folder)
 {
     /// <summary>No name is longer, in characters.</summary>
     public const int MaxNameLength = 64;
+
+    internal const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>The folder of the keys.</summary>
     public string Folder { get; } = folder;
@@ -60,6 +65,31 @@ public sealed class KeyStore(string folder)
     /// <exception cref="CommandFailedException">There is none, or it is damaged or can be read by others.</exception>
     public static SigningKey OpenFile(string path) => Read(path, path, $"there is no key file {path}");
 
+    /// <summary>The did:vivim that a key was last given to on this machine, or null. The key may have been replaced since.</summary>
+    public Did? IdentityOf(PublicKey key)
+    {
+        var path = NoteOf(key, "did");
+        return File.Exists(path) && Did.TryParse(RegularFile.ReadText(path, 2 * Did.MaxLength).Trim(), out var did) ? did : null;
+    }
+
+    /// <summary>Remembers which identity a key signs for.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public void Remember(PublicKey key, Did identity)
+    {
+        CreateFolder();
+        File.Delete(NoteOf(key, "did"));
+        DurableFile.Create(NoteOf(key, "did"), System.Text.Encoding.ASCII.GetBytes($"{identity}\n"), OwnerOnly);
+    }
+
+    /// <summary>
+    /// The file that holds a new recovery code until the user has received it. A crash during the registration thus loses no code.
+    /// </summary>
+    public FileInfo UndeliveredCodeOf(PublicKey key)
+    {
+        CreateFolder();
+        return new FileInfo(NoteOf(key, "recovery"));
+    }
+
     public bool Contains(string name) => IsName(name) && File.Exists(PathOf(name));
 
     /// <summary>All names, in order.</summary>
@@ -87,6 +117,8 @@ public sealed class KeyStore(string folder)
     private string PathOf(string name) =>
         IsName(name) ? Path.Combine(Folder, name) : throw new CommandFailedException(
             "BAD_KEY_NAME", $"'{name}' is not a key name: use {ChosenName.FormOf(MaxNameLength)}, and not '.' first");
+
+    private string NoteOf(PublicKey key, string kind) => Path.Combine(Folder, $".{key}.{kind}");
 
     private void CreateFolder()
     {

@@ -7,7 +7,7 @@ namespace Vivim.Cli.Keys;
 /// <summary>Finds whom the user means: a key by its name, or anybody by a DID.</summary>
 public sealed class People(KeyStore keys)
 {
-    /// <summary>The DID as far as it is known without a node: a did:key stays one, a key's name gives the did:vivim it registers.</summary>
+    /// <summary>The DID as far as it is known without a node. A key's name gives its did:key.</summary>
     /// <exception cref="CommandFailedException">Neither a DID nor the name of a key.</exception>
     public Did Find(string who)
     {
@@ -18,18 +18,28 @@ public sealed class People(KeyStore keys)
         if (!keys.Contains(who))
             throw new CommandFailedException("KEY_NOT_FOUND", $"there is no key named '{who}'; list yours with: vivim key list");
         using var key = keys.Open(who);
-        return Person.DidOf(key.PublicKey);
+        return Did.OfKey(key.PublicKey);
     }
 
-    /// <summary>The did:vivim; for a did:key the node is asked whose it is.</summary>
-    /// <exception cref="CommandFailedException">Nobody registered the did:key, or see <see cref="Find"/>.</exception>
-    public async Task<Did> ResolveAsync(string who, VivimClient client, CancellationToken cancellationToken)
+    /// <summary>The did:vivim that the user means.</summary>
+    /// <exception cref="CommandFailedException">Nobody registered the key, or see <see cref="Find"/>.</exception>
+    public Task<Did> ResolveAsync(string who, VivimClient client, CancellationToken cancellationToken) =>
+        ResolveAsync(Find(who), client, cancellationToken);
+
+    /// <summary>
+    /// The did:vivim of any DID. For a key, the key store knows it even after the key was replaced.
+    /// The node is asked for a key that came from another machine, or was last used on another chain.
+    /// </summary>
+    /// <exception cref="CommandFailedException">Nobody registered the key.</exception>
+    public async Task<Did> ResolveAsync(Did did, VivimClient client, CancellationToken cancellationToken)
     {
-        var did = Find(who);
         if (did.Method == DidMethod.Vivim) return did;
+        if (keys.IdentityOf(did.Key) is { } known && (await client.GetIdentityAsync(known, cancellationToken)).Found) return known;
         var identity = await client.GetIdentityAsync(did, cancellationToken);
-        return identity.Found
-            ? Did.Parse(identity.Did)
-            : throw new CommandFailedException("NOT_REGISTERED", $"nobody has registered {did}; its owner does so with: vivim id register");
+        return identity.Found ? Did.Parse(identity.Did) : throw NotRegistered(did);
     }
+
+    /// <summary>The failure for a DID that the chain does not know.</summary>
+    public static CommandFailedException NotRegistered(Did did) =>
+        new("NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
 }

@@ -11,7 +11,7 @@ internal enum CallerKind
     /// <summary>It has shown no valid token.</summary>
     Anonymous,
 
-    /// <summary>Its token is by the signing key of a registered identity.</summary>
+    /// <summary>Its token is by the signing key of a registered identity, or by a device that may use tokens.</summary>
     Person,
 
     /// <summary>Its token is by a key that may administer this node.</summary>

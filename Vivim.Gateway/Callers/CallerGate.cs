@@ -81,6 +81,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     {
         if (tokens.IsOperator(key, network)) return anonymous with { Kind = CallerKind.Operator, Did = key };
         var found = await offers.Require<IChain>().Identities.Find(anonymous.Origin, key, prove: false, cancellation);
-        return found.Value.Did is { } person ? anonymous with { Kind = CallerKind.Person, Did = person } : anonymous;
+        var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
+        return isPerson ? anonymous with { Kind = CallerKind.Person, Did = found.Value.Did } : anonymous;
     }
 }

@@ -19,6 +19,8 @@ internal static class PublicMethods
         "/vivim.v1.Chain/ListValidators",
         "/vivim.v1.Chain/SubscribeEvents",
         "/vivim.v1.Identity/GetIdentity",
+        "/vivim.v1.Identity/ListKeyOperations",
+        "/vivim.v1.Identity/CompleteDid",
         "/vivim.v1.Identity/GetAccount",
         "/vivim.v1.Graph/GetEdge",
         "/vivim.v1.Graph/ListFollowers",

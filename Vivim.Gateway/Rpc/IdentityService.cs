@@ -21,7 +21,32 @@ internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Ident
         response.SigningKey = Messages.DidOf(record.SigningKey);
         response.RotationKeys.AddRange(record.RotationKeys.Select(Messages.DidOf));
         response.RegistrationHeight = record.RegistrationHeight;
+        response.Devices.AddRange(found.Devices.Select(device => device.ToMessage()));
+        response.Endpoints.AddRange(found.Endpoints.Select(endpoint => endpoint.ToMessage()));
         return response;
+    }
+
+    public override async Task<ListKeyOperationsResponse> ListKeyOperations(ListKeyOperationsRequest request, ServerCallContext context)
+    {
+        var did = RequestValues.RegisteredDid(request.Did);
+        await context.TakeBytes(AnswerBytes.PageBytes + (request.Prove ? AnswerBytes.ProofBytes : 0));
+        var (page, height, proof) =
+            await chain.Value.Identities.KeyLog(context.Caller().Origin, did, request.From, request.Prove, context.CancellationToken);
+        return new ListKeyOperationsResponse
+        {
+            Operations = { page.Entries.Select(entry => entry.ToMessage()) },
+            HasMore = page.HasMore,
+            Height = height,
+            Proof = proof.ToMessage(),
+            BlockTimeMs = page.BlockTimeMs,
+        };
+    }
+
+    public override async Task<CompleteDidResponse> CompleteDid(CompleteDidRequest request, ServerCallContext context)
+    {
+        var start = RequestValues.Hex(request.Prefix, "a prefix", Protocol.Identities.RecoveryCode.DidPrefixSize);
+        var found = await chain.Value.Identities.Complete(context.Caller().Origin, start, context.CancellationToken);
+        return new CompleteDidResponse { Did = found.Value?.ToString() ?? "" };
     }
 
     public override async Task<GetAccountResponse> GetAccount(GetAccountRequest request, ServerCallContext context)

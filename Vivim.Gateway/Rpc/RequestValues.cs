@@ -19,10 +19,14 @@ internal static class RequestValues
         ? did
         : throw ErrorReason.InvalidArgument.Because("a did:vivim is needed here, not a did:key");
 
-    public static Hash256 Hash(string text) =>
-        text.Length == Hash256.Size * 2 && text.All(char.IsAsciiHexDigit)
-            ? Hash256.FromHex(text)
-            : throw ErrorReason.InvalidArgument.Because("an id is 64 hexadecimal digits");
+    public static Hash256 Hash(string text) => new(Hex(text, "an id", Hash256.Size));
+
+    /// <summary>Exactly <paramref name="size"/> bytes, as hexadecimal digits.</summary>
+    /// <param name="what">Names the value in the error.</param>
+    public static byte[] Hex(string text, string what, int size) =>
+        text.Length == size * 2 && text.All(char.IsAsciiHexDigit)
+            ? Convert.FromHexString(text)
+            : throw ErrorReason.InvalidArgument.Because($"{what} is {size * 2} hexadecimal digits");
 
     /// <summary>A name that the caller chooses.</summary>
     /// <param name="field">As the request calls it.</param>

@@ -16,6 +16,7 @@ public sealed class BlockEffects
     private readonly ChainTip tip;
     private readonly Block block;
     private readonly List<LedgerEvent> events = [];
+    private readonly HashSet<Did> revokers = [];
 
     /// <param name="parent">The state after the tip, on which the block stands.</param>
     public BlockEffects(IStateReader parent, ChainTip tip, Block block)
@@ -86,8 +87,12 @@ public sealed class BlockEffects
         var happened =
             new LedgerEvent(Height, (uint)events.Count, type, actor, subject, id) { Detail = Rules.HasEventDetails ? detail : null };
         events.Add(happened);
+        if (happened.RevokesKey) revokers.Add(actor);
         return happened;
     }
+
+    /// <summary>False if this block has so far revoked no key of the identity.</summary>
+    public bool HasRevoked(in Did identity) => revokers.Contains(identity);
 
     /// <summary>
     /// Returns the scheduled set with one validator's power changed. A power of 0 removes the validator. Returns null if the set would be

@@ -38,8 +38,12 @@ public sealed record ExecutionRules
     private static readonly ExecutionRules Version2 = Version1 with
     {
         Version = 2,
-        Actions = [.. Version1.Actions, new PaidRegistrationRule(), new InviteRule()],
-        LastReceiptCode = ReceiptCode.KeyNotNew,
+        Actions =
+        [
+            .. Version1.Actions, new PaidRegistrationRule(), new InviteRule(), new KeyOperationRule(), new AddDeviceRule(),
+            new RemoveDeviceRule(), new SetEndpointsRule(),
+        ],
+        LastReceiptCode = ReceiptCode.NoConsent,
         HasEventDetails = true,
         HasRegistrationPrice = true,
         PursuesFormerValidators = true,
@@ -99,7 +103,7 @@ public sealed record ExecutionRules
             QuotaUsed = account.QuotaWindow == window ? account.QuotaUsed + 1 : 1,
         });
         rule.Charge(transaction, block);
-        var code = block.Attempt(() => rule.Execute(transaction, block));
+        var code = HasLostItsKey(transaction, block) ? ReceiptCode.KeysChanged : block.Attempt(() => rule.Execute(transaction, block));
         return code <= LastReceiptCode ? code : throw new BrokenInvariantException("a receipt has a code of its rules-version");
     }
 
@@ -115,4 +119,8 @@ public sealed record ExecutionRules
 
     /// <summary>Null for an action that these rules lack.</summary>
     internal ActionRule? RuleOf(TransactionAction action) => Array.Find(Actions, rule => rule.Action == action.GetType());
+
+    /// <summary>Inclusion judges by the parent's state. Without this check, a thief could add a device right behind the undo.</summary>
+    private static bool HasLostItsKey(Transaction transaction, BlockEffects block) =>
+        block.HasRevoked(transaction.Sender) && SenderState.OfPerson(block.State, transaction.Sender).CheckSigner(transaction) is not null;
 }

@@ -1,42 +1,10 @@
 using Vivim.Ledger.State;
-using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
-using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution;
-
-/// <summary>
-/// The facts that the rules need about a sender: its account, its signing key, and whether it is an authority. The key is null if the
-/// sender is not registered.
-/// </summary>
-public readonly record struct SenderState(AccountRecord Account, PublicKey? SigningKey, bool IsAuthority)
-{
-    /// <summary>Who has invited this did:key; null where nobody has.</summary>
-    public Did? InvitedBy { get; init; }
-
-    /// <param name="authorities">The validators of the height that is to include what is sent.</param>
-    public static SenderState Read(IStateReader state, in Did sender, ValidatorSet authorities)
-    {
-        var account = AccountRecord.FromState(state.Get(StateKey.Account(sender)));
-        if (sender.Method == DidMethod.Key)
-            return new SenderState(account, sender.Key, authorities.IndexOf(sender.Key) >= 0) { InvitedBy = InviterOf(state, sender.Key) };
-        return new SenderState(
-            account,
-            state.Get(StateKey.Identity(sender)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null,
-            IsAuthority: false);
-    }
-
-    /// <summary>Who has invited a key; null where nobody has.</summary>
-    public static Did? InviterOf(IStateReader state, in PublicKey key)
-    {
-        var reader = new CanonicalReader(state.Get(StateKey.Invitation(key)));
-        return reader.Remaining == 0 ? null : Did.Decode(ref reader);
-    }
-}
 
 /// <summary>What a block at a height asks of each transaction.</summary>
 public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParameters Parameters, WorkBook Work)
@@ -54,11 +22,12 @@ public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParamet
 /// <param name="parent">The state after the tip.</param>
 public sealed class InclusionRules(IStateReader parent, ChainTip tip)
 {
+    private readonly SenderStates states = new(parent, tip);
     private readonly Dictionary<Did, Sender> senders = [];
     private BlockTerms terms = BlockTerms.After(tip);
     private uint registrationsLeft = RegistrationCount.Read(parent).LeftAt(tip.Height + 1, tip.System.Parameters);
 
-    private sealed record Sender(SenderState State, ulong NextNonce, uint QuotaLeft);
+    private sealed record Sender(ulong NextNonce, uint QuotaLeft);
 
     /// <summary>
     /// The checks that do not depend on other waiting transactions; the pool makes them too.
@@ -78,13 +47,7 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (rules.RuleOf(transaction.Action) is not { } rule)
             return new Refusal(
                 RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
-        if (rule.Check(transaction, sender, terms) is { } refusal) return refusal;
-        if (sender.SigningKey is not { } key)
-            return new Refusal(
-                RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
-        if (transaction.Envelope.Signer != key)
-            return new Refusal(RefusalReason.SignerNotAuthorized, $"the signer is not the signing key of {transaction.Sender}");
-        return null;
+        return rule.Check(transaction, sender, terms) ?? sender.CheckSigner(transaction);
     }
 
     /// <summary>Refuses a transaction that is larger, or expires later, than the parameters allow.</summary>
@@ -103,14 +66,10 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     public Refusal? TryInclude(Transaction transaction)
     {
         var (height, _, parameters, work) = terms;
-        if (!senders.TryGetValue(transaction.Sender, out var sender))
-        {
-            var state = SenderState.Read(parent, transaction.Sender, tip.Validators);
-            sender = new Sender(
-                state, state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
-        }
-
-        if (CheckAlone(transaction, sender.State, tip.ChainId, terms) is { } refusal) return refusal;
+        var state = states.Of(transaction);
+        var sender = senders.GetValueOrDefault(transaction.Sender)
+            ?? new Sender(state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
+        if (CheckAlone(transaction, state, tip.ChainId, terms) is { } refusal) return refusal;
         if (transaction.Nonce < sender.NextNonce)
             return new Refusal(RefusalReason.NonceStale, $"nonce {transaction.Nonce} is used, the next is {sender.NextNonce}");
         if (transaction.Nonce > sender.NextNonce)

@@ -24,7 +24,17 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height");
     public static readonly ErrorReason SenderUnknown =
         Row(StatusCode.FailedPrecondition, "register, wait for the receipt, then send as the did:vivim");
-    public static readonly ErrorReason SignerNotAuthorized = Row(StatusCode.PermissionDenied, "sign with the sender's signing key");
+    public static readonly ErrorReason SignerNotAuthorized =
+        Row(StatusCode.PermissionDenied, "sign with the sender's signing key, or with a device that may do this");
+    public static readonly ErrorReason PreviousUnknown =
+        Row(StatusCode.FailedPrecondition, "read the key operations again, and follow one that is in force");
+    public static readonly ErrorReason KeyTooWeak =
+        Row(StatusCode.PermissionDenied, "undo with a stronger rotation key, such as the recovery code");
+    public static readonly ErrorReason UndoTooLate =
+        Row(StatusCode.FailedPrecondition, "only the present rotation keys can change the identity now");
+    public static readonly ErrorReason TooManyKeyOperations =
+        Row(StatusCode.FailedPrecondition, "undo a thief's operations, or wait until the oldest of the last 16 is 72 hours old");
+    public static readonly ErrorReason KeyInUse = Row(StatusCode.AlreadyExists, "make a new key");
     public static readonly ErrorReason NotAnAuthority =
         Row(StatusCode.PermissionDenied, "only the did:key of a current validator proposes and approves validator changes");
     public static readonly ErrorReason NonceStale =
@@ -135,7 +145,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason NotAnOperator =
         Row(StatusCode.PermissionDenied, "use the node's keys/operator.key, or a key that its setting operators names");
     public static readonly ErrorReason NotAPerson =
-        Row(StatusCode.PermissionDenied, "sign the token with the signing key of a registered identity");
+        Row(StatusCode.PermissionDenied, "sign the token with an identity's signing key, or a device that may use tokens");
     public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take an address that Show lists; the message has them");
     public static readonly ErrorReason ActorUnknown = Row(StatusCode.NotFound, "take a path that the hierarchy without a start lists");
     public static readonly ErrorReason RegionUnknown = Row(StatusCode.NotFound, "the message lists the types there are");

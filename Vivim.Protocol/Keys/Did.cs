@@ -60,11 +60,19 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
 
         // The base32 and base58 decoders throw on characters outside their tables.
         if (text.AsSpan().ContainsAnyExcept(SpellingCharacters)) return false;
-        if (text.StartsWith(KeyPrefix, StringComparison.Ordinal)) return TryParseKey(text, out did);
-        return text.StartsWith(VivimPrefix, StringComparison.Ordinal) && TryParseVivim(text, out did);
+        if (text.StartsWith(KeyPrefix, StringComparison.Ordinal)) return TryDecodeKey(text, out did);
+        return text.StartsWith(VivimPrefix, StringComparison.Ordinal) && TryDecodeVivim(text, out did);
     }
 
-    private static bool TryParseKey(string text, out Did did)
+    /// <summary>Parses a did:key, and returns its key.</summary>
+    public static bool TryParseKey([NotNullWhen(true)] string? text, out PublicKey key)
+    {
+        var isKey = TryParse(text, out var did) && did.Method == DidMethod.Key;
+        key = isKey ? did.Key : default;
+        return isKey;
+    }
+
+    private static bool TryDecodeKey(string text, out Did did)
     {
         did = default;
         Span<byte> bytes = stackalloc byte[MaxLength];
@@ -74,7 +82,7 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         return did.ToString() == text;
     }
 
-    private static bool TryParseVivim(string text, out Did did)
+    private static bool TryDecodeVivim(string text, out Did did)
     {
         did = default;
         Span<byte> bytes = stackalloc byte[MaxLength];

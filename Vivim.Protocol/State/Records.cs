@@ -1,8 +1,8 @@
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
-using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.State;
 
@@ -57,10 +57,7 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
         var reader = new CanonicalReader(bytes);
         var signing = new PublicKey(reader.Raw(PublicKey.Size));
         var registrationHeight = reader.U64();
-        var count = reader.U8();
-        if (count is 0 or > RegisterIdentity.MaxRotationKeys) throw new MalformedException($"{count} rotation keys");
-        var rotation = new PublicKey[count];
-        for (var i = 0; i < count; i++) rotation[i] = new PublicKey(reader.Raw(PublicKey.Size));
+        var rotation = IdentityKeys.DecodeRotationKeys(ref reader);
         reader.End();
         return new IdentityRecord(signing, rotation, registrationHeight);
     }

@@ -22,6 +22,9 @@ public static class StateKey
     private const byte WorkTag = (byte)'o';
     private const byte InvitationTag = (byte)'I';
     private const byte SpentTag = (byte)'N';
+    private const byte KeyLogTag = (byte)'K';
+    private const byte DevicesTag = (byte)'d';
+    private const byte EndpointsTag = (byte)'s';
 
     /// <summary>The maximum size of a key, in bytes.</summary>
     public const int MaxSize = 256;
@@ -78,7 +81,20 @@ public static class StateKey
     /// <summary>An <see cref="IdentityRecord"/> of a did:vivim.</summary>
     public static byte[] Identity(in Did did) => [IdentityTag, .. Registered(did).Bytes];
 
-    /// <summary>Which did:vivim a signing key belongs to: its 32-byte identifier.</summary>
+    /// <summary>The common prefix of all identities whose identifier starts with these bytes.</summary>
+    public static byte[] IdentitiesPrefix(ReadOnlySpan<byte> start) => [IdentityTag, .. start];
+
+    /// <summary>A <see cref="KeyLogEntry"/>.</summary>
+    public static byte[] KeyLog(in Did did, uint number) =>
+        [KeyLogTag, .. Registered(did).Bytes, .. new CanonicalWriter(4).U32(number).Written];
+
+    /// <summary>An identity's devices. Absent if it has none.</summary>
+    public static byte[] Devices(in Did did) => [DevicesTag, .. Registered(did).Bytes];
+
+    /// <summary>An identity's service endpoints. Absent if it has none.</summary>
+    public static byte[] Endpoints(in Did did) => [EndpointsTag, .. Registered(did).Bytes];
+
+    /// <summary>Which did:vivim a signing key or a device's key belongs to: its 32-byte identifier.</summary>
     public static byte[] SigningKey(in PublicKey key) => [SigningKeyTag, .. key.Bytes];
 
     /// <summary>
@@ -92,6 +108,13 @@ public static class StateKey
 
     /// <summary>True for the key of an edge.</summary>
     public static bool IsEdge(ReadOnlySpan<byte> key) => key is [EdgeTag, .. { Length: 2 * Hash256.Size }];
+
+    /// <summary>Extracts the did:vivim from an identity's key.</summary>
+    /// <exception cref="MalformedException">The input is not the key of an identity.</exception>
+    public static Did ParseIdentity(ReadOnlySpan<byte> key) =>
+        key is [IdentityTag, .. { Length: Hash256.Size } id]
+            ? new Did(DidMethod.Vivim, new Hash256(id))
+            : throw new MalformedException("not the key of an identity");
 
     /// <summary>Extracts the validator from a proposal key or a jail key.</summary>
     /// <exception cref="MalformedException">The input is not the key of a proposal or jail.</exception>
@@ -124,6 +147,12 @@ public static class StateKey
                 return $"account of {new Did((DidMethod)key[1], new Hash256(id))}";
             case [IdentityTag, .. { Length: 32 } id]:
                 return $"identity {new Did(DidMethod.Vivim, new Hash256(id))}";
+            case [KeyLogTag, .. { Length: 36 } rest]:
+                return $"key operation {new CanonicalReader(rest[32..]).U32()} of {new Did(DidMethod.Vivim, new Hash256(rest[..32]))}";
+            case [DevicesTag, .. { Length: 32 } id]:
+                return $"device list of {new Did(DidMethod.Vivim, new Hash256(id))}";
+            case [EndpointsTag, .. { Length: 32 } id]:
+                return $"endpoint list of {new Did(DidMethod.Vivim, new Hash256(id))}";
             case [SigningKeyTag, .. { Length: 32 } id]:
                 return $"identity of {Did.OfKey(new PublicKey(id))}";
             case [ProposalTag, .. { Length: 32 } id]:

@@ -43,6 +43,23 @@ public enum LedgerEventType : ushort
 
     /// <summary>The actor has invited the subject, a did:key.</summary>
     Invited = 11,
+
+    /// <summary>The actor has new keys, and no devices or endpoints. The subject is the did:key of its new signing key.</summary>
+    KeysRotated = 12,
+
+    /// <summary>
+    /// A stronger key has undone a key operation of the actor. The subject is the signing key that the operation had set.
+    /// </summary>
+    KeysUndone = 13,
+
+    /// <summary>The subject, a did:key, is now a device of the actor.</summary>
+    DeviceAdded = 14,
+
+    /// <summary>The actor has removed its device, the subject.</summary>
+    DeviceRemoved = 15,
+
+    /// <summary>The actor has replaced its service endpoints. It is the subject too.</summary>
+    EndpointsSet = 16,
 }
 
 /// <summary>
@@ -71,6 +88,9 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     public EventDetail? Detail { get; init; }
 
     public EventCursor Cursor => new(Height, Index);
+
+    /// <summary>Whether some key may no longer sign for the actor after this event.</summary>
+    public bool RevokesKey => Type is LedgerEventType.KeysRotated or LedgerEventType.DeviceRemoved;
 
     /// <summary>The type as clients see it, e.g. IDENTITY_REGISTERED.</summary>
     public string TypeName => UpperSnakeCase.Of(Type.ToString());

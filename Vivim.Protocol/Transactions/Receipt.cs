@@ -10,7 +10,7 @@ public enum ReceiptCode : ushort
     /// <summary>The identity already exists.</summary>
     IdentityExists = 1,
 
-    /// <summary>The signing key belongs to an identity already.</summary>
+    /// <summary>The key signs for an identity already.</summary>
     KeyInUse = 2,
 
     /// <summary>The person to follow is not registered.</summary>
@@ -42,6 +42,21 @@ public enum ReceiptCode : ushort
 
     /// <summary>The key is invited already, or has sent a transaction.</summary>
     KeyNotNew = 12,
+
+    /// <summary>An earlier transaction of the block changed the keys that this transaction relied on.</summary>
+    KeysChanged = 13,
+
+    /// <summary>The undo window closed between the parent block and this block.</summary>
+    UndoTooLate = 14,
+
+    /// <summary>The sender has as many devices as an identity may have.</summary>
+    TooManyDevices = 15,
+
+    /// <summary>The key is not a device of the sender.</summary>
+    DeviceUnknown = 16,
+
+    /// <summary>The new key has not agreed to sign for this identity on this chain.</summary>
+    NoConsent = 17,
 }
 
 /// <summary>

@@ -68,6 +68,21 @@ public enum RefusalReason
 
     /// <summary>The chain requires an invitation or a proof of work. This registration has neither, or has too little work.</summary>
     RegistrationUnpaid,
+
+    /// <summary>The key operation follows an operation that does not exist, is undone, or set other keys.</summary>
+    PreviousUnknown,
+
+    /// <summary>The key operation would undo an operation that an equally strong or stronger key signed.</summary>
+    KeyTooWeak,
+
+    /// <summary>The key operation would undo an operation that is more than 72 hours old.</summary>
+    UndoTooLate,
+
+    /// <summary>The identity has changed its keys too often in the last 72 hours. An undo is still possible.</summary>
+    TooManyKeyOperations,
+
+    /// <summary>The key operation's new signing key signs for another identity.</summary>
+    KeyInUse,
 }
 
 /// <summary>The refusal of a transaction, with a readable message for its sender.</summary>

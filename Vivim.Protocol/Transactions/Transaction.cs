@@ -92,6 +92,10 @@ public sealed record Transaction(
             { ActivateRules: { } message } => ActivateRules.Decode(message, out action),
             { PaidRegistration: { } message } => PaidRegistration.Decode(message, sender, out action),
             { Invite: { } message } => Invite.Decode(message, out action),
+            { KeyOperation: { } message } => KeyOperation.Decode(message, sender, out action),
+            { AddDevice: { } message } => AddDevice.Decode(message, out action),
+            { RemoveDevice: { } message } => RemoveDevice.Decode(message, out action),
+            { SetEndpoints: { } message } => SetEndpoints.Decode(message, out action),
             _ => new Refusal(RefusalReason.UnknownAction, "the body names no action"),
         };
     }

@@ -131,5 +131,6 @@ internal static class MutantTable
             "memory-unbounded",
             "votes for all future rounds are kept",
             new Edit(Votes, "if (rounds.Count == MaxFarRounds)", "if (rounds.Count == -1)")),
+        .. ActionMutants.All,
     ];
 }

@@ -1,10 +1,10 @@
 using Vivim.Chain.Pool;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Oracle;
 using Vivim.Simulator.Storage;
@@ -40,13 +40,16 @@ internal sealed class LedgerShell
 
     public string? Judge(Block block) => ledger.Judge(block, IsKnown);
 
-    public SenderState Sender(in Did sender) => SenderState.Read(ledger.State, sender, ledger.Tip.Validators);
+    public SenderState Sender(Transaction transaction) => new SenderStates(ledger.State, ledger.Tip).Of(transaction);
 
     public Block Assemble(uint round, long time, IReadOnlyList<Evidence> evidence) =>
         ledger.Assemble(Candidates(), evidence, round, time, node.Key.PublicKey);
 
     /// <summary>Where a transaction has been included, or null.</summary>
     public bool IsCommitted(in Hash256 id) => node.ChainFile.Find(id) is not null;
+
+    /// <summary>The code of a transaction's receipt, or null if it is not committed here.</summary>
+    public ReceiptCode? CodeOf(in Hash256 id) => ((IChainReader)node.ChainFile).FindReceipt(id)?.Code;
 
     /// <summary>Commits a block in its turn. What is committed already, by whomever, is not committed again.</summary>
     public void Commit(Block block, CommitCertificate certificate)

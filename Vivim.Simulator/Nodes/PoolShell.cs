@@ -35,7 +35,7 @@ internal sealed class PoolShell
         {
             // A backup brings back a chain that lacks what the journal no longer holds; what it holds was acknowledged.
             if (!node.Ledger.IsCommitted(transaction.Id))
-                core.Recover(transaction, node.Ledger.Sender(transaction.Sender).Account, sequenceNr);
+                core.Recover(transaction, node.Ledger.Sender(transaction).Account, sequenceNr);
         }
 
         core.SkipTo(node.PoolFile.Last);
@@ -58,7 +58,7 @@ internal sealed class PoolShell
             return;
         }
 
-        var admission = core.Admit(transaction, node.Ledger.Sender(transaction.Sender));
+        var admission = core.Admit(transaction, node.Ledger.Sender(transaction));
         RequireRoom(admission.Dropped);
         if (admission.Admit) Write(transaction, answer);
         else answer(admission.Refusal is null ? Submission.Acknowledged : Submission.Refused);

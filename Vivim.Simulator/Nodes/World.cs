@@ -22,6 +22,11 @@ internal sealed class World
 
     private const int HeldPerNode = 40;
 
+    /// <summary>Stories take many heights, so only every eighth seed plays one.</summary>
+    private const ulong SeedsPerStory = 8;
+
+    private static readonly Lazy<Story[]> Stories = new(() => [TheftStory.Write()]);
+
     private readonly Authorities? authorities;
     private readonly Dictionary<PublicKey, int> numbers;
 
@@ -51,6 +56,9 @@ internal sealed class World
 
     public ulong Seed { get; }
 
+    /// <summary>The story that this world plays beside its other traffic, or null.</summary>
+    public Story? Story => Seed % SeedsPerStory == 7 ? Stories.Value[Seed / SeedsPerStory % (ulong)Stories.Value.Length] : null;
+
     public Agenda Agenda { get; } = new();
 
     public Trace Trace { get; }
@@ -77,7 +85,8 @@ internal sealed class World
     public SeededRandom Stream(ulong part) => new(Seed, part);
 
     /// <summary>The transaction that a client of this world has signed as these bytes, or null.</summary>
-    public Transaction? Find(TransactionEnvelope envelope) => Traffic.Instance.Find(envelope) ?? authorities?.Find(envelope);
+    public Transaction? Find(TransactionEnvelope envelope) =>
+        Traffic.Instance.Find(envelope) ?? authorities?.Find(envelope) ?? Story?.Find(envelope);
 
     /// <summary>The node whose validator has this key.</summary>
     public int NumberOf(PublicKey key) => numbers[key];

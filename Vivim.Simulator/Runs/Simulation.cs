@@ -40,6 +40,7 @@ internal sealed class Simulation
     private readonly FaultInjector injector;
     private readonly Crowd crowd;
     private readonly Governors? governors;
+    private readonly Cast? cast;
     private ulong lastHeight;
     private long lastProgress;
 
@@ -56,6 +57,7 @@ internal sealed class Simulation
         foreach (var node in world.Nodes) world.Agenda.After(random.Between(0, 100), node.Start);
         crowd = new Crowd(world, plan.Validators, Pause);
         if (plan.SetChange is { } change) governors = new Governors(world, plan.Validators, change.Start);
+        if (world.Story is { } story) cast = new Cast(world, story, plan.Validators);
     }
 
     public World World => world;
@@ -117,6 +119,7 @@ internal sealed class Simulation
     private bool IsSettled(ulong target) =>
         crowd.IsDone
         && governors?.IsDone != false
+        && cast?.IsDone != false
         && world.Nodes.All(node => node.Traitor is not null || node.ChainFile.Height >= target)
         && !world.Oracle.Acknowledgements.Unsettled(world.Oracle.Height).Any();
 

@@ -94,8 +94,8 @@ public sealed class CommandLineTests : IDisposable
         Assert.Equal(0, made.ExitCode);
         Assert.Equal(made, shown);
         Assert.Equal(
-            JsonDocument.Parse(made.Output).RootElement.GetProperty("did").GetString(),
-            JsonDocument.Parse(listed.Output).RootElement.GetProperty("keys")[0].GetProperty("did").GetString());
+            JsonDocument.Parse(made.Output).RootElement.GetProperty("keyDid").GetString(),
+            JsonDocument.Parse(listed.Output).RootElement.GetProperty("keys")[0].GetProperty("keyDid").GetString());
     }
 
     [Fact]

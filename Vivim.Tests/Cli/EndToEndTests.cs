@@ -65,8 +65,9 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
         Assert.Equal("ALREADY_FOLLOWING", await fixture.ReasonOfAsync($"follow {bob} --key {ann}"));
         Assert.Equal("NOT_FOLLOWING", await fixture.ReasonOfAsync($"unfollow {ann} --key {bob}"));
         Assert.Equal("SELF_FOLLOW", await fixture.ReasonOfAsync($"follow {ann} --key {ann}"));
-        Assert.Equal("FOLLOWEE_UNKNOWN", await fixture.ReasonOfAsync($"follow nobody --key {ann}"));
-        Assert.Equal("SENDER_UNKNOWN", await fixture.ReasonOfAsync($"follow {ann} --key nobody"));
+        Assert.Equal("FOLLOWEE_UNKNOWN", await fixture.ReasonOfAsync($"follow {Protocol.Examples.Bob.Did} --key {ann}"));
+        Assert.Equal("NOT_REGISTERED", await fixture.ReasonOfAsync($"follow nobody --key {ann}"));
+        Assert.Equal("NOT_REGISTERED", await fixture.ReasonOfAsync($"follow {ann} --key nobody"));
         Assert.Contains(await fixture.ReasonOfAsync($"id register --key {ann}"), (string[])["IDENTITY_EXISTS", "KEY_IN_USE"]);
         Assert.Equal("NOT_REGISTERED", await fixture.ReasonOfAsync("id show nobody"));
         Assert.Equal("TRANSACTION_UNKNOWN", await fixture.ReasonOfAsync($"tx show {new string('0', 64)}"));

@@ -15,6 +15,7 @@ public sealed class HostileNodeTests : IDisposable
 {
     private const string Address = "akka.tcp://vivim@127.0.0.1:4053";
     private const string Cid = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
+    private const string CodeFile = "CODE-FILE";
     private const string Id = "0101010101010101010101010101010101010101010101010101010101010101";
 
     /// <summary>Some commands go on asking, as they should, and are stopped.</summary>
@@ -36,6 +37,16 @@ public sealed class HostileNodeTests : IDisposable
         ["id register"] = [],
         ["id invite"] = [Examples.Bob.KeyDid.ToString()],
         ["id show"] = [Examples.Bob.Did.ToString()],
+        ["id rotate"] = ["rotated"],
+        ["id undo"] = ["undone", "--recovery", CodeFile],
+        ["id recover"] = ["recovered", "--recovery", CodeFile],
+        ["id history"] = [Examples.Bob.Did.ToString()],
+        ["id devices"] = [],
+        ["id set-endpoints"] = ["a=b:c"],
+        ["device add"] = ["phone", "--for", Examples.Bob.Did.ToString()],
+        ["device approve"] = ["phone", "device:" + new string('A', 128), "--allow", "follow"],
+        ["device list"] = [],
+        ["device remove"] = ["phone"],
         ["follow"] = [Examples.Bob.Did.ToString()],
         ["unfollow"] = [Examples.Bob.Did.ToString()],
         ["followers"] = [Examples.Bob.KeyDid.ToString()],
@@ -91,7 +102,7 @@ public sealed class HostileNodeTests : IDisposable
         "cluster down-unreachable", "nodes list",
         "supervision watch", "log tail", "actor hierarchy", "cluster-sharding region-stats", "workers list", "workers show",
         "workers restart", "workers crash", "workers scale",
-        "workers tasks", "workers resolve", "id show", "pool senders", "content pin", "content pins",
+        "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
     ];
 
     private readonly TemporaryFolder folder = new();
@@ -109,13 +120,16 @@ public sealed class HostileNodeTests : IDisposable
     {
         var keys = new KeyStore(folder.PathOf("keys"));
         keys.Create("me").Dispose();
+        var code = new FileInfo(folder.PathOf("code"));
+        RecoveryFile.Create(code, _ => Examples.Bob.Did);
         await using var node = await HostileNode.StartAsync(hostility);
 
         await Task.WhenAll(Commands().Except(Local).Select(async command =>
         {
             string[] line =
             [
-                .. command.Split(' '), .. Arguments[command], "--key", "me", "--node", node.Address, .. json ? (string[])["--json"] : [],
+                .. command.Split(' '), .. Arguments[command].Select(word => word == CodeFile ? code.FullName : word),
+                "--key", "me", "--node", node.Address, .. json ? (string[])["--json"] : [],
             ];
             var ends = hostility == Hostility.Refusing || (hostility == Hostility.Plausible && Showing.Contains(command));
             var (exitCode, output, error) = await RunAsync(keys, line, ends ? Patience : Limit);

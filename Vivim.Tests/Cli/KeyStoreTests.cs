@@ -82,7 +82,7 @@ public sealed class KeyStoreTests : IDisposable
         var people = new People(store);
         var keyDid = Did.OfKey(key.PublicKey);
 
-        Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), people.Find("ann"));
+        Assert.Equal(keyDid, people.Find("ann"));
         Assert.Equal(keyDid, people.Find(keyDid.ToString()));
         Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), people.Find(Vivim.Client.Person.DidOf(key.PublicKey).ToString()));
     }

@@ -134,7 +134,7 @@ public sealed class RegistrationPriceTests
         var sent = People[..5].Select(person => person.Pay(person.Work(Anchor, 1))).Append(People[100].Pay(null)).Select(TestChain.Decode);
 
         var admitted =
-            sent.Select(one => pool.Admit(one, SenderState.Read(chain.Ledger.State, one.Sender, chain.Ledger.Tip.Validators)).Admit);
+            sent.Select(one => pool.Admit(one, new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(one)).Admit);
 
         Assert.Equal([true, true, true, true, false, true], admitted.ToList());
     }

@@ -25,7 +25,7 @@ public sealed class RulesVersionTests
         var pool = new PoolCore(TestChain.ChainId, new PoolLimits(100, 1 << 20), PoolTip.Of(chain.Ledger));
         foreach (var later in new[] { Authorities[0].Invite(Authorities[0].KeyDid, Ann, 0), Ann.Pay(null) }.Select(TestChain.Decode))
         {
-            var sender = SenderState.Read(chain.Ledger.State, later.Sender, chain.Ledger.Tip.Validators);
+            var sender = new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(later);
             Assert.Equal(RefusalReason.UnknownAction, pool.Admit(later, sender).Refusal?.Reason);
             Assert.Empty(chain.Assemble([later.Envelope]).Transactions);
             Assert.Contains(

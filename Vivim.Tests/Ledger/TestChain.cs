@@ -44,6 +44,13 @@ internal sealed class TestChain
 
     public ulong NextHeight => Ledger.Tip.Height + 1;
 
+    /// <summary>The time of the next block. Later blocks follow it a second apart.</summary>
+    public long NextTimeMs
+    {
+        get => GenesisTime + (long)NextHeight * 1_000 + field;
+        set => field += value - NextTimeMs;
+    }
+
     /// <summary>As in the encodings that are written down: new networks' defaults may change, these bytes may not.</summary>
     public static readonly ChainParameters Parameters = new() { MaxBlockBytes = 8 << 20 };
 
@@ -67,7 +74,7 @@ internal sealed class TestChain
         new(
             Ledger.Tip.NextHeader(
                 0,
-                GenesisTime + (long)NextHeight * 1_000,
+                NextTimeMs,
                 Ledger.Tip.Proposers.Proposer(0),
                 transactions,
                 evidence,
@@ -78,7 +85,7 @@ internal sealed class TestChain
 
     /// <summary>The next block with those of the candidates that may be included.</summary>
     public Block Assemble(IEnumerable<TransactionEnvelope> candidates, params IReadOnlyList<Evidence> evidence) =>
-        Ledger.Assemble(candidates.Select(Decode), evidence, 0, GenesisTime + (long)NextHeight * 1_000, Ledger.Tip.Proposers.Proposer(0));
+        Ledger.Assemble(candidates.Select(Decode), evidence, 0, NextTimeMs, Ledger.Tip.Proposers.Proposer(0));
 
     public ExecutionResult Commit(params IReadOnlyList<TransactionEnvelope> transactions) => Commit(Make(transactions));
 

@@ -12,6 +12,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
@@ -62,6 +63,10 @@ public sealed class DecoderTests
             Again(bytes, StateProof.Decode, static (v, w) => v.Encode(w))),
         ["account"] = Binary(Examples.Account.ToBytes(), bytes => AccountRecord.FromBytes(bytes).ToBytes()),
         ["identity"] = Binary(Examples.Identity.ToBytes(), bytes => IdentityRecord.FromBytes(bytes).ToBytes()),
+        ["key log entry"] = Binary(Examples.KeyLogEntry.ToBytes(), bytes => KeyLogEntry.FromBytes(bytes).ToBytes()),
+        ["devices"] = Binary(Device.ToState([Examples.Device])!, bytes => Device.ToState(Device.FromState(bytes))!),
+        ["endpoints"] =
+            Binary(ServiceEndpoint.ToState([Examples.Endpoint])!, bytes => ServiceEndpoint.ToState(ServiceEndpoint.FromState(bytes))!),
         ["edge"] = Binary(Examples.Edge.ToBytes(), bytes => EdgeRecord.FromBytes(bytes).ToBytes()),
         ["parameters"] = Binary(Examples.Encode(Examples.Genesis.Parameters.Encode), bytes =>
             Again(bytes, ChainParameters.Decode, static (v, w) => v.Encode(w))),

@@ -7,6 +7,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
@@ -40,6 +41,13 @@ internal static class Examples
     public static readonly LedgerEvent Event = new(5, 2, LedgerEventType.Followed, Alice.Did, Bob.Did, Digest);
     public static readonly AccountRecord Account = new(9, 3, 8, 70_000, 2);
     public static readonly IdentityRecord Identity = new(Alice.Key.PublicKey, [Bob.Key.PublicKey, TestChain.Validator.PublicKey], 5);
+
+    public static readonly KeyLogEntry KeyLogEntry =
+        new(2, 1, 1, new IdentityKeys(Alice.Key.PublicKey, [Bob.Key.PublicKey]), 5, TestChain.GenesisTime) { UndoneBy = 3 };
+
+    public static readonly Device Device = new(Bob.Key.PublicKey, "phone", "device", [DevicePermission.Follow, DevicePermission.Token], 9);
+
+    public static readonly ServiceEndpoint Endpoint = new("mailbox", "https://example.org");
     public static readonly EdgeRecord Edge = new(new EventCursor(5, 2));
     public static readonly TransactionEnvelope Proposing = Validator.Propose(Bob, 5, nonce: 3, expiry: 300);
     public static readonly TransactionEnvelope Approving = Alice.Approve(Validator, Proposing, nonce: 4, expiry: 300);

@@ -3,6 +3,7 @@ using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
@@ -115,6 +116,13 @@ public sealed class GoldenEncodingTests
         identity: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
             000000000000000502ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c2617536b5028fe5460f629760fd2cc153de8127963f59d
             b888016f21efee085d
+        key log entry: 000000020000000101d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee
+            1b605fd58778576ac401ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c00000000000000050000018bcfe56800000000000000
+            0003
+        devices: 00000001ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bc
+            e75e256c000570686f6e6500066465766963650201030000000000000009
+        endpoints: 0000000100076d61696c626f78001368747470733a2f2f6578616d706c652e6f
+            7267
         edge: 000000000000000500000002
         registrations: 000000000000000300000004
         proposal of a validator change: 03d6843f5ac7ebc76e1c5aa7bd294dcce335a03e83a30d59d98bdf8591de7b24
@@ -208,6 +216,9 @@ public sealed class GoldenEncodingTests
         ["genesis hash"] = Examples.Genesis.Hash.ToArray(),
         ["account"] = Examples.Account.ToBytes(),
         ["identity"] = Examples.Identity.ToBytes(),
+        ["key log entry"] = Examples.KeyLogEntry.ToBytes(),
+        ["devices"] = Device.ToState([Examples.Device])!,
+        ["endpoints"] = ServiceEndpoint.ToState([Examples.Endpoint])!,
         ["edge"] = Examples.Edge.ToBytes(),
         ["registrations"] = new RegistrationCount(3, 4).ToBytes(),
         ["proposal of a validator change"] = Examples.ValidatorProposal.ToBytes(),

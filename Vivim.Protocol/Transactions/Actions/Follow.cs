@@ -1,3 +1,4 @@
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions.Actions;
@@ -5,6 +6,9 @@ namespace Vivim.Protocol.Transactions.Actions;
 /// <summary>The sender follows <paramref name="Followee"/> from now on.</summary>
 public sealed record Follow(Did Followee) : TransactionAction
 {
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Follow;
+
     internal static Refusal? Decode(V1.Follow message, out TransactionAction? action)
     {
         action = Did.TryParse(message.Followee, out var followee) && followee.Method == DidMethod.Vivim ? new Follow(followee) : null;

@@ -1,3 +1,4 @@
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions.Actions;
@@ -5,6 +6,9 @@ namespace Vivim.Protocol.Transactions.Actions;
 /// <summary>The sender no longer follows <paramref name="Followee"/>.</summary>
 public sealed record Unfollow(Did Followee) : TransactionAction
 {
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Follow;
+
     internal static Refusal? Decode(V1.Unfollow message, out TransactionAction? action)
     {
         action = Did.TryParse(message.Followee, out var followee) && followee.Method == DidMethod.Vivim ? new Unfollow(followee) : null;

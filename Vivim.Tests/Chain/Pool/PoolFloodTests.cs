@@ -211,7 +211,7 @@ public sealed class PoolFloodTests
             foreach (var envelope in traffic.Next(chain.NextHeight))
             {
                 var transaction = TestChain.Decode(envelope);
-                var sender = SenderState.Read(chain.Ledger.State, transaction.Sender, chain.Ledger.Tip.Validators);
+                var sender = new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(transaction);
                 if (pool.Admit(transaction, sender).Admit) pool.MarkDurable([transaction.Id], ++sequenceNr);
             }
 

@@ -1,0 +1,117 @@
+using System.Buffers.Text;
+using System.CommandLine;
+using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
+using Vivim.Protocol;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary><c>vivim device add|approve|list|remove</c>: keys that act for a person within limits (docs/spec/keys.md).</summary>
+internal static class DeviceCommands
+{
+    /// <summary>A request is the device's key and its consent, in base64url. The prefix keeps it from looking like an option.</summary>
+    private const string RequestPrefix = "device:";
+
+    public static Command Build(CommandRunner vivim) =>
+        new("device",
+            "Keys that act for you, but cannot change your keys") { Add(vivim), Approve(vivim), List(vivim, "list"), Remove(vivim) };
+
+    public static Command List(CommandRunner vivim, string name)
+    {
+        var who = new Argument<string?>("WHO") { Description = "Without it, the owner of --key", Arity = ArgumentArity.ZeroOrOne };
+        return vivim.Run(new Command(name, "List somebody's devices") { who }, async (context, cancellationToken) =>
+        {
+            using var own = context.Arguments.GetValue(who) is null ? context.OpenKey() : null;
+            var named = own is null ? context.People.Find(context.Arguments.GetValue(who)!) : Did.OfKey(own.PublicKey);
+            var did = await context.People.ResolveAsync(named, context.Client, cancellationToken);
+            var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
+            if (!identity.Found) throw People.NotRegistered(did);
+            var devices =
+                identity.Devices.Select(one => new { one.Name, one.Purpose, permissions = WordsOf(one), one.LastHeight, one.Key });
+            context.Terminal.Show(new { did = $"{did}", devices }, text =>
+            {
+                if (identity.Devices.Count == 0) text.Line($"No devices.");
+                else text.Table(["name", "purpose", "may", "last height", "key"], identity.Devices.Select(RowOf));
+            });
+            return ExitCodes.Success;
+        });
+    }
+
+    private static Command Add(CommandRunner vivim)
+    {
+        var name = new Argument<string>("NEW-KEY") { Description = "A name for this device's key, which this command makes" };
+        var owner = new Option<string>("--for") { Description = "Your did:vivim", HelpName = "WHO", Required = true };
+        var command = new Command("add", "On the new device: make its key, and a request for 'device approve'") { name, owner };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(owner), cancellationToken);
+            var chainId = (await context.Client.GetStatusAsync(cancellationToken)).ChainId;
+            using var key = context.Keys.Create(context.Arguments.GetRequiredValue(name));
+            context.Keys.Remember(key.PublicKey, did);
+            var request = RequestPrefix + Base64Url.EncodeToString([.. key.PublicKey.Bytes, .. KeyConsent.Sign(key, did, chainId).Bytes]);
+            context.Terminal.ShowLine(new { did = $"{did}", keyDid = $"{Did.OfKey(key.PublicKey)}", request }, $"{request}");
+            context.Terminal.Remark($"On the machine with your signing key, run: vivim device approve NAME REQUEST --allow follow");
+            return ExitCodes.Success;
+        });
+    }
+
+    private static Command Approve(CommandRunner vivim)
+    {
+        var name = new Argument<string>("NAME") { Description = "What to call the device. Everybody can read the name" };
+        var request = new Argument<string>("REQUEST") { Description = "The line that 'device add' printed" };
+        var words = Enum.GetValues<DevicePermission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
+        var allowed = new Option<string[]>("--allow") { Description = "What the device may do; repeat it for more", Required = true };
+        allowed.AcceptOnlyFromAmong([.. words.Keys]);
+        var purpose = new Option<string>("--purpose") { Description = "What holds the key", DefaultValueFactory = static _ => "device" };
+        var last = new Option<ulong>("--last-height") { Description = "The last height at which the device may act", HelpName = "N" };
+        var command = new Command("approve", "With your signing key: let a device act for you") { name, request, allowed, purpose, last };
+        return vivim.Act(command, async (person, context, cancellationToken) =>
+        {
+            var arguments = context.Arguments;
+            var (key, consent) = ParseRequest(arguments.GetRequiredValue(request));
+            DevicePermission[] permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word]).Distinct().Order()];
+            var device =
+                new Device(key, arguments.GetRequiredValue(name), arguments.GetValue(purpose)!, permissions, arguments.GetValue(last));
+            ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
+        });
+    }
+
+    private static Command Remove(CommandRunner vivim)
+    {
+        var device = new Argument<string>("DEVICE") { Description = "The device's name or did:key" };
+        var command = new Command("remove", "With your signing key: remove a device") { device };
+        return vivim.Act(command, async (person, context, cancellationToken) =>
+        {
+            var named = context.Arguments.GetRequiredValue(device);
+            var devices = (await context.Client.GetIdentityAsync(person.Did, cancellationToken)).Devices;
+            var key = devices.Where(one => one.Name == named || one.Key == named).ToList() switch
+            {
+                [var only] => Did.Parse(only.Key).Key,
+                [] => throw new CommandFailedException("DEVICE_UNKNOWN", $"you have no device '{named}'; see: vivim device list"),
+                _ => throw new CommandFailedException("DEVICE_AMBIGUOUS", $"several devices are called '{named}'; name one by its did:key"),
+            };
+            ShowChange(context.Terminal, "removed", key, await person.RemoveDeviceAsync(key, cancellationToken));
+        });
+    }
+
+    private static (PublicKey Key, Signature Consent) ParseRequest(string text)
+    {
+        var encoded = text.StartsWith(RequestPrefix, StringComparison.Ordinal) ? text[RequestPrefix.Length..] : "";
+        if (!Base64Url.IsValid(encoded, out var size) || size != PublicKey.Size + Signature.Size)
+            throw new CommandFailedException("BAD_REQUEST", "that is not a request; copy the whole line that 'vivim device add' printed");
+        var bytes = Base64Url.DecodeFromChars(encoded);
+        return (new PublicKey(bytes.AsSpan(0, PublicKey.Size)), new Signature(bytes.AsSpan(PublicKey.Size)));
+    }
+
+    private static IEnumerable<string> WordsOf(V1.Device device) => device.Permissions.Select(permission => KebabCase.Of($"{permission}"));
+
+    private static object[] RowOf(V1.Device device) =>
+        [device.Name, device.Purpose, string.Join(", ", WordsOf(device)), device.LastHeight > 0 ? device.LastHeight : "none", device.Key];
+
+    private static void ShowChange(Terminal terminal, string change, PublicKey key, V1.Receipt receipt) => terminal.Show(
+        new { device = $"{Did.OfKey(key)}", receipt.Height, receipt.TransactionId },
+        (change, Did.OfKey(key)), ("height", receipt.Height), ("transaction", receipt.TransactionId));
+}

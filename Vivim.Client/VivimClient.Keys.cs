@@ -1,0 +1,70 @@
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.State;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Client;
+
+// Finding the identity of a key or a recovery code, and reading its key operations.
+public sealed partial class VivimClient
+{
+    /// <summary>A node could invent operations for ever. No thief can make this many within the undo window.</summary>
+    private const int MaxKeyOperations = 10_000;
+
+    /// <summary>Acts for an identity with its signing key, one of its devices, or one of its rotation keys.</summary>
+    /// <param name="did">The did:vivim. If it is null, the node says which identity the key signs for.</param>
+    /// <exception cref="VivimException">SENDER_UNKNOWN: there is no such identity.</exception>
+    public async Task<Person> AsAsync(SigningKey key, Did? did = null, CancellationToken cancellationToken = default)
+    {
+        var own = Did.OfKey(key.PublicKey);
+        var found = await GetIdentityAsync(did ?? own, cancellationToken);
+        if (!found.Found) throw new VivimException(ErrorReason.SenderUnknown.Name, $"{did ?? own} is not registered: register first");
+        var lastHeight = found.Devices.FirstOrDefault(device => device.Key == own.ToString())?.LastHeight ?? 0;
+        return new Person(this, key, did ?? Did.Parse(found.Did), lastHeight);
+    }
+
+    /// <summary>The did:vivim of a recovery code, or null if this chain has none. The node learns nothing secret.</summary>
+    public async Task<Did?> FindAsync(RecoveryCode code, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(code.DidPrefix) };
+        var answer = await CallAsync(o => identity.CompleteDidAsync(request, o), cancellationToken);
+        return Did.TryParse(answer.Did, out var did) && code.IsFor(did) ? did : null;
+    }
+
+    /// <summary>Gets all key operations of a did:vivim, or null if it is not registered.</summary>
+    /// <param name="genesis">
+    /// Verifies every operation against this genesis, and that no later one exists in the last certified state.
+    /// If it is null, the result is the node's claim about its latest state.
+    /// </param>
+    /// <exception cref="ProofException">The node's proof is invalid, or its list is no key log.</exception>
+    public async Task<KeyHistory?> GetKeyHistoryAsync(Did did, GenesisFile? genesis = null, CancellationToken cancellationToken = default)
+    {
+        var entries = new List<KeyLogEntry>();
+        while (entries.Count < MaxKeyOperations)
+        {
+            var request = new V1.ListKeyOperationsRequest { Did = did.ToString(), From = (uint)entries.Count, Prove = genesis is not null };
+            var page = await CallAsync(o => identity.ListKeyOperationsAsync(request, o), cancellationToken);
+            var proven = genesis is null ? null : ProofFile.FromBytes(page.Proof.Span).Verify(genesis);
+            foreach (var listed in page.Operations)
+            {
+                var entry = proven is null ? KeyLogEntry.FromMessage(listed) : NextProven(proven);
+                if (entry is null || entry.Number != entries.Count || entry.Previous > entry.Number)
+                    throw new ProofException($"the node lists something else where key operation {entries.Count} is due");
+                entries.Add(entry);
+            }
+
+            if (page.HasMore && page.Operations.Count > 0) continue;
+            if (proven is not null && NextProven(proven) is not null) throw new ProofException("the node leaves out a key operation");
+            return entries.Count == 0
+                ? null
+                : new KeyHistory(did, entries, proven?.Height ?? page.Height, proven?.Header.TimeMs ?? page.BlockTimeMs);
+        }
+
+        throw new ProofException($"the node lists more than {MaxKeyOperations} key operations");
+
+        KeyLogEntry? NextProven(ProvenFacts facts) => KeyLogEntry.Read(key => facts.ValueOf(key)?.ToArray(), did, (uint)entries.Count);
+    }
+}

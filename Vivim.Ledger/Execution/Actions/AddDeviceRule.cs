@@ -1,0 +1,25 @@
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A person lets another key act for them, within limits.</summary>
+internal sealed class AddDeviceRule : ActionRule<AddDevice>
+{
+    protected override ReceiptCode Execute(AddDevice action, Transaction transaction, BlockEffects block)
+    {
+        var (state, person, device) = (block.State, transaction.Sender, action.Device);
+        if (state.Get(StateKey.SigningKey(device.Key)) is not null) return ReceiptCode.KeyInUse;
+        var devices = Device.FromState(state.Get(StateKey.Devices(person)));
+        if (devices.Count == Device.MaxCount) return ReceiptCode.TooManyDevices;
+        if (!KeyConsent.Verifies(action.Consent, device.Key, person, transaction.ChainId)) return ReceiptCode.NoConsent;
+        state.Set(StateKey.Devices(person), Device.ToState([.. devices, device]));
+        state.Set(StateKey.SigningKey(device.Key), person.Identifier.ToArray());
+        block.Emit(
+            LedgerEventType.DeviceAdded, person, Did.OfKey(device.Key), transaction.Id, new EventDetail(default, device.LastHeight, 0));
+        return ReceiptCode.Ok;
+    }
+}

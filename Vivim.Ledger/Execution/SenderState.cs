@@ -1,0 +1,88 @@
+using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.State;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution;
+
+/// <summary>The facts that the rules need about the sender of one transaction. <see cref="SenderStates"/> reads them.</summary>
+/// <param name="SigningKey">Null if the sender is not registered.</param>
+public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, bool IsAuthority)
+{
+    /// <summary>Who has invited this did:key; null where nobody has.</summary>
+    public Did? InvitedBy { get; init; }
+
+    /// <summary>The other keys that may sign for this did:vivim.</summary>
+    public IReadOnlyList<Device> Devices { get; init; } = [];
+
+    /// <summary>Why the identity's key log rules the transaction out. Null for every action except a key operation.</summary>
+    public Refusal? KeyLogRefusal { get; init; }
+
+    /// <summary>Who has invited a key; null where nobody has.</summary>
+    public static Did? InviterOf(IStateReader state, in PublicKey key)
+    {
+        var reader = new CanonicalReader(state.Get(StateKey.Invitation(key)));
+        return reader.Remaining == 0 ? null : Did.Decode(ref reader);
+    }
+
+    /// <summary>Why the transaction's signer may not send it, or null.</summary>
+    public Refusal? CheckSigner(Transaction transaction)
+    {
+        if (SigningKey is null)
+            return new Refusal(
+                RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
+        if (transaction.Envelope.Signer == SigningKey) return KeyLogRefusal;
+        return CheckDevice(transaction) is { } problem ? new Refusal(RefusalReason.SignerNotAuthorized, problem) : null;
+    }
+
+    /// <summary>Reads a did:vivim's account and keys.</summary>
+    internal static SenderState OfPerson(IStateReader state, in Did person) => new(
+        AccountRecord.FromState(state.Get(StateKey.Account(person))),
+        state.Get(StateKey.Identity(person)) is { } identity ? IdentityRecord.FromBytes(identity).SigningKey : null,
+        IsAuthority: false)
+    {
+        Devices = Device.FromState(state.Get(StateKey.Devices(person))),
+    };
+
+    private string? CheckDevice(Transaction transaction)
+    {
+        if (Devices.FirstOrDefault(one => one.Key == transaction.Envelope.Signer) is not { } device)
+            return $"the signer is not the signing key of {transaction.Sender}, nor one of its devices";
+        if (transaction.Action.Permission is not { } permission) return "only the signing key may do this, and no device";
+        if (!device.Permissions.Contains(permission))
+            return $"the device '{device.Name}' lacks the permission '{KebabCase.Of($"{permission}")}'";
+        // The expiry decides, so that no transaction waits in a pool beyond its device's last height.
+        return device.IsValidAt(transaction.ExpiryHeight)
+            ? null
+            : $"the device '{device.Name}' may act up to height {device.LastHeight}, and its transactions must expire by then";
+    }
+}
+
+/// <summary>Reads the senders of transactions for the block after a tip. It reads each sender once.</summary>
+/// <param name="state">The state after the tip.</param>
+public sealed class SenderStates(IStateReader state, ChainTip tip)
+{
+    private readonly Dictionary<Did, SenderState> known = [];
+
+    /// <summary>The facts about this transaction's sender.</summary>
+    public SenderState Of(Transaction transaction)
+    {
+        var did = transaction.Sender;
+        if (!known.TryGetValue(did, out var sender))
+            known[did] = sender = did.Method == DidMethod.Key ? OfKey(did) : SenderState.OfPerson(state, did);
+        return transaction.Action is KeyOperation operation
+            ? sender with { KeyLogRefusal = KeyOperationRule.Check(operation, did.Key, state, tip.TimeMs) }
+            : sender;
+    }
+
+    private SenderState OfKey(in Did did) =>
+        new(AccountRecord.FromState(state.Get(StateKey.Account(did))), did.Key, tip.Validators.IndexOf(did.Key) >= 0)
+        {
+            InvitedBy = SenderState.InviterOf(state, did.Key),
+        };
+}

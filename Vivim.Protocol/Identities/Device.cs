@@ -1,0 +1,86 @@
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Identities;
+
+/// <summary>What a device may do. No permission lets a device change keys, devices or endpoints.</summary>
+public enum DevicePermission
+{
+    /// <summary>Follow and unfollow.</summary>
+    Follow = 1,
+
+    /// <summary>Spend the person's invitations.</summary>
+    Invite = 2,
+
+    /// <summary>Call a node with a token, as the person.</summary>
+    Token = 3,
+}
+
+/// <summary>A key that acts for an identity within limits (docs/spec/keys.md).</summary>
+/// <param name="Purpose">What holds the key, such as "agent". The rules do not interpret it.</param>
+/// <param name="Permissions">At least one, ascending.</param>
+/// <param name="LastHeight">The last height at which the device may act, or 0 for no limit.</param>
+public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnlyList<DevicePermission> Permissions, ulong LastHeight)
+{
+    /// <summary>The most devices of one identity. A device past its last height counts until it is removed.</summary>
+    public const int MaxCount = 16;
+
+    /// <summary>The maximum length of a name or a purpose, in characters.</summary>
+    public const int MaxNameLength = 32;
+
+    private const int MinSize = PublicKey.Size + 3 + 3 + 2 + 8;
+
+    /// <summary>Why no identity can have this device, or null.</summary>
+    internal string? Problem =>
+        !ChosenName.IsValid(Name, MaxNameLength) || !ChosenName.IsValid(Purpose, MaxNameLength)
+            ? $"a device's name and purpose have {ChosenName.FormOf(MaxNameLength)}"
+        : Permissions.Count == 0 || !Permissions.SequenceEqual(Enum.GetValues<DevicePermission>().Where(Permissions.Contains))
+            ? "a device has at least one known permission, in ascending order and none twice"
+        : null;
+
+    /// <summary>Whether the device may still act at a height.</summary>
+    public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
+
+    public V1.Device ToMessage() => new()
+    {
+        Key = Did.OfKey(Key).ToString(),
+        Name = Name,
+        Purpose = Purpose,
+        Permissions = { Permissions.Select(permission => (V1.DevicePermission)permission) },
+        LastHeight = LastHeight,
+    };
+
+    /// <summary>The state value of an identity's devices. Null if there is none.</summary>
+    public static byte[]? ToState(IReadOnlyList<Device> devices)
+    {
+        if (devices.Count == 0) return null;
+        var writer = new CanonicalWriter().U32((uint)devices.Count);
+        foreach (var device in devices)
+        {
+            writer.Raw(device.Key.Bytes).Text(device.Name).Text(device.Purpose).U8((byte)device.Permissions.Count);
+            foreach (var permission in device.Permissions) writer.U8((byte)permission);
+            writer.U64(device.LastHeight);
+        }
+
+        return writer.ToArray();
+    }
+
+    /// <summary>Reads what <see cref="ToState"/> wrote.</summary>
+    /// <exception cref="MalformedException">The input is not a list of devices.</exception>
+    public static IReadOnlyList<Device> FromState(byte[]? value)
+    {
+        if (value is null) return [];
+        var reader = new CanonicalReader(value);
+        var devices = new Device[reader.Count(MaxCount, MinSize)];
+        for (var i = 0; i < devices.Length; i++)
+        {
+            var (key, name, purpose) = (new PublicKey(reader.Raw(PublicKey.Size)), reader.Text(MaxNameLength), reader.Text(MaxNameLength));
+            var permissions = Array.ConvertAll(reader.Raw(reader.U8()).ToArray(), number => (DevicePermission)number);
+            devices[i] = new Device(key, name, purpose, permissions, reader.U64());
+            if (devices[i].Problem is { } problem) throw new MalformedException(problem);
+        }
+
+        reader.End();
+        return devices.Length > 0 ? devices : throw new MalformedException("an empty list of devices");
+    }
+}

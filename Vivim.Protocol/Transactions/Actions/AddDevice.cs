@@ -1,0 +1,20 @@
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender lets <paramref name="Device"/> act for it.</summary>
+public sealed record AddDevice(Device Device, Signature Consent) : TransactionAction
+{
+    internal static Refusal? Decode(V1.AddDevice message, out TransactionAction? action)
+    {
+        action = null;
+        if (message.Device is not { } sent || !Did.TryParseKey(sent.Key, out var key))
+            return Refusal.Malformed("the device's key is not a did:key");
+        var device = new Device(key, sent.Name, sent.Purpose, [.. sent.Permissions.Select(one => (DevicePermission)one)], sent.LastHeight);
+        if (device.Problem is { } problem) return Refusal.Malformed(problem);
+        if (message.Consent.Length != Signature.Size) return Refusal.Malformed($"a consent has {Signature.Size} bytes");
+        action = new AddDevice(device, new Signature(message.Consent.Span));
+        return null;
+    }
+}

@@ -32,11 +32,28 @@ public sealed class VivimCommand
             GraphCommands.Follow(runner),
             GraphCommands.Unfollow(runner),
             GraphCommands.Followers(runner),
+            PostCommands.Post(runner),
+            PostCommands.Edit(runner),
+            PostCommands.Delete(runner),
+            PostCommands.React(runner),
+            FeedCommands.Feed(runner),
+            FeedCommands.Thread(runner),
+            FeedCommands.Search(runner),
+            FeedCommands.Notifications(runner),
+            FeedCommands.Why(runner),
+            PersonCommands.Profile(runner),
+            PersonCommands.Friend(runner),
+            PreferenceCommands.Mute(runner),
+            PreferenceCommands.Build(runner),
+            ModerationCommands.Report(runner),
+            ModerationCommands.Label(runner),
+            ModerationCommands.Appeal(runner),
+            AnchorCommand.Build(runner),
             ContentCommands.Build(runner),
             ChainCommands.Status(runner),
             EventsCommand.Build(runner),
             ChainCommands.Transaction(runner),
-            ChainCommands.Block(runner),
+            PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
             ValidatorCommands.Build(runner),
             ClusterCommands.Build(runner),
             NodeCommands.Build(runner),
@@ -76,7 +93,8 @@ public sealed class VivimCommand
             Error = PrintableWriter.Of(error),
             EnableDefaultExceptionHandler = false,
         };
-        var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0;
+        var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0
+            && !parsed.CommandResult.Children.OfType<ArgumentResult>().Any(argument => argument.Tokens.Count > 0);
         if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);
         if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction) return Misused(parsed);
         try

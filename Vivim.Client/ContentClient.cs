@@ -3,7 +3,9 @@ using Grpc.Core;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
@@ -111,6 +113,23 @@ public sealed class ContentClient
         {
             await EndAsync(session.SessionId, cancellationToken);
             throw;
+        }
+    }
+
+    /// <summary>
+    /// Downloads and verifies the document of a revision. Null if the cluster lacks it, or the author named something else.
+    /// </summary>
+    public async Task<Document?> ReadDocumentAsync(Revision revision, Did author, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            using var bytes = new MemoryStream();
+            await GetAsync(revision.Files.Document, bytes, cancellationToken: cancellationToken);
+            return revision.Open(bytes.ToArray(), author);
+        }
+        catch (Exception e) when (e is MalformedException || (e as VivimException)?.Reason == ErrorReason.ContentUnknown.Name)
+        {
+            return null;
         }
     }
 

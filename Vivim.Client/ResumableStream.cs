@@ -18,7 +18,7 @@ internal static class ResumableStream
     /// The node refused the call, was unreachable for 5 minutes, or sent nothing for <see cref="StallLimit"/>.
     /// </exception>
     public static async IAsyncEnumerable<T> ReadAsync<T>(
-        Func<CancellationToken, AsyncServerStreamingCall<T>> open,
+        Func<CancellationToken, ValueTask<AsyncServerStreamingCall<T>>> open,
         bool endless,
         Uri node,
         TimeProvider time,
@@ -27,7 +27,7 @@ internal static class ResumableStream
         var backoff = new Backoff(time);
         while (true)
         {
-            using var call = open(cancellationToken);
+            using var call = await open(cancellationToken);
             var failure = new VivimException(
                 VivimException.Unreachable, $"the node at {node.OriginalString} ends the stream again and again; look at its log");
             while (true)

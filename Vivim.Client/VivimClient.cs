@@ -93,6 +93,9 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Stores and reads files with the key of a registered person or an operator.</summary>
     public ContentClient Content(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Content.ContentClient(channel), time);
 
+    /// <summary>Reads feeds with the key of a registered person.</summary>
+    public FeedClient Feeds(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Social.SocialClient(channel), time);
+
     /// <summary>Administers the node's cluster with an operator's key.</summary>
     public ClusterOperator Operate(SigningKey key) => new(
         new TokenCalls(this, key, time),
@@ -233,7 +236,7 @@ public sealed partial class VivimClient : IDisposable
         await GetStatusAsync(cancellationToken);
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
-            ct => chain.StreamBlocks(new V1.StreamBlocksRequest { FromHeight = next, Watch = watch }, cancellationToken: ct),
+            ct => ValueTask.FromResult(chain.StreamBlocks(new() { FromHeight = next, Watch = watch }, cancellationToken: ct)),
             watch, Node, time, cancellationToken);
         await foreach (var block in stream)
         {
@@ -269,8 +272,8 @@ public sealed partial class VivimClient : IDisposable
         await GetStatusAsync(cancellationToken);
         EventCursor? last = null;
         var waitingSince = time.GetTimestamp();
-        var stream =
-            ResumableStream.ReadAsync(ct => chain.SubscribeEvents(request, cancellationToken: ct), watch, Node, time, cancellationToken);
+        var stream = ResumableStream.ReadAsync(
+            ct => ValueTask.FromResult(chain.SubscribeEvents(request, cancellationToken: ct)), watch, Node, time, cancellationToken);
         await foreach (var item in stream)
         {
             if (item.ItemCase == V1.SubscribeEventsResponse.ItemOneofCase.Progress) request.From = item.Progress;

@@ -1,6 +1,7 @@
 using Vivim.Actors.Parts;
 using Vivim.Chain;
 using Vivim.Gateway.Content;
+using Vivim.Gateway.Feeds;
 using Vivim.Gateway.Rpc;
 using Vivim.Social;
 
@@ -15,6 +16,6 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     public static readonly IReadOnlyList<Wing> All =
     [
         new(new ChainPart(), ChainServices.Map),
-        new(new SocialPart(), ContentServices.Map, ContentServices.Configure),
+        new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
     ];
 }

@@ -1,27 +1,34 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Queries;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
+using Vivim.Social.Feeds;
+using Vivim.Social.Projections;
 using Vivim.Storage.Content;
+using Vivim.Storage.Feeds;
 
 namespace Vivim.Social;
 
-/// <summary>What travels beside the chain, as a part of a node. So far that is content. It offers <see cref="NodeContent"/>.</summary>
+/// <summary>
+/// Content and feeds, as a part of a node. It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/> and <see cref="Preferences"/>.
+/// </summary>
 public sealed class SocialPart : INodePart
 {
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("social");
 
     /// <inheritdoc/>
-    public void CheckSettings(SettingsReader settings) => ContentSettings.From(settings);
+    public void CheckSettings(SettingsReader settings) => _ = (ContentSettings.From(settings), FeedSettings.From(settings));
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
@@ -54,6 +61,23 @@ public sealed class SocialPart : INodePart
         node.WorkerTypes.Add(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
         node.WorkerTypes.Add(new WorkerType(settings.Pins, Partitions: 1, _ => new PinWorker(stores)));
         node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
+        StartFeeds(node, stores, content.Posts);
+    }
+
+    private static void StartFeeds(PartContext node, ContentStores stores, IPostContent content)
+    {
+        var (settings, chain, clock) = (FeedSettings.From(node.Settings), node.Offers.Require<IChain>(), node.Clock);
+        var (path, log) = (Path.Combine(node.Folder.FullPath, FeedDatabase.FileName), node.Loggers.CreateLogger<FeedDatabase>());
+        var store = node.Own(new FeedStore(new FeedDatabase(
+            path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
+        var facts = new ChainFacts(chain, "feeds");
+        var (posts, notifications) = (new PostProjection(facts, store, content, clock), new NotificationProjection(facts, store, clock));
+        var texts = new TextIndex(store, content, clock);
+        node.Offers.Add(new FeedQueries(store, facts, posts, notifications, clock));
+        node.Offers.Add(new Preferences(stores, settings));
+        node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
+        node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
+        node.WorkerTypes.Add(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));
     }
 
     private static ContentDatabase Open(ContentFolder folder)

@@ -232,6 +232,7 @@ check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
 check "a file travels between nodes" file_travels
+check "a post travels between nodes, with its proofs" vivim 1 demo social --reader-node http://127.0.0.1:8082
 check "Prometheus sees every node" watched
 check "the nodes are confined" confined
 check "a worker crashed on purpose comes back" worker_crashes

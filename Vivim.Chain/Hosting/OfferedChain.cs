@@ -21,6 +21,7 @@ internal sealed class OfferedChain : IChain
         Genesis = stores.Network.Genesis;
         Identities = new IdentityQueries(state);
         Graph = new GraphQueries(state);
+        State = new StateQuery(state, actors.Heights);
         Validators = new ValidatorQueries(node.System, actors.Ledger, stores.Reader, node.Clock);
         Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known);
         Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);
@@ -35,6 +36,8 @@ internal sealed class OfferedChain : IChain
     public IdentityQueries Identities { get; }
 
     public GraphQueries Graph { get; }
+
+    public StateQuery State { get; }
 
     public ValidatorQueries Validators { get; }
 

@@ -17,6 +17,9 @@ public interface IChain
     /// <summary>Who follows whom.</summary>
     GraphQueries Graph { get; }
 
+    /// <summary>The state by its keys.</summary>
+    StateQuery State { get; }
+
     /// <summary>The validators, and where they run.</summary>
     ValidatorQueries Validators { get; }
 

@@ -80,7 +80,7 @@ internal static class ChainCommands
 
     public static Command Transaction(CommandRunner vivim)
     {
-        var id = Id("ID", "The transaction's id: 64 hexadecimal digits");
+        var id = IdArgument.Of("ID", "The transaction's id: 64 hexadecimal digits");
         var show = vivim.Run(new Command("show", "Show what became of a transaction") { id }, async (context, cancellationToken) =>
         {
             var wanted = context.Arguments.GetValue(id);
@@ -111,28 +111,14 @@ internal static class ChainCommands
         return new Command("tx", "Transactions") { show };
     }
 
-    /// <summary>The argument that is a transaction's id.</summary>
-    public static Argument<Hash256> Id(string name, string description) => new(name)
-    {
-        Description = description,
-        CustomParser = static result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (text.Length == Hash256.Size * 2 && text.All(char.IsAsciiHexDigit)) return Hash256.FromHex(text);
-            result.AddError($"'{text}' is not a transaction id: it has {Hash256.Size * 2} hexadecimal digits");
-            return default;
-        },
-    };
-
-    public static Command Block(CommandRunner vivim)
+    public static Command ShowBlock(CommandRunner vivim)
     {
         var height = new Argument<ulong>("HEIGHT") { Description = "The block's height; 0 is the last one" };
-        var show = vivim.Run(new Command("show", "Show a block") { height }, async (context, cancellationToken) =>
+        return vivim.Run(new Command("show", "Show a block of the chain") { height }, async (context, cancellationToken) =>
         {
             ShowBlock(context.Terminal, await context.Client.GetBlockAsync(context.Arguments.GetValue(height), cancellationToken));
             return ExitCodes.Success;
         });
-        return new Command("block", "Blocks") { show };
     }
 
     private static void ShowBlock(Terminal terminal, V1.GetBlockResponse answer)

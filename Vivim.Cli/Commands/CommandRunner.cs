@@ -35,6 +35,15 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             return ExitCodes.Success;
         });
 
+    /// <summary>Gives a command a body that reads feeds with the key that --key names.</summary>
+    public Command Read(Command command, Func<FeedClient, CommandContext, CancellationToken, Task> body) =>
+        Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            await body(context.Client.Feeds(key), context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
     /// <summary>Gives a command its body, and failures their one sentence and exit code.</summary>
     public Command Run(Command command, CommandBody body)
     {

@@ -63,7 +63,9 @@ internal static class DeviceCommands
         var name = new Argument<string>("NAME") { Description = "What to call the device. Everybody can read the name" };
         var request = new Argument<string>("REQUEST") { Description = "The line that 'device add' printed" };
         var words = Enum.GetValues<DevicePermission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
-        var allowed = new Option<string[]>("--allow") { Description = "What the device may do; repeat it for more", Required = true };
+        var allowed = new Option<string[]>(
+            "--allow")
+        { Description = "What the device may do; repeat it for more. 'post' needs 'token' too", Required = true };
         allowed.AcceptOnlyFromAmong([.. words.Keys]);
         var purpose = new Option<string>("--purpose") { Description = "What holds the key", DefaultValueFactory = static _ => "device" };
         var last = new Option<ulong>("--last-height") { Description = "The last height at which the device may act", HelpName = "N" };

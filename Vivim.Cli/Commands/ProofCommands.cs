@@ -4,35 +4,78 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Proofs;
-using Vivim.Protocol.State;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim proof follow|verify</c>: fetch a proof of the graph, and check one without any node.</summary>
+/// <summary><c>vivim proof</c>: fetch the proof of a follow, a post or an anchored file, and check one without any node.</summary>
 internal static class ProofCommands
 {
+    private delegate Task<ProvenFacts> Prover(CommandContext context, GenesisFile genesis, CancellationToken cancellationToken);
+
     public static Command Build(CommandRunner vivim) =>
-        new("proof", "Proofs that need no trust in a node") { Follow(vivim), Verify(vivim) };
+        new("proof", "Proofs that need no trust in a node") { Follow(vivim), Post(vivim), Anchor(vivim), Verify(vivim) };
+
+    /// <summary>Reads one social key with everything committed so far. This trusts the node, since it takes the node's genesis.</summary>
+    public static async Task<ProvenFacts> LatestFactAsync(CommandContext context, byte[] key, CancellationToken cancellationToken)
+    {
+        await context.Client.AwaitCertifiedAsync(cancellationToken);
+        return await context.Client.ProveFactsAsync([key], await context.Client.GetGenesisAsync(cancellationToken), cancellationToken);
+    }
 
     private static Command Follow(CommandRunner vivim)
     {
-        var follower = IdentityCommands.Who("FOLLOWER");
-        var followee = IdentityCommands.Who("FOLLOWEE");
+        var (follower, followee) = (IdentityCommands.Who("FOLLOWER"), IdentityCommands.Who("FOLLOWEE"));
+        var command = new Command("follow", "Prove that somebody follows somebody, or does not") { follower, followee };
+        return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
+        {
+            var a = await context.ResolveAsync(context.Arguments.GetRequiredValue(follower), cancellationToken);
+            var b = await context.ResolveAsync(context.Arguments.GetRequiredValue(followee), cancellationToken);
+            return ProofFile.FromBytes((await context.Client.ProveEdgeAsync(a, b, genesis, cancellationToken)).Proof.Span).Verify(genesis);
+        });
+    }
+
+    private static Command Post(CommandRunner vivim)
+    {
+        var post = IdArgument.Post();
+        var command = new Command("post", "Prove who wrote a post, what each revision said, and whether it is deleted") { post };
+        return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            return await context.Client.ProvePostAsync(
+                context.Arguments.GetValue(post), genesis, context.Client.Content(key), cancellationToken);
+        });
+    }
+
+    private static Command Anchor(CommandRunner vivim)
+    {
+        var (anchor, batch) = (IdArgument.Of("ANCHOR", "The anchor's id"), AnchorCommand.Batch());
+        var item = new Option<FileInfo>("--item") { Description = "The file to prove", HelpName = "FILE", Required = true };
+        var command =
+            new Command("anchor", "Prove that a file is in an anchored batch") { anchor, batch, item };
+        return Fetch(vivim, command, (context, genesis, cancellationToken) =>
+        {
+            var items = Array.ConvertAll(context.Arguments.GetRequiredValue(batch), AnchorCommand.HashOf);
+            return Array.IndexOf(items, AnchorCommand.HashOf(context.Arguments.GetRequiredValue(item))) is >= 0 and var index
+                ? context.Client.ProveAnchoredAsync(context.Arguments.GetValue(anchor), items, index, genesis, cancellationToken)
+                : throw new CommandFailedException("NOT_IN_BATCH", "the item is not one of the files");
+        });
+    }
+
+    private static Command Fetch(CommandRunner vivim, Command command, Prover prove)
+    {
         var target = new Option<FileInfo?>("--output", "-o") { Description = "Write the proof to this file", HelpName = "FILE" };
         var trusted = GenesisCommand.Trusted();
-        var command = new Command("follow", "Prove that somebody follows somebody, or does not") { follower, followee, target, trusted };
+        command.Add(target);
+        command.Add(trusted);
         return vivim.Run(command, async (context, cancellationToken) =>
         {
-            var arguments = context.Arguments;
-            OutputFile.RequireNew(arguments.GetValue(target));
-            var a = await context.ResolveAsync(arguments.GetRequiredValue(follower), cancellationToken);
-            var b = await context.ResolveAsync(arguments.GetRequiredValue(followee), cancellationToken);
-            var genesis = await GenesisCommand.TrustedOrNodesAsync(context, arguments.GetValue(trusted), cancellationToken);
+            var file = context.Arguments.GetValue(target);
+            OutputFile.RequireNew(file);
+            var genesis = await GenesisCommand.TrustedOrNodesAsync(context, context.Arguments.GetValue(trusted), cancellationToken);
             await context.Client.AwaitCertifiedAsync(cancellationToken);
-            var edge = await RefuseUnprovenAsync(() => context.Client.ProveEdgeAsync(a, b, genesis, cancellationToken));
-            var file = arguments.GetValue(target);
-            if (file is not null) OutputFile.Write(file, edge.Proof.Span);
-            ShowProven(context.Terminal, ProofFile.FromBytes(edge.Proof.Span), genesis, file);
+            var facts = await RefuseMalformedAsync(() => prove(context, genesis, cancellationToken));
+            if (file is not null) OutputFile.Write(file, facts.File.ToBytes());
+            ShowProven(context.Terminal, facts, genesis, file);
             return ExitCodes.Success;
         });
     }
@@ -48,8 +91,8 @@ internal static class ProofCommands
             var file = context.Arguments.GetRequiredValue(proof);
             var genesis = GenesisCommand.Read(context.Arguments.GetRequiredValue(trusted)!);
             var bytes = Read(file);
-            var verified = await RefuseUnprovenAsync(() => Task.FromResult(Verified(bytes, genesis)));
-            ShowProven(context.Terminal, verified, genesis, file: null);
+            var facts = await RefuseMalformedAsync(() => Task.FromResult(ProofFile.FromBytes(bytes).Verify(genesis)));
+            ShowProven(context.Terminal, facts, genesis, file: null);
             return ExitCodes.Success;
         });
     }
@@ -67,30 +110,22 @@ internal static class ProofCommands
         }
     }
 
-    private static ProofFile Verified(byte[] bytes, GenesisFile genesis)
-    {
-        var file = ProofFile.FromBytes(bytes);
-        file.Verify(genesis);
-        return file;
-    }
-
-    private static async Task<T> RefuseUnprovenAsync<T>(Func<Task<T>> verify)
+    private static async Task<ProvenFacts> RefuseMalformedAsync(Func<Task<ProvenFacts>> verify)
     {
         try
         {
             return await verify();
         }
-        catch (Exception e) when (e is ProofException or MalformedException)
+        catch (MalformedException e)
         {
-            throw new CommandFailedException("PROOF_REFUSED", $"the proof is refused: {e.Message}", e);
+            throw new ProofException(e.Message);
         }
     }
 
-    private static void ShowProven(Terminal terminal, ProofFile proof, GenesisFile genesis, FileInfo? file)
+    private static void ShowProven(Terminal terminal, ProvenFacts facts, GenesisFile genesis, FileInfo? file)
     {
-        var header = proof.Header;
-        var height = header.Height - 1;
-        var claims = proof.Entries.Select(ClaimOf).ToList();
+        var (header, height) = (facts.Header, facts.Height);
+        var claims = facts.File.Entries.Select(entry => Claim.Of(entry, facts)).ToList();
         var view = new
         {
             valid = true,
@@ -100,40 +135,20 @@ internal static class ProofCommands
             timeMs = header.TimeMs,
             stateRoot = header.StateRoot.ToString(),
             claims,
+            leftOut = Claim.Gaps(facts).ToList(),
             file = file?.FullName,
         };
         terminal.Show(view, text =>
         {
-            foreach (var claim in claims) text.Line($"Proven: {claim.Text}");
+            foreach (var claim in claims)
+            {
+                text.Line($"Proven: {claim.Text}");
+                foreach (var words in claim.Quoted) text.Quote(words);
+            }
+
+            foreach (var gap in view.leftOut) text.Line($"Not in this proof: {gap}");
             text.Line($"As of height {height} of {genesis.ChainId}, state root {header.StateRoot}, certified by its validators.");
             if (file is not null) text.Line($"Written to {file.FullName}; check it with: vivim proof verify {file} --genesis FILE");
         });
-    }
-
-    private sealed record Claim(
-        string Kind, bool Exists, string Text, string? Follower = null, string? Followee = null, string? Since = null);
-
-    private static Claim ClaimOf(ProofEntry entry) => entry switch
-    {
-        ProofEntry.Included { Receipt: var receipt } =>
-            new Claim(
-                "receipt",
-                Exists: true,
-                $"transaction {receipt.TransactionId} is in block {receipt.Height} at {receipt.Index} with the result {receipt.CodeName}"),
-        ProofEntry.State { Proof: var proof } when StateKey.IsEdge(proof.Key.Span) => EdgeClaim(proof),
-        ProofEntry.State { Proof: StateProof.Existence existence } =>
-            new Claim(
-                "state", Exists: true, $"{StateKey.Describe(existence.Key.Span)} is {Convert.ToHexStringLower(existence.Leaf.Value.Span)}"),
-        ProofEntry.State { Proof: var proof } => new Claim("state", Exists: false, $"there is no {StateKey.Describe(proof.Key.Span)}"),
-        _ => throw new InvalidOperationException($"a proof of unknown kind {entry.GetType().Name}"),
-    };
-
-    private static Claim EdgeClaim(StateProof proof)
-    {
-        var (follower, followee) = StateKey.ParseEdge(proof.Key.Span);
-        if (proof is not StateProof.Existence existence)
-            return new Claim("follow", Exists: false, $"{follower} does not follow {followee}", $"{follower}", $"{followee}");
-        var since = EdgeRecord.FromBytes(existence.Leaf.Value.Span).Since;
-        return new Claim("follow", Exists: true, $"{follower} follows {followee} since {since}", $"{follower}", $"{followee}", $"{since}");
     }
 }

@@ -58,7 +58,7 @@ internal static class RotationCommands
         });
     }
 
-    /// <summary>A rotation keeps the stronger keys, so it must not keep one that a thief has slipped in.</summary>
+    /// <summary>A rotation keeps the strongest key, so that key must not be one that a thief has slipped in.</summary>
     private static KeyLogEntry ForRotation(KeyHistory history, PublicKey signer) =>
         history.Entries.FirstOrDefault(entry => entry.IsOpen(history.TimeMs) && history.ReplacesRecoveryKey(entry)) is { } suspect
             ? throw UndoNeeded(suspect)
@@ -93,10 +93,10 @@ internal static class RotationCommands
         // Never an existing key, which the thief may have copied too.
         using var key = context.Keys.Create(name);
         using var recovery = codeFile is null ? null : RecoveryFile.Create(codeFile, _ => did).RotationKey();
-        // A recovery code stays the strongest key. A signing key leaves, and keeps the keys beside it.
-        PublicKey[] stronger = recovery is not null ? [recovery.PublicKey]
-            : signer.PublicKey != previous.Keys.SigningKey ? [signer.PublicKey]
-            : [.. previous.Keys.RotationKeys.Where(other => other != signer.PublicKey)];
+        // A signing key leaves, and keeps only the strongest key. Any other may be a thief's.
+        var strongest = recovery?.PublicKey
+            ?? (signer.PublicKey == previous.Keys.SigningKey ? previous.Keys.RotationKeys[0] : signer.PublicKey);
+        PublicKey[] stronger = strongest == previous.Keys.SigningKey ? [] : [strongest];
         var person = await context.Client.AsAsync(signer, did, cancellationToken);
         var receipt = await person.ReplaceKeysAsync(previous, key, [.. stronger, key.PublicKey], cancellationToken);
         history = await HistoryAsync();

@@ -67,7 +67,7 @@ internal static class ValidatorCommands
             Description = "The did:key of the authority that has proposed",
             CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
         };
-        var proposal = ChainCommands.Id("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
+        var proposal = IdArgument.Of("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
         var command = new Command("approve", "Approve, with a validator's key, what another one has proposed") { proposer, proposal };
         return vivim.Run(command, async (context, cancellationToken) =>
         {

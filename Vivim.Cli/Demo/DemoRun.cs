@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
-using Vivim.Cli.Keys;
 using Vivim.Cli.Load;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -9,14 +6,11 @@ using Vivim.Protocol.Proofs;
 
 namespace Vivim.Cli.Demo;
 
-/// <summary>One step of the demonstration, as it went.</summary>
-public sealed record DemoStep(string Title, string Command, double Seconds, bool Passed, string Detail);
-
 /// <summary>
 /// The whole promise in one run: a node of its own takes a social graph, is killed in the middle, loses nothing, and proves what it holds.
 /// Every step is a command line that anybody can type.
 /// </summary>
-internal sealed class DemoRun : IDisposable
+internal sealed class DemoRun : DemoScript
 {
     private const string Load = "load graph --generate people=250,edges=5000,seed=1";
     private const int Follows = 5_000;
@@ -27,41 +21,23 @@ internal sealed class DemoRun : IDisposable
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
 
-    private readonly string folder;
     private readonly GatewayProcess node;
-    private readonly OpenCommandLine open;
-    private readonly Action<DemoStep> show;
     private Task<Outcome>? load;
     private string stateRoot = "";
 
     /// <param name="show">Called after each step.</param>
     public DemoRun(string gateway, OpenCommandLine open, Action<DemoStep> show)
-    {
-        this.open = open;
-        this.show = show;
-        folder = Directory.CreateTempSubdirectory("vivim-demo-").FullName;
-        node = new GatewayProcess(gateway, folder);
-    }
+        : base(open, show) => node = new GatewayProcess(gateway, Folder);
 
-    private sealed record Outcome(int ExitCode, string Output, string Error)
-    {
-        public JsonElement Json => JsonDocument.Parse(Output).RootElement;
+    private string GenesisPath => Path.Combine(Folder, "demo-genesis.json");
 
-        /// <summary>The sentence of a failure.</summary>
-        public string Message => JsonDocument.Parse(Error).RootElement.GetProperty("error").GetProperty("message").GetString()!;
-    }
+    private string ProofPath => Path.Combine(Folder, "edge.proof");
 
-    private string GenesisPath => Path.Combine(folder, "demo-genesis.json");
+    private string AbsencePath => Path.Combine(Folder, "absent.proof");
 
-    private string ProofPath => Path.Combine(folder, "edge.proof");
+    private string TamperedPath => Path.Combine(Folder, "tampered.proof");
 
-    private string AbsencePath => Path.Combine(folder, "absent.proof");
-
-    private string TamperedPath => Path.Combine(folder, "tampered.proof");
-
-    /// <summary>Runs the steps in order, up to the first that fails.</summary>
-    /// <returns>True when all passed.</returns>
-    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    public override async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var people = new GraphPeople(SmallWorldGraph.Parse("people=250,edges=5000,seed=1").Generate());
         var (a, b, c) = (people.DidOf(0), people.DidOf(1), people.DidOf(People / 2));
@@ -95,34 +71,10 @@ internal sealed class DemoRun : IDisposable
                 "re-execute the whole chain", $"vivim chain verify --genesis {GenesisPath}", () => VerifyChainAsync(cancellationToken));
     }
 
-    public void Dispose()
+    public override void Dispose()
     {
         node.Dispose();
-        Directory.Delete(folder, recursive: true);
-    }
-
-    private async Task<bool> StepAsync(string title, string command, Func<Task<string>> action)
-    {
-        var clock = Stopwatch.StartNew();
-        var (passed, detail) = await TryAsync(action);
-        show(new DemoStep(title, command, Math.Round(clock.Elapsed.TotalSeconds, 2), passed, detail));
-        return passed;
-    }
-
-    private static async Task<(bool Passed, string Detail)> TryAsync(Func<Task<string>> action)
-    {
-        try
-        {
-            return (true, await action());
-        }
-        catch (CommandFailedException e)
-        {
-            return (false, e.Message);
-        }
-        catch (VivimException e)
-        {
-            return (false, $"{e.Reason}: {e.Message}");
-        }
+        base.Dispose();
     }
 
     private async Task<string> StartAsync(CancellationToken cancellationToken)
@@ -206,18 +158,6 @@ internal sealed class DemoRun : IDisposable
         return "done";
     }
 
-    private static Outcome Succeeded(Outcome outcome) =>
-        outcome.ExitCode == ExitCodes.Success
-            ? outcome
-            : throw new CommandFailedException("COMMAND_FAILED", $"exit code {outcome.ExitCode}: {outcome.Message}");
-
-    /// <summary>Runs a command line of this program against the node, as a shell would.</summary>
-    private async Task<Outcome> CommandAsync(string[] command, CancellationToken cancellationToken)
-    {
-        using var output = new StringWriter();
-        using var error = new StringWriter();
-        var vivim = open(new KeyStore(Path.Combine(folder, "cli-keys")), output, error);
-        var exitCode = await vivim([.. command, "--json", "--node", node.Node.OriginalString], cancellationToken);
-        return new Outcome(exitCode, output.ToString(), error.ToString());
-    }
+    private Task<Outcome> CommandAsync(string[] command, CancellationToken cancellationToken) =>
+        CommandAsync(node.Node, command, cancellationToken);
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Spectre.Console;
 using Vivim.Protocol;
 
@@ -30,6 +31,31 @@ public sealed class Page
         if (isColoured)
             console.Write(new Paragraph(before.ToString(), Faint).Append(word.ToString(), new Style(color)).Append(after + "\n"));
         else Line($"{before}{word}{after}");
+    }
+
+    /// <summary>
+    /// Somebody's own words, whole. Every row begins with a bar, and no row is left to the terminal to break.
+    /// So no padding lets the words pass for output of this program.
+    /// </summary>
+    public void Quote(string text)
+    {
+        foreach (var line in text.Split('\n'))
+        {
+            var (row, cells) = (new StringBuilder(), 0);
+            foreach (var rune in PrintableText.Of(line).EnumerateRunes())
+            {
+                // Terminals differ on the width of many characters, and none is wider than two cells.
+                if ((cells += rune.IsAscii ? 1 : 2) > console.Profile.Width - 4)
+                {
+                    Line($"| {row}");
+                    (row, cells) = (new StringBuilder(), 2);
+                }
+
+                row.Append(rune.ToString());
+            }
+
+            Line($"| {row}");
+        }
     }
 
     /// <summary>Rows under columns. A cell is a value, or several texts below each other.</summary>

@@ -24,6 +24,7 @@ internal static class PublicMethods
         "/vivim.v1.Identity/GetAccount",
         "/vivim.v1.Graph/GetEdge",
         "/vivim.v1.Graph/ListFollowers",
+        "/vivim.v1.Social/ReadFacts",
         "/grpc.health.v1.Health/Check",
         "/grpc.health.v1.Health/Watch",
         "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",

@@ -6,6 +6,7 @@ using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content;
+using Vivim.Social.Feeds;
 
 namespace Vivim.Gateway.StatusPage;
 
@@ -61,7 +62,8 @@ internal static class StatusEndpoint
             return Task.CompletedTask;
         });
         http.Response.Headers.CacheControl = "no-store";
-        return TypedResults.ServerSentEvents(new StatusStream(nodes, chain, offers.Find<NodeContent>()).Read(end.Token));
+        var stream = new StatusStream(nodes, chain, offers.Find<NodeContent>(), offers.Find<FeedQueries>());
+        return TypedResults.ServerSentEvents(stream.Read(end.Token));
     }
 
     private static ProblemHttpResult Refused(string reason) =>

@@ -11,6 +11,7 @@ using Vivim.Gateway.Clustering;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
+using Vivim.Social.Feeds;
 
 namespace Vivim.Gateway.StatusPage;
 
@@ -18,7 +19,7 @@ namespace Vivim.Gateway.StatusPage;
 /// What one open status page is sent: the node's status every second, and what fails, moves, joins or leaves as it happens, without paths,
 /// addresses and causes.
 /// </summary>
-internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content)
+internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content, FeedQueries? feeds)
 {
     /// <summary>Events from before to begin with.</summary>
     private const int Past = 20;
@@ -157,6 +158,7 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent?
             Nodes = nodes.OrderBy(member => member.Name, StringComparer.Ordinal),
             Validators = validators,
             Content = content?.Summary,
+            FeedLag = feeds?.Lag,
         };
     }
 

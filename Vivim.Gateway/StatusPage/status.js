@@ -51,6 +51,13 @@ function showStatus(status) {
     [validator.power, "right"],
     validator.isJailed ? ["in jail", "bad"] : [validator.isNextProposer ? "proposes next" : "", "faint"])));
   if (status.content) showContent(status.content);
+  if (status.feedLag) showFeeds(status.feedLag);
+}
+
+function showFeeds({ posts, notifications }) {
+  const lag = heights =>
+    heights == null ? ["being built", "right bad"] : [`${heights} heights behind`, heights > 30 ? "right bad" : "right"];
+  byId("feeds").replaceChildren(row(["Posts"], lag(posts)), row(["Notifications"], lag(notifications)));
 }
 
 function showContent({ files, bytes, missing }) {

@@ -41,9 +41,11 @@ public sealed record ExecutionRules
         Actions =
         [
             .. Version1.Actions, new PaidRegistrationRule(), new InviteRule(), new KeyOperationRule(), new AddDeviceRule(),
-            new RemoveDeviceRule(), new SetEndpointsRule(),
+            new RemoveDeviceRule(), new SetEndpointsRule(), new PostRule(), new EditPostRule(), new DeletePostRule(), new ReactRule(),
+            new UnreactRule(), new ChangeFriendshipRule(), new SetProfileRule(), new AnchorRule(), new LabelRule(), new UnlabelRule(),
+            new ReportRule(), new AppealRule(),
         ],
-        LastReceiptCode = ReceiptCode.NoConsent,
+        LastReceiptCode = ReceiptCode.AlreadyAppealed,
         HasEventDetails = true,
         HasRegistrationPrice = true,
         PursuesFormerValidators = true,

@@ -94,6 +94,16 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ContentUnavailable =
         Row(StatusCode.Unavailable, "no node sent the right bytes: try again later, and tell the operator");
 
+    // Feeds
+    public static readonly ErrorReason FeedBehind =
+        Row(StatusCode.Unavailable, "this node's feeds are catching up or being rebuilt: try again shortly, or use another node");
+    public static readonly ErrorReason FeedTooCostly =
+        Row(StatusCode.ResourceExhausted, "the query has to skip too much: search for rarer words, or ask for a smaller page");
+    public static readonly ErrorReason PostNotFound =
+        Row(StatusCode.NotFound, "check the post's id, or ask why it is missing");
+    public static readonly ErrorReason PreferencesLimited =
+        Row(StatusCode.ResourceExhausted, "a person has at most 2,000 preferences: remove one");
+
     // Any call
     public static readonly ErrorReason RequestMalformed =
         Row(StatusCode.InvalidArgument, "the request is no JSON, or no message of the method: compare it with the .proto files");

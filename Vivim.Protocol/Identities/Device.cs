@@ -14,6 +14,21 @@ public enum DevicePermission
 
     /// <summary>Call a node with a token, as the person.</summary>
     Token = 3,
+
+    /// <summary>Post, edit, delete and set the profile.</summary>
+    Post = 4,
+
+    /// <summary>React, and take reactions back.</summary>
+    React = 5,
+
+    /// <summary>Request, accept, decline and end friendships.</summary>
+    Friend = 6,
+
+    /// <summary>Anchor batches.</summary>
+    Anchor = 7,
+
+    /// <summary>Label, unlabel, report and appeal.</summary>
+    Moderate = 8,
 }
 
 /// <summary>A key that acts for an identity within limits (docs/spec/keys.md).</summary>

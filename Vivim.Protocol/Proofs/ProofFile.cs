@@ -1,5 +1,6 @@
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -37,6 +38,12 @@ public abstract record ProofEntry
 
     /// <summary>A receipt of the header's parent block: position, number of receipts, audit path (RFC 6962 §2.1.1).</summary>
     public sealed record Included(Receipt Receipt, uint Count, IReadOnlyList<Hash256> Path) : ProofEntry;
+
+    /// <summary>The document of one revision of a post. The file's state entries must prove the post and that revision.</summary>
+    public sealed record Said(Hash256 Post, uint Revision, byte[] Document) : ProofEntry;
+
+    /// <summary>An object of an anchored batch, by its SHA-256 and audit path. A state entry of the file must prove the anchor.</summary>
+    public sealed record Anchored(Hash256 Anchor, Hash256 Item, uint Index, IReadOnlyList<Hash256> Path) : ProofEntry;
 }
 
 /// <summary>
@@ -57,6 +64,8 @@ public sealed record ProofFile(
     private const int MaxSetChanges = 10_000;
     private const byte StateTag = 1;
     private const byte ReceiptTag = 2;
+    private const byte SaidTag = 3;
+    private const byte AnchoredTag = 4;
 
     private static ReadOnlySpan<byte> Magic => "VIVIMPRF"u8;
 
@@ -95,7 +104,11 @@ public sealed record ProofFile(
             }
         }
 
-        return new ProvenFacts(this);
+        // These entries rest on the state entries, which are all verified by now.
+        var facts = new ProvenFacts(this);
+        foreach (var said in Entries.OfType<ProofEntry.Said>()) facts.DocumentOf(said);
+        foreach (var anchored in Entries.OfType<ProofEntry.Anchored>()) facts.AnchorOf(anchored);
+        return facts;
     }
 
     public byte[] ToBytes()
@@ -164,23 +177,38 @@ public sealed record ProofFile(
             case ProofEntry.Included included:
                 writer.U8(ReceiptTag);
                 included.Receipt.Encode(writer);
-                writer.U32(included.Count).U8((byte)included.Path.Count);
-                foreach (var hash in included.Path) writer.Hash(hash);
+                Encode(included.Path, writer.U32(included.Count));
+                break;
+            case ProofEntry.Said said:
+                writer.U8(SaidTag).Hash(said.Post).U32(said.Revision).Bytes(said.Document);
+                break;
+            case ProofEntry.Anchored anchored:
+                Encode(anchored.Path, writer.U8(AnchoredTag).Hash(anchored.Anchor).Hash(anchored.Item).U32(anchored.Index));
                 break;
         }
     }
 
-    private static ProofEntry DecodeEntry(ref CanonicalReader reader)
+    private static void Encode(IReadOnlyList<Hash256> path, CanonicalWriter writer)
     {
-        var tag = reader.U8();
-        if (tag == StateTag) return new ProofEntry.State(StateProof.Decode(ref reader));
-        if (tag != ReceiptTag) throw new MalformedException($"{tag} at {reader.Position - 1} is not a kind of proof");
-        var receipt = Receipt.Decode(ref reader);
-        var count = reader.U32();
+        writer.U8((byte)path.Count);
+        foreach (var hash in path) writer.Hash(hash);
+    }
+
+    private static ProofEntry DecodeEntry(ref CanonicalReader reader) => reader.U8() switch
+    {
+        StateTag => new ProofEntry.State(StateProof.Decode(ref reader)),
+        ReceiptTag => new ProofEntry.Included(Receipt.Decode(ref reader), reader.U32(), DecodePath(ref reader)),
+        SaidTag => new ProofEntry.Said(reader.Hash(), reader.U32(), reader.Bytes(Document.MaxSize).ToArray()),
+        AnchoredTag => new ProofEntry.Anchored(reader.Hash(), reader.Hash(), reader.U32(), DecodePath(ref reader)),
+        var tag => throw new MalformedException($"{tag} at {reader.Position - 1} is not a kind of proof"),
+    };
+
+    private static Hash256[] DecodePath(ref CanonicalReader reader)
+    {
         var length = reader.U8();
         var hashes = new CanonicalReader(reader.Raw(length * Hash256.Size));
         var path = new Hash256[length];
         for (var i = 0; i < path.Length; i++) path[i] = hashes.Hash();
-        return new ProofEntry.Included(receipt, count, path);
+        return path;
     }
 }

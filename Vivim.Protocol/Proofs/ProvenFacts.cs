@@ -1,4 +1,8 @@
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Merkle;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Proofs;
@@ -32,6 +36,43 @@ public sealed class ProvenFacts
         }
 
         throw new ProofException($"the proof file says nothing of the key {Convert.ToHexStringLower(key)}");
+    }
+
+    /// <summary>A post, or null if it is proven not to exist.</summary>
+    /// <exception cref="ProofException">The file holds no proof for this post.</exception>
+    public PostRecord? PostOf(Hash256 id) => ValueOf(SocialKey.Post(id)) is { } value ? PostRecord.FromBytes(value.Span) : null;
+
+    /// <summary>A revision of a post. The first has the number 0.</summary>
+    /// <exception cref="ProofException">The file proves no such revision.</exception>
+    public Revision RevisionOf(Hash256 id, uint number) =>
+        PostOf(id) is { } post && post.Edits == number ? post.Latest
+        : ValueOf(SocialKey.Revision(id, number)) is { } value ? Revision.FromBytes(value.Span)
+        : throw new ProofException($"the post {id} has no revision {number}");
+
+    /// <summary>What a revision of a post said.</summary>
+    /// <exception cref="ProofException">The entry's bytes are not the document of that revision.</exception>
+    public Document DocumentOf(ProofEntry.Said said)
+    {
+        try
+        {
+            var post = PostOf(said.Post) ?? throw new ProofException($"there is no post {said.Post}");
+            return RevisionOf(said.Post, said.Revision).Open(said.Document, post.Author);
+        }
+        catch (MalformedException e)
+        {
+            throw new ProofException($"revision {said.Revision} of the post {said.Post} did not say that: {e.Message}");
+        }
+    }
+
+    /// <summary>The anchor that an object belongs to.</summary>
+    /// <exception cref="ProofException">The file proves no such anchor, or the object is not in its batch.</exception>
+    public AnchorRecord AnchorOf(ProofEntry.Anchored entry)
+    {
+        var value = ValueOf(SocialKey.Anchor(entry.Anchor)) ?? throw new ProofException($"there is no anchor {entry.Anchor}");
+        var anchor = AnchorRecord.FromBytes(value.Span);
+        return MerkleTree.VerifyInclusion(MerkleTree.LeafHash(entry.Item.Bytes), entry.Index, anchor.Count, [.. entry.Path], anchor.Root)
+            ? anchor
+            : throw new ProofException($"the object {entry.Item} is not in the batch of the anchor {entry.Anchor}");
     }
 
     /// <summary>A transaction's receipt.</summary>

@@ -14,7 +14,7 @@ public static class StateKey
     private const byte AccountTag = (byte)'a';
     private const byte IdentityTag = (byte)'i';
     private const byte SigningKeyTag = (byte)'k';
-    private const byte EdgeTag = (byte)'f';
+    internal const byte EdgeTag = (byte)'f';
     private const byte ProposalTag = (byte)'g';
     private const byte EvidenceTag = (byte)'e';
     private const byte JailTag = (byte)'j';
@@ -153,6 +153,12 @@ public static class StateKey
                 return $"device list of {new Did(DidMethod.Vivim, new Hash256(id))}";
             case [EndpointsTag, .. { Length: 32 } id]:
                 return $"endpoint list of {new Did(DidMethod.Vivim, new Hash256(id))}";
+            case [SocialKey.PostTag, .. { Length: 32 } id]:
+                return $"post {new Hash256(id)}";
+            case [SocialKey.RevisionTag, .. { Length: 36 } rest]:
+                return $"revision {new CanonicalReader(rest[32..]).U32()} of post {new Hash256(rest[..32])}";
+            case [SocialKey.AnchorTag, .. { Length: 32 } id]:
+                return $"anchor {new Hash256(id)}";
             case [SigningKeyTag, .. { Length: 32 } id]:
                 return $"identity of {Did.OfKey(new PublicKey(id))}";
             case [ProposalTag, .. { Length: 32 } id]:

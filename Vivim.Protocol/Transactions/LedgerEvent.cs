@@ -60,6 +60,66 @@ public enum LedgerEventType : ushort
 
     /// <summary>The actor has replaced its service endpoints. It is the subject too.</summary>
     EndpointsSet = 16,
+
+    /// <summary>The actor has published the target, a post.</summary>
+    Posted = 17,
+
+    /// <summary>The actor's new post replies to the target, a post of the subject.</summary>
+    Replied = 18,
+
+    /// <summary>The actor's new post quotes the target, a post of the subject.</summary>
+    Quoted = 19,
+
+    /// <summary>The target, a new post of the actor, mentions the subject.</summary>
+    Mentioned = 20,
+
+    /// <summary>The actor has edited the target. The amount is the number of the new revision.</summary>
+    PostEdited = 21,
+
+    /// <summary>The actor has deleted the target.</summary>
+    PostDeleted = 22,
+
+    /// <summary>The actor has deleted a reply to the target, a post of the subject.</summary>
+    ReplyDeleted = 23,
+
+    /// <summary>The actor has deleted a quote of the target, a post of the subject.</summary>
+    QuoteDeleted = 24,
+
+    /// <summary>The actor has reacted to the target, a post of the subject.</summary>
+    Reacted = 25,
+
+    /// <summary>The actor has taken back its reaction to the target, a post of the subject.</summary>
+    Unreacted = 26,
+
+    /// <summary>The actor asks the subject to be friends.</summary>
+    FriendRequested = 27,
+
+    /// <summary>The actor has accepted the subject's request.</summary>
+    FriendAccepted = 28,
+
+    /// <summary>The actor has declined the subject's request.</summary>
+    FriendDeclined = 29,
+
+    /// <summary>The actor has ended its friendship with the subject, or withdrawn its request.</summary>
+    Unfriended = 30,
+
+    /// <summary>The actor has a new profile.</summary>
+    ProfileSet = 31,
+
+    /// <summary>The actor has anchored a batch. The target is its root, and the amount its count.</summary>
+    Anchored = 32,
+
+    /// <summary>The actor has labeled the target: the subject, or its post. The amount is the label's slot.</summary>
+    Labeled = 33,
+
+    /// <summary>The actor has negated a label. The fields are as for <see cref="Labeled"/>.</summary>
+    Unlabeled = 34,
+
+    /// <summary>The actor has reported the target: the subject, or its post. The amount is the reason.</summary>
+    Reported = 35,
+
+    /// <summary>The actor appeals the subject's label on the target. The amount is the label's slot.</summary>
+    Appealed = 36,
 }
 
 /// <summary>
@@ -145,16 +205,20 @@ public readonly record struct EventCursor(ulong Height, uint Index) : IComparabl
     /// Parses <c>height:index</c>, or just <c>height</c> for that block's first event. The numbers may contain only decimal digits.
     /// </summary>
     /// <exception cref="FormatException">The text matches neither format.</exception>
-    public static EventCursor Parse(string text)
+    public static EventCursor Parse(string text) => TryParse(text, out var cursor) ? cursor : throw new FormatException(
+        $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a cursor: write height:index, e.g. 12:0");
+
+    /// <summary>As <see cref="Parse"/>, but returns false instead of throwing.</summary>
+    public static bool TryParse(string text, out EventCursor cursor)
     {
+        cursor = default;
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         ReadOnlySpan<char> height = colon < 0 ? text : text.AsSpan(0, colon);
         ReadOnlySpan<char> index = colon < 0 ? "0" : text.AsSpan(colon + 1);
-        if (ulong.TryParse(height, NumberStyles.None, provider: null, out var h)
-            && uint.TryParse(index, NumberStyles.None, provider: null, out var i))
-            return new EventCursor(h, i);
-        throw new FormatException(
-            $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a cursor: write height:index, e.g. 12:0");
+        if (!ulong.TryParse(height, NumberStyles.None, provider: null, out var h)) return false;
+        if (!uint.TryParse(index, NumberStyles.None, provider: null, out var i)) return false;
+        cursor = new EventCursor(h, i);
+        return true;
     }
 
     public override string ToString() => $"{Height}:{Index}";

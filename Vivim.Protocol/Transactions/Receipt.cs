@@ -57,6 +57,48 @@ public enum ReceiptCode : ushort
 
     /// <summary>The new key has not agreed to sign for this identity on this chain.</summary>
     NoConsent = 17,
+
+    /// <summary>The chain has no such post.</summary>
+    PostUnknown = 18,
+
+    /// <summary>The post is deleted.</summary>
+    PostDeleted = 19,
+
+    /// <summary>The post or the labeled target is somebody else's.</summary>
+    NotTheAuthor = 20,
+
+    /// <summary>The post has 100 revisions.</summary>
+    TooManyEdits = 21,
+
+    /// <summary>The person is not registered, or is the sender itself.</summary>
+    PersonUnknown = 22,
+
+    /// <summary>The sender has reacted to the post.</summary>
+    AlreadyReacted = 23,
+
+    /// <summary>The sender has no reaction to the post.</summary>
+    NotReacted = 24,
+
+    /// <summary>One of the two persons has requested the friendship already.</summary>
+    AlreadyRequested = 25,
+
+    /// <summary>The person has no open request to the sender.</summary>
+    NoRequest = 26,
+
+    /// <summary>The sender has no friendship with the person, and has requested none.</summary>
+    NotFriends = 27,
+
+    /// <summary>The target is neither a post nor a person.</summary>
+    TargetUnknown = 28,
+
+    /// <summary>The sender has this label on the target.</summary>
+    AlreadyLabeled = 29,
+
+    /// <summary>The labeler has no such label on the target.</summary>
+    LabelUnknown = 30,
+
+    /// <summary>The label has an appeal.</summary>
+    AlreadyAppealed = 31,
 }
 
 /// <summary>

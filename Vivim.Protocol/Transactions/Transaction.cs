@@ -96,6 +96,18 @@ public sealed record Transaction(
             { AddDevice: { } message } => AddDevice.Decode(message, out action),
             { RemoveDevice: { } message } => RemoveDevice.Decode(message, out action),
             { SetEndpoints: { } message } => SetEndpoints.Decode(message, out action),
+            { Post: { } message } => Post.Decode(message, out action),
+            { EditPost: { } message } => EditPost.Decode(message, out action),
+            { DeletePost: { } message } => DeletePost.Decode(message, out action),
+            { React: { } message } => React.Decode(message, out action),
+            { Unreact: { } message } => Unreact.Decode(message, out action),
+            { ChangeFriendship: { } message } => ChangeFriendship.Decode(message, out action),
+            { SetProfile: { } message } => SetProfile.Decode(message, out action),
+            { Anchor: { } message } => Anchor.Decode(message, out action),
+            { Label: { } message } => Label.Decode(message, out action),
+            { Unlabel: { } message } => Unlabel.Decode(message, out action),
+            { Report: { } message } => Report.Decode(message, out action),
+            { Appeal: { } message } => Appeal.Decode(message, out action),
             _ => new Refusal(RefusalReason.UnknownAction, "the body names no action"),
         };
     }

@@ -27,6 +27,19 @@ internal static class ActionMutants
         Change("equal-key-undoes", "a key undoes its own operation", Keys, "rank >= first.SignerRank", "rank > first.SignerRank"),
         Skip("follows-undone", "an undone operation can be followed", Keys, "previous.UndoneBy > 0"),
         Change("devices-outlast-undo", "a thief's device stays", Keys, "state.Set(StateKey.Devices(identity), null);", ""),
+        Skip("mentions-nobody", "a post mentions anybody", "Actions/PostRule",
+            "!action.Mentions.All(mention => state.IsRegistered(mention))"),
+        Change(
+            "quotes-deleted", "a post quotes a deleted post", "Actions/PostRule", "quoted is not { IsDeleted: false }", "quoted is null"),
+        Skip("edits-any-post", "anybody edits a post", "Actions/EditPostRule", "post.Author != transaction.Sender"),
+        Skip("deletes-any-post", "anybody deletes a post", "Actions/DeletePostRule", "post.Author != transaction.Sender"),
+        Skip("reacts-twice", "a person reacts twice", "Actions/ReactRule", "block.State.Get(key) is not null"),
+        Change("reaction-stays", "a reaction cannot be taken back", "Actions/UnreactRule", "block.State.Set(key, null);", ""),
+        Change("accepts-own-request", "a requester accepts", "Actions/ChangeFriendshipRule", "present.Requester == other", "true"),
+        Skip("labels-twice", "a label replaces itself, and its appeal", "Actions/LabelRule", "block.State.Get(key) is not null"),
+        Skip("unlabels-anything", "anybody negates a label", "Actions/UnlabelRule", "block.State.Get(key) is null"),
+        Change("reports-nothing", "a report needs no target", "Actions/ReportRule", "ReceiptCode.TargetUnknown", "ReceiptCode.Ok"),
+        Skip("appeals-for-others", "anybody appeals", "Actions/AppealRule", "owner != transaction.Sender"),
     ];
 
     private static Mutant Skip(string name, string breaks, string file, string check) => Change(name, breaks, file, check, "false");

@@ -41,6 +41,10 @@ internal sealed class ContentStores(
     /// <summary>Uses the claims.</summary>
     public Task Claims(Action<ClaimTable> work, CancellationToken cancellation) => claimThreads.Run(() => work(claimTable), cancellation);
 
+    /// <summary>Uses the preferences, which lie beside the claims.</summary>
+    public Task<T> Preferences<T>(Func<PreferenceTable, T> work, CancellationToken cancellation) =>
+        claimThreads.Run(() => work(new PreferenceTable(claims)), cancellation);
+
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
     public void RequireRoom(long bytes)
     {

@@ -24,6 +24,7 @@ public sealed class NodeContent : IDisposable
         Pins = new Pins(stores, sources);
         Uploads = new Uploads(stores, local, Pins);
         Downloads = new Downloads(stores, sources);
+        Posts = new PostContent(stores, sources);
         Replication = new Replication(stores, sources);
         Scrub = new ContentScrub(stores, local);
         Sweep = new ContentSweep(stores, sources, Uploads, Downloads, Replication);
@@ -37,6 +38,8 @@ public sealed class NodeContent : IDisposable
     public Pins Pins { get; }
 
     public ContentSummary Summary => new(local.Total.Files, local.Total.Bytes, Replication.Missing.Count);
+
+    internal IPostContent Posts { get; }
 
     internal Replication Replication { get; }
 

@@ -27,6 +27,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         """;
 
     private const string IsPin = "expires_at_ms IS NULL";
+    private const string IsForPost = $"owner = @p0 AND name = @p1 AND reason = '{PostFiles.PinReason}'";
     private const string Totals = "SELECT CAST(coalesce(sum(size), 0) AS BIGINT), count(*) FROM claim";
     private const string Pins = $"SELECT owner, name, size, reason FROM claim WHERE {IsPin}";
 
@@ -39,12 +40,18 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         return database.Query("SELECT id FROM claim_table", row => row.GetString(0))[0];
     }
 
-    /// <summary>Adds a pin or replaces its reason.</summary>
+    /// <summary>
+    /// Adds a pin or replaces its reason. <see cref="PostFiles.PinReason"/> replaces no reason, since a deletion ends such pins.
+    /// </summary>
     /// <param name="reservation">The name of a reservation that the pin replaces, or null.</param>
     /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED.</exception>
     public void Add(Pin pin, Quota quota, string? reservation = null) => database.Transact(sql =>
     {
-        Claim(sql, pin.Owner, pin.Cid.ToString(), pin.Size, quota, reservation, pin.Reason, DBNull.Value);
+        var name = pin.Cid.ToString();
+        var kept = pin.Reason == PostFiles.PinReason
+            ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString(3), pin.Owner, name).SingleOrDefault()
+            : null;
+        Claim(sql, pin.Owner, name, pin.Size, quota, reservation, kept ?? pin.Reason, DBNull.Value);
         if (reservation is not null) sql.Execute("DELETE FROM claim WHERE owner = @p0 AND name = @p1", pin.Owner, reservation);
     });
 
@@ -63,6 +70,14 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         owner,
         cid.ToString(),
         Now + (long)grace.TotalMilliseconds) > 0;
+
+    /// <summary>Removes a pin as <see cref="Remove"/> does, but only if it was made for a post.</summary>
+    public void RemoveForPost(string owner, Cid cid, TimeSpan grace) => database.Execute(
+        $"UPDATE claim SET expires_at_ms = @p2 WHERE {IsForPost} AND {IsPin}", owner, $"{cid}", Now + (long)grace.TotalMilliseconds);
+
+    /// <summary>Takes <see cref="RemoveForPost"/> back. The reservation has counted against the quota all along.</summary>
+    public void RestoreForPost(string owner, Cid cid) =>
+        database.Execute($"UPDATE claim SET expires_at_ms = NULL WHERE {IsForPost} AND expires_at_ms > @p2", owner, $"{cid}", Now);
 
     /// <summary>Deletes the reservations that have expired.</summary>
     /// <returns>Their number.</returns>

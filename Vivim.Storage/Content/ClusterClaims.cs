@@ -3,12 +3,14 @@ using Npgsql;
 
 namespace Vivim.Storage.Content;
 
-/// <summary>The PostgreSQL database in which a cluster's nodes share their <see cref="ClaimTable"/>.</summary>
+/// <summary>
+/// The PostgreSQL database in which a cluster's nodes share their <see cref="ClaimTable"/> and <see cref="PreferenceTable"/>.
+/// </summary>
 public sealed class ClusterClaims : SqlDatabase
 {
     private readonly NpgsqlDataSource source;
 
-    /// <summary>Connects, and creates the table if it is missing.</summary>
+    /// <summary>Connects, and creates the tables if they are missing.</summary>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
     public ClusterClaims(string connectionString)
     {
@@ -18,7 +20,7 @@ public sealed class ClusterClaims : SqlDatabase
             Transact(sql =>
             {
                 Exclude(sql, "schema");
-                sql.Execute(ClaimTable.Schema);
+                sql.Execute(ClaimTable.Schema + PreferenceTable.Schema);
             });
         }
         catch

@@ -5,7 +5,7 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Storage.Content;
 
 /// <summary>
-/// A node's file <c>content.db</c>: the index of its files, its small files, its uploads and, without a cluster, the pins.
+/// A node's file <c>content.db</c>: the index of its files, its small files, its uploads and, without a cluster, pins and preferences.
 /// </summary>
 public sealed class ContentDatabase(string path) : SqlDatabase
 {
@@ -21,6 +21,7 @@ public sealed class ContentDatabase(string path) : SqlDatabase
         CREATE INDEX IF NOT EXISTS upload_by_owner ON upload (owner);
         CREATE INDEX IF NOT EXISTS upload_by_origin ON upload (origin);
         {ClaimTable.Schema}
+        {PreferenceTable.Schema}
         """;
 
     private readonly Lock gate = new();

@@ -67,14 +67,16 @@ public sealed class FileStore(ContentDatabase database, string folder)
     public List<Cid> FilesWith(Cid block) =>
         database.Query("SELECT file FROM block WHERE cid = @p0 LIMIT 8", row => Cid.Parse(row.GetString(0)), block.ToString());
 
+    /// <summary>The bytes of a file that lives in the database, or null.</summary>
+    public byte[]? ReadInline(Cid cid) =>
+        database.Query("SELECT bytes FROM file WHERE cid = @p0 AND is_inline", row => (byte[])row[0], $"{cid}").SingleOrDefault();
+
     /// <summary>Reads a leaf.</summary>
     /// <param name="into">At least as long as the leaf, and at most <see cref="UnixFs.LeafBytes"/>.</param>
     /// <returns>The bytes read, or null if the file is not here or cannot be read.</returns>
     public int? ReadLeaf(Cid cid, int leaf, Span<byte> into)
     {
-        if (cid.Codec == CidCodec.Raw
-            && database.Query("SELECT bytes FROM file WHERE cid = @p0 AND is_inline", row => (byte[])row[0], $"{cid}") is [var inline])
-            return inline.AsSpan().TryCopyTo(into) ? inline.Length : null;
+        if (cid.Codec == CidCodec.Raw && ReadInline(cid) is { } inline) return inline.AsSpan().TryCopyTo(into) ? inline.Length : null;
         try
         {
             using var file = RegularFile.Open(PathOf(cid));

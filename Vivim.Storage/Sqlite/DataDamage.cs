@@ -13,6 +13,8 @@ public static class DataDamage
 
     private static readonly ConcurrentDictionary<Action<DataDamagedException>, bool> Watchers = new();
 
+    private static readonly ConcurrentDictionary<string, bool> Replaceable = new(StringComparer.Ordinal);
+
     /// <summary>Tells somebody of the first damage of each file that is found from now on, on a thread of its own.</summary>
     public static void Watch(Action<DataDamagedException> watcher) => Watchers[watcher] = true;
 
@@ -36,11 +38,15 @@ public static class DataDamage
         _ => null,
     };
 
+    /// <summary>Keeps no report of a file, because its owner replaces it when a read fails.</summary>
+    internal static void Tolerate(string file) => Replaceable[WithoutLinks(file)] = true;
+
     /// <summary>Keeps a report, and tells others where it is the first of its file.</summary>
     /// <returns>To be thrown.</returns>
     internal static DataDamagedException Report(string file, string part)
     {
         var report = new DataDamagedException(Path.GetFullPath(file), part);
+        if (Replaceable.ContainsKey(WithoutLinks(file))) return report;
         if (Reports.TryAdd(WithoutLinks(file), report)) ThreadPool.QueueUserWorkItem(_ => Tell(report));
         return report;
     }

@@ -51,7 +51,7 @@ internal sealed class HostileNode : IAsyncDisposable
     private static readonly FileDescriptor[] Files =
     [
         ChainReflection.Descriptor, ClusterReflection.Descriptor, GraphReflection.Descriptor, IdentityReflection.Descriptor,
-        LogsReflection.Descriptor, PoolReflection.Descriptor, ContentReflection.Descriptor,
+        LogsReflection.Descriptor, PoolReflection.Descriptor, ContentReflection.Descriptor, SocialReflection.Descriptor,
         SupervisionReflection.Descriptor, WorkersReflection.Descriptor,
     ];
 

@@ -102,6 +102,7 @@ public sealed class KeyOperationTests
 
         Assert.Equal("NO_CONSENT", bob.Send(bob.Sign("bob", new() { KeyOperation = undo }, Did.OfKey(Identity.KeyOf("bob")))));
         Assert.Equal("NO_CONSENT", bob.Send("bob", ann.Adding("phone")));
+        Assert.Equal("KEY_IN_USE", ann.Send(ann.Operate("code", 0, "bob", "code")));
     }
 
     [Fact]

@@ -67,6 +67,12 @@ public sealed class DecoderTests
         ["devices"] = Binary(Device.ToState([Examples.Device])!, bytes => Device.ToState(Device.FromState(bytes))!),
         ["endpoints"] =
             Binary(ServiceEndpoint.ToState([Examples.Endpoint])!, bytes => ServiceEndpoint.ToState(ServiceEndpoint.FromState(bytes))!),
+        ["document"] = Binary(Examples.Document.ToBytes(), bytes => Document.FromBytes(bytes).ToBytes()),
+        ["post"] = Binary(Examples.Post.ToBytes(), bytes => PostRecord.FromBytes(bytes).ToBytes()),
+        ["reaction"] = Binary(Examples.Reaction.ToBytes(), bytes => ReactionRecord.FromBytes(bytes).ToBytes()),
+        ["friendship"] = Binary(Examples.Friendship.ToBytes(), bytes => FriendshipRecord.FromBytes(bytes).ToBytes()),
+        ["anchor"] = Binary(Examples.Anchor.ToBytes(), bytes => AnchorRecord.FromBytes(bytes).ToBytes()),
+        ["label"] = Binary(Examples.Label.ToBytes(), bytes => LabelRecord.FromBytes(bytes).ToBytes()),
         ["edge"] = Binary(Examples.Edge.ToBytes(), bytes => EdgeRecord.FromBytes(bytes).ToBytes()),
         ["parameters"] = Binary(Examples.Encode(Examples.Genesis.Parameters.Encode), bytes =>
             Again(bytes, ChainParameters.Decode, static (v, w) => v.Encode(w))),

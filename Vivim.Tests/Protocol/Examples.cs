@@ -5,6 +5,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Identities;
@@ -48,6 +49,27 @@ internal static class Examples
     public static readonly Device Device = new(Bob.Key.PublicKey, "phone", "device", [DevicePermission.Follow, DevicePermission.Token], 9);
 
     public static readonly ServiceEndpoint Endpoint = new("mailbox", "https://example.org");
+
+    public static readonly Document Document = new(Alice.Did, 7, Hash256.Of("salt"u8), "東京", "ja", [new Caption("image/png", "a cat")]);
+
+    public static readonly PostRecord Post = new(
+        Alice.Did,
+        new EventCursor(5, 2),
+        TestChain.GenesisTime,
+        new Revision(new PostFiles(Cid.Of(CidCodec.Raw, Document.ToBytes()), [Cid.Of(CidCodec.Raw, "cat"u8)]), 7, 6),
+        [Bob.Did],
+        new PostLink(Hash256.Of("parent"u8), Bob.Did),
+        Hash256.Of("thread"u8),
+        Quote: null)
+    { Edits = 1 };
+
+    public static readonly ReactionRecord Reaction = new(Alice.Did, "+", new EventCursor(5, 2));
+
+    public static readonly FriendshipRecord Friendship = new(Alice.Did, IsAccepted: true, new EventCursor(5, 2));
+
+    public static readonly AnchorRecord Anchor = new(Alice.Did, Hash256.Of("root"u8), 3, "files", 5);
+
+    public static readonly LabelRecord Label = new("spam", "ads", Cid.Of(CidCodec.Raw, "cat"u8), 2, "no");
     public static readonly EdgeRecord Edge = new(new EventCursor(5, 2));
     public static readonly TransactionEnvelope Proposing = Validator.Propose(Bob, 5, nonce: 3, expiry: 300);
     public static readonly TransactionEnvelope Approving = Alice.Approve(Validator, Proposing, nonce: 4, expiry: 300);

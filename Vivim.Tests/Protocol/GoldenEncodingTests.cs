@@ -123,6 +123,23 @@ public sealed class GoldenEncodingTests
             e75e256c000570686f6e6500066465766963650201030000000000000009
         endpoints: 0000000100076d61696c626f78001368747470733a2f2f6578616d706c652e6f
             7267
+        document: 564956494d444f43017bfd2a65b784d27dcfa4a85103fea875f3bdc973b0e6ab
+            f0cf127573ed4adb6e000000000000000763479ad69a090b258277ec8fba6f99419a2ffb248981510657c944ccd1148e970006e69db1e4baac00026a61000000
+            010009696d6167652f706e6700056120636174
+        post: 7bfd2a65b784d27dcfa4a85103fea875f3bdc973b0e6abf0cf127573ed4adb6e
+            0000000000000005000000020000018bcfe56800015512203d07a99968cdcf0a2d6bdb6819671f6cdc7dac66dd202a1f662f4c08be70bf010000000101551220
+            77af778b51abd4a3c51c5ddd97204a9c3ae614ebccb75a606c3b6865aed6744e00000000000000070000000000000006000000017e9fc0c5a4ece239bde98470
+            6126596b08d9da2b4c5a4c6df36338bae082d19f01e47125968b3b71049fbc4802d1e40a71ea1359decfabacf70b34588037d4ff0c7e9fc0c5a4ece239bde984
+            706126596b08d9da2b4c5a4c6df36338bae082d19f39200d1e8a8dbbb6d7bcea51e02b99f062d32a5f83151e8c5a9fab79576245dd0000000001000000000000
+            0000
+        reaction: 7bfd2a65b784d27dcfa4a85103fea875f3bdc973b0e6abf0cf127573ed4adb6e
+            00012b000000000000000500000002
+        friendship: 7bfd2a65b784d27dcfa4a85103fea875f3bdc973b0e6abf0cf127573ed4adb6e
+            01000000000000000500000002
+        anchor: 7bfd2a65b784d27dcfa4a85103fea875f3bdc973b0e6abf0cf127573ed4adb6e
+            4813494d137e1631bba301d5acab6e7bb7aa74ce1185d456565ef51d737677b200000003000566696c65730000000000000005
+        label: 00047370616d0003616473010155122077af778b51abd4a3c51c5ddd97204a9c
+            3ae614ebccb75a606c3b6865aed6744e0000000200026e6f
         edge: 000000000000000500000002
         registrations: 000000000000000300000004
         proposal of a validator change: 03d6843f5ac7ebc76e1c5aa7bd294dcce335a03e83a30d59d98bdf8591de7b24
@@ -219,6 +236,12 @@ public sealed class GoldenEncodingTests
         ["key log entry"] = Examples.KeyLogEntry.ToBytes(),
         ["devices"] = Device.ToState([Examples.Device])!,
         ["endpoints"] = ServiceEndpoint.ToState([Examples.Endpoint])!,
+        ["document"] = Examples.Document.ToBytes(),
+        ["post"] = Examples.Post.ToBytes(),
+        ["reaction"] = Examples.Reaction.ToBytes(),
+        ["friendship"] = Examples.Friendship.ToBytes(),
+        ["anchor"] = Examples.Anchor.ToBytes(),
+        ["label"] = Examples.Label.ToBytes(),
         ["edge"] = Examples.Edge.ToBytes(),
         ["registrations"] = new RegistrationCount(3, 4).ToBytes(),
         ["proposal of a validator change"] = Examples.ValidatorProposal.ToBytes(),

@@ -12,7 +12,7 @@ internal sealed class FollowRule : ActionRule<Follow>
         var state = block.State;
         var (follower, followee) = (transaction.Sender, action.Followee);
         if (followee == follower) return ReceiptCode.SelfFollow;
-        if (state.Get(StateKey.Identity(followee)) is null) return ReceiptCode.FolloweeUnknown;
+        if (!state.IsRegistered(followee)) return ReceiptCode.FolloweeUnknown;
         var edge = StateKey.Edge(follower, followee);
         if (state.Get(edge) is not null) return ReceiptCode.AlreadyFollowing;
         var happened = block.Emit(LedgerEventType.Followed, follower, followee, transaction.Id);

@@ -7,6 +7,7 @@ using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
+using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
 
 namespace Vivim.Tests.Gateway.Configuration;
@@ -108,6 +109,11 @@ public sealed class SettingsTests : IDisposable
         ["workers.datasync.timeout"] = "7s",
         ["workers.pinmanager.schedule"] = "every 7m",
         ["workers.pinmanager.priority"] = "7",
+        ["workers.feedagg.priority"] = "7",
+        ["workers.notifmgr.priority"] = "7",
+        ["workers.messageidx.priority"] = "7",
+        ["moderation.labelers"] = $"{new Person("labeler").Did}",
+        ["moderation.warn"] = "spam",
         ["workers.gc.priority"] = "7",
         ["workers.gc.max-cpu-percent"] = "7",
         ["workers.state-sync.priority"] = "7",
@@ -382,7 +388,8 @@ public sealed class SettingsTests : IDisposable
     {
         null => "null",
         string text => text,
-        SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader)),
+        SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
+            + Describe(FeedSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
             value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties()

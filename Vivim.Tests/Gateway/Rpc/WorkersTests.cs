@@ -33,7 +33,8 @@ public sealed class WorkersTests : IDisposable
         // The chain's own actors are workers too, which say what they are at.
         string[] all =
         [
-            "block-maker-1", "datasync-local", Gc, "pinmanager-0", .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"),
+            "block-maker-1", "datasync-local", "feedagg-local", Gc, "messageidx-local", "notifmgr-local", "pinmanager-0",
+            .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"),
             "state-sync-local", "validator-1",
         ];
         await Eventually.Async(async () =>

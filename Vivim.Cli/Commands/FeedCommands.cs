@@ -1,0 +1,141 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary><c>vivim feed|thread|search|notifications|why</c>.</summary>
+internal static class FeedCommands
+{
+    private const int LargestPage = 50;
+
+    private static readonly Option<int> Limit = LimitOption.Of($"Items a page, 1 to {LargestPage}", usual: 20, LargestPage);
+
+    private static readonly Option<string> Token = new("--page")
+    {
+        Description = "The next page, as the last one named it. Any node accepts it",
+        HelpName = "TOKEN",
+        DefaultValueFactory = static _ => "",
+    };
+
+    public static Command Feed(CommandRunner vivim)
+    {
+        var author = new Argument<string?>("WHO") { Description = "Only this person's posts", Arity = ArgumentArity.ZeroOrOne };
+        var everybody = new Option<bool>("--public") { Description = "Everybody's posts" };
+        var watch = new Option<bool>("--watch") { Description = "Show new posts as they come" };
+        var command =
+            new Command("feed", "List your posts and those of whom you follow, newest first") { author, everybody, watch, Limit, Token };
+        return vivim.Read(command, async (feeds, context, cancellationToken) =>
+        {
+            var (kind, subject) = context.Arguments.GetValue(author) is { } who
+                ? (V1.FeedKind.Profile, $"{await context.ResolveAsync(who, cancellationToken)}")
+                : (context.Arguments.GetValue(everybody) ? V1.FeedKind.Public : V1.FeedKind.Home, "");
+            if (context.Arguments.GetValue(watch))
+            {
+                var next = new EventCursor((await context.Client.GetStatusAsync(cancellationToken)).Height + 1, 0);
+                await context.ShowAsync(
+                    reading => feeds.StreamAsync(kind, subject, next, watch: true, reading),
+                    post => context.Terminal.Show(post, page => Write(page, post)),
+                    isEndless: true,
+                    cancellationToken);
+            }
+            else await ListAsync(feeds, context, kind, subject, cancellationToken);
+        });
+    }
+
+    public static Command Thread(CommandRunner vivim)
+    {
+        var post = IdArgument.Post();
+        var command = new Command("thread", "List the conversation that a post belongs to, oldest first") { post, Limit, Token };
+        return vivim.Read(command, (feeds, context, cancellationToken) =>
+            ListAsync(feeds, context, V1.FeedKind.Thread, $"{context.Arguments.GetValue(post)}", cancellationToken));
+    }
+
+    public static Command Search(CommandRunner vivim)
+    {
+        var words = new Argument<string[]>("WORD") { Description = "Up to 8 words, in any script", Arity = ArgumentArity.OneOrMore };
+        var command = new Command("search", "List the posts that have all of some words, newest first") { words, Limit, Token };
+        return vivim.Read(command, (feeds, context, cancellationToken) =>
+            ListAsync(feeds, context, V1.FeedKind.Search, string.Join(' ', context.Arguments.GetRequiredValue(words)), cancellationToken));
+    }
+
+    public static Command Notifications(CommandRunner vivim)
+    {
+        var markRead =
+            new Option<bool>("--mark-read") { Description = "Mark the listed ones and all older ones as read, for all your devices" };
+        var command = new Command("notifications", "List what concerns you, newest first") { markRead, Limit, Token };
+        return vivim.Read(command, async (feeds, context, cancellationToken) =>
+        {
+            var arguments = context.Arguments;
+            var answer = await feeds.NotificationsAsync(arguments.GetValue(Token)!, (uint)arguments.GetValue(Limit), cancellationToken);
+            var notifications = answer.Notifications.Take(LargestPage)
+                .Select(one => new { one.Cursor, kind = KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead }).ToList();
+            context.Terminal.Show(new { notifications, nextPage = NextOf(answer.NextPageToken) }, page =>
+            {
+                foreach (var one in notifications) page.Line($"{(one.IsRead ? "" : "new"),-4}{one.kind,-15}{one.Actor} {one.Post}");
+                WriteEnd(page, notifications.Count, answer.NextPageToken);
+            });
+            if (arguments.GetValue(markRead) && notifications is [var newest, ..])
+                await feeds.PreferAsync(V1.PreferenceKind.Read, "notifications", newest.Cursor, cancellationToken);
+        });
+    }
+
+    public static Command Why(CommandRunner vivim)
+    {
+        var post = IdArgument.Post();
+        return vivim.Read(new Command("why", "Say why you do or do not see a post") { post }, async (feeds, context, cancellationToken) =>
+        {
+            var answer = await feeds.ExplainAsync(context.Arguments.GetValue(post), cancellationToken);
+            context.Terminal.Show(answer, page =>
+            {
+                page.Line($"This node {(answer.IsShown ? "shows" : "does not show")} you the post.");
+                foreach (var finding in answer.Findings) page.Line($"- {finding.Reason}: {finding.Detail}");
+            });
+        });
+    }
+
+    private static async Task ListAsync(
+        FeedClient feeds, CommandContext context, V1.FeedKind kind, string subject, CancellationToken cancellationToken)
+    {
+        var arguments = context.Arguments;
+        var answer = await feeds.ListAsync(kind, subject, arguments.GetValue(Token)!, (uint)arguments.GetValue(Limit), cancellationToken);
+        context.Terminal.Show(new { answer.Posts, nextPage = NextOf(answer.NextPageToken) }, page =>
+        {
+            foreach (var post in answer.Posts) Write(page, post);
+            WriteEnd(page, answer.Posts.Count, answer.NextPageToken);
+        });
+    }
+
+    private static string? NextOf(string token) => token.Length > 0 ? token : null;
+
+    private static void WriteEnd(Page page, int count, string token)
+    {
+        if (token.Length > 0) page.Line($"more: --page {token}");
+        else if (count == 0) page.Line($"Nothing.");
+    }
+
+    private static void Write(Page page, V1.FeedPost post)
+    {
+        page.Line($"post {post.Id}");
+        page.Line($"by {post.Author} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
+        if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
+        if (post.Quote.Length > 0) page.Line($"quotes {post.Quote}");
+        foreach (var warning in post.Warnings) page.Line($"warning: {warning}");
+        if (post.IsDeleted) page.Line($"deleted");
+        else if (post.Missing.Length > 0) page.Line($"no text: {post.Missing}");
+        else page.Quote(post.Text);
+        foreach (var file in post.Attachments)
+        {
+            page.Line($"file {file.Cid}");
+            page.Quote(file.Alt.Length > 0 ? $"{file.MediaType}: {file.Alt}" : file.MediaType);
+        }
+
+        if (post.Replies > 0) page.Line($"replies: {post.Replies}");
+        if (post.Quotes > 0) page.Line($"quotes: {post.Quotes}");
+        foreach (var reaction in post.Reactions) page.Line($"reactions: {reaction.Count} × {reaction.Emoji}");
+        page.Line($"");
+    }
+}

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Vivim.Protocol;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary><c>vivim mute|block|preferences</c>. Only the operator of the called cluster learns of these.</summary>
+internal static class PreferenceCommands
+{
+    public static Command Mute(CommandRunner vivim) =>
+        Person(vivim, V1.PreferenceKind.Mute, "Hide somebody from your feeds, counts, notifications and searches");
+
+    /// <param name="show">The chain has blocks too, and its command shares the word.</param>
+    public static Command Block(CommandRunner vivim, Command show)
+    {
+        var command = Person(vivim, V1.PreferenceKind.Block, "Mute somebody, and hide replies to them and quotes of them; or show a block");
+        command.Arguments[0].Arity = ArgumentArity.ZeroOrOne;
+        command.Add(show);
+        return command;
+    }
+
+    public static Command Build(CommandRunner vivim) => new("preferences", "What this cluster shows you")
+    {
+        vivim.Read(new Command("list", "List your preferences"), async (feeds, context, cancellationToken) =>
+        {
+            var preferences = (await feeds.PreferencesAsync(cancellationToken))
+                .Select(one => new { kind = KebabCase.Of($"{one.Kind}"), one.Name, one.Value }).ToList();
+            context.Terminal.Show(
+                new { preferences }, page => preferences.ForEach(one => page.Line($"{one.kind,-7}{one.Name} {one.Value}")));
+        }),
+        Choose(vivim, V1.PreferenceKind.Notify, "Turn a kind of notification, such as reaction, on or off", "on", "off"),
+        Choose(vivim, V1.PreferenceKind.Label, "Choose what a label, such as spam, does for you", "default", "hide", "warn", "show"),
+    };
+
+    private static Command Person(CommandRunner vivim, V1.PreferenceKind kind, string description)
+    {
+        var (who, undo) = (IdentityCommands.Who(), SocialArguments.Undo("End it"));
+        return vivim.Read(new Command(KebabCase.Of($"{kind}"), description) { who, undo }, async (feeds, context, cancellationToken) =>
+        {
+            var (did, isOn) =
+                (await context.ResolveAsync(context.Arguments.GetValue(who) ?? "", cancellationToken), !context.Arguments.GetValue(undo));
+            await feeds.PreferAsync(kind, $"{did}", isOn ? "on" : "", cancellationToken);
+            context.Terminal.ShowLine(new { did = $"{did}", isOn }, $"{KebabCase.Of($"{kind}")} {did}: {(isOn ? "on" : "off")}");
+        });
+    }
+
+    /// <param name="values">The first one removes the preference.</param>
+    private static Command Choose(CommandRunner vivim, V1.PreferenceKind kind, string description, params string[] values)
+    {
+        var (name, value) = (new Argument<string>("NAME"), new Argument<string>("VALUE").AcceptOnlyFromAmong(values));
+        return vivim.Read(new Command(KebabCase.Of($"{kind}"), description) { name, value }, async (feeds, context, cancellationToken) =>
+        {
+            var chosen = new { name = context.Arguments.GetRequiredValue(name), value = context.Arguments.GetRequiredValue(value) };
+            await feeds.PreferAsync(kind, chosen.name, chosen.value == values[0] ? "" : chosen.value, cancellationToken);
+            context.Terminal.ShowLine(chosen, $"{chosen.name}: {chosen.value}");
+        });
+    }
+}

@@ -1,0 +1,26 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Protocol;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>What the social commands share.</summary>
+internal static class SocialArguments
+{
+    /// <summary>The argument that names a post or a person.</summary>
+    public static Argument<string> Target() => new("TARGET") { Description = "A post's id, or a person: a key's name or a DID" };
+
+    public static async Task<Hash256> TargetAsync(this CommandContext context, Argument<string> target, CancellationToken cancellationToken)
+    {
+        var text = context.Arguments.GetRequiredValue(target);
+        return IdArgument.IsId(text) ? Hash256.FromHex(text) : (await context.ResolveAsync(text, cancellationToken)).Identifier;
+    }
+
+    public static Option<bool> Undo(string description) => new("--undo") { Description = description };
+
+    /// <summary>Shows where an action is on the chain.</summary>
+    /// <param name="name">What the transaction's id names, such as "post".</param>
+    public static void ShowReceipt(this Terminal terminal, V1.Receipt receipt, string name = "transaction") =>
+        terminal.Show(new { receipt.TransactionId, receipt.Height }, (name, receipt.TransactionId), ("height", receipt.Height));
+}

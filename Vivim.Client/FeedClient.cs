@@ -1,0 +1,70 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Vivim.Protocol;
+using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Client;
+
+/// <summary>
+/// Reads feeds and notifications as one person, and keeps that person's preferences. Results are the node's unverified claims.
+/// A page token is good at every node. Safe for concurrent use. Does not own the key.
+/// </summary>
+public sealed class FeedClient
+{
+    private readonly TokenCalls calls;
+    private readonly V1.Social.SocialClient social;
+    private readonly TimeProvider time;
+
+    internal FeedClient(TokenCalls calls, V1.Social.SocialClient social, TimeProvider time) =>
+        (this.calls, this.social, this.time) = (calls, social, time);
+
+    /// <summary>One page of a feed.</summary>
+    /// <param name="subject">A did:vivim for a profile, a post's id for a thread, or the words of a search.</param>
+    /// <param name="pageSize">At most 50, or 0 for that many.</param>
+    public Task<V1.ListPostsResponse> ListAsync(
+        V1.FeedKind feed, string subject = "", string pageToken = "", uint pageSize = 0, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(
+            o => social.ListPostsAsync(new() { Feed = feed, Subject = subject, PageToken = pageToken, PageSize = pageSize }, o),
+            cancellationToken);
+
+    /// <summary>Streams the posts of a feed in order, each once. If the node becomes unreachable, retries for up to 5 minutes.</summary>
+    /// <param name="from">The cursor to start at, inclusive.</param>
+    /// <param name="watch">Whether to stay for new posts.</param>
+    public async IAsyncEnumerable<V1.FeedPost> StreamAsync(
+        V1.FeedKind feed, string subject, EventCursor from, bool watch,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var request = new V1.FeedEventsRequest { Feed = feed, Subject = subject, From = $"{from}", Watch = watch };
+        await foreach (var item in ResumableStream.ReadAsync(OpenAsync, watch, calls.Node, time, cancellationToken))
+        {
+            if (item.Post is null) from = EventCursor.Parse(item.Progress);
+            else if (EventCursor.Parse(item.Post.Cursor) is var cursor && cursor >= from)
+            {
+                from = cursor with { Index = cursor.Index + 1 };
+                yield return item.Post;
+            }
+        }
+
+        async ValueTask<AsyncServerStreamingCall<V1.FeedEvent>> OpenAsync(CancellationToken token) =>
+            social.FeedEvents(new(request) { From = $"{from}" }, await calls.HeadersAsync(token), cancellationToken: token);
+    }
+
+    /// <summary>Says why the person does or does not see a post at this node.</summary>
+    public Task<V1.ExplainPostResponse> ExplainAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => social.ExplainPostAsync(new() { Id = $"{post}" }, o), cancellationToken);
+
+    /// <summary>One page of notifications, newest first.</summary>
+    public Task<V1.ListNotificationsResponse> NotificationsAsync(
+        string pageToken = "", uint pageSize = 0, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => social.ListNotificationsAsync(new() { PageToken = pageToken, PageSize = pageSize }, o), cancellationToken);
+
+    public async Task<IReadOnlyList<V1.Preference>> PreferencesAsync(CancellationToken cancellationToken = default) =>
+        (await calls.CallAsync(o => social.ListPreferencesAsync(new(), o), cancellationToken)).Preferences;
+
+    /// <summary>
+    /// Sets a preference at this node's cluster, or removes it if the value is empty. social.proto lists names and values.
+    /// </summary>
+    public Task PreferAsync(V1.PreferenceKind kind, string name, string value, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => social.SetPreferenceAsync(new() { Kind = kind, Name = name, Value = value }, o), cancellationToken);
+}

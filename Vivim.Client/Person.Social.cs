@@ -1,0 +1,134 @@
+using Google.Protobuf;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Client;
+
+// Posts, reactions, friendships, anchors and moderation (docs/spec/social.md). Each action waits for its receipt.
+// Each throws VivimException if the node refuses the transaction, or if the receipt has another code than OK.
+public sealed partial class Person
+{
+    /// <summary>The reasons after which no block can publish a transaction. After any other failure, some pool may still hold it.</summary>
+    private static readonly HashSet<string> NeverPublished =
+        ["MALFORMED", "EXPIRED", "SIGNER_NOT_AUTHORIZED", .. Enum.GetNames<ReceiptCode>().Select(UpperSnakeCase.Of)];
+
+    /// <summary>Uploads a file for a post. The node unpins it when the last post that uses it is deleted.</summary>
+    /// <param name="file">Must be seekable.</param>
+    /// <param name="alt">Describes the file for people who cannot see it.</param>
+    /// <param name="isForProfile">A profile's file stays pinned until its owner unpins it.</param>
+    public async Task<Attachment> AttachAsync(
+        Stream file, string alt = "", bool isForProfile = false, CancellationToken cancellationToken = default)
+    {
+        var reason = isForProfile ? "profile" : PostFiles.PinReason;
+        var stored = (await client.Content(key).PutAsync(file, reason: reason, cancellationToken: cancellationToken)).File;
+        return new Attachment(stored.Cid, new Caption(stored.MediaType, alt));
+    }
+
+    /// <summary>Uploads a document and publishes it. The receipt's transaction id is the post's id.</summary>
+    /// <exception cref="Protocol.Encoding.MalformedException">The draft breaks a limit of <see cref="Document"/>.</exception>
+    public Task<V1.Receipt> PostAsync(
+        Draft draft, IEnumerable<Did>? mentions = null, Hash256? replyTo = null, Hash256? quote = null,
+        CancellationToken cancellationToken = default)
+    {
+        var post = new V1.Post
+        {
+            Mentions = { (mentions ?? []).Distinct().Select(did => $"{did}") },
+            ReplyTo = BytesOf(replyTo),
+            Quote = BytesOf(quote),
+        };
+        return PublishAsync(draft, files => new() { Post = new(post) { Files = files } }, cancellationToken);
+    }
+
+    /// <summary>Replaces the text and the attachments of an own post. Its earlier revisions stay provable.</summary>
+    public Task<V1.Receipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
+        PublishAsync(draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
+
+    /// <summary>Replaces the profile. The first line of the text is the display name.</summary>
+    public Task<V1.Receipt> SetProfileAsync(Draft draft, CancellationToken cancellationToken = default) =>
+        PublishAsync(draft, files => new() { SetProfile = new() { Files = files } }, cancellationToken);
+
+    /// <summary>Marks an own post as deleted.</summary>
+    public Task<V1.Receipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { DeletePost = new() { Post = BytesOf(post) } }, cancellationToken);
+
+    public Task<V1.Receipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { React = new() { Post = BytesOf(post), Emoji = emoji } }, cancellationToken);
+
+    public Task<V1.Receipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(post) } }, cancellationToken);
+
+    /// <summary>Requests, accepts, declines or ends a friendship.</summary>
+    public Task<V1.Receipt> ChangeFriendshipAsync(Did person, V1.FriendshipStep step, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { ChangeFriendship = new() { Person = $"{person}", Step = step } }, cancellationToken);
+
+    /// <summary>
+    /// Anchors a batch. The receipt's transaction id is the anchor's id. Keep the batch, because each proof needs all of it.
+    /// </summary>
+    /// <param name="items">The SHA-256 hashes of the objects.</param>
+    public Task<V1.Receipt> AnchorAsync(string kind, IReadOnlyList<Hash256> items, CancellationToken cancellationToken = default)
+    {
+        var root = MerkleTree.Root([.. items.Select(item => MerkleTree.LeafHash(item.Bytes))]);
+        return ExecuteNextAsync(
+            Did, new() { Anchor = new() { Root = BytesOf(root), Count = (uint)items.Count, Kind = kind } }, cancellationToken);
+    }
+
+    /// <summary>Labels a post or a person.</summary>
+    /// <param name="target">A post's id, or the identifier of a did:vivim.</param>
+    public Task<V1.Receipt> LabelAsync(
+        Hash256 target, string value, string reason, Cid? evidence = null, uint policyVersion = 0,
+        CancellationToken cancellationToken = default)
+    {
+        var label = new V1.Label
+        {
+            Target = BytesOf(target),
+            Value = value,
+            Reason = reason,
+            Evidence = $"{evidence}",
+            PolicyVersion = policyVersion,
+        };
+        return ExecuteNextAsync(Did, new() { Label = label }, cancellationToken);
+    }
+
+    /// <summary>Negates an own label.</summary>
+    public Task<V1.Receipt> UnlabelAsync(Hash256 target, string value, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { Unlabel = new() { Target = BytesOf(target), Value = value } }, cancellationToken);
+
+    /// <summary>Reports a post or a person, in public.</summary>
+    public Task<V1.Receipt> ReportAsync(Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { Report = new() { Target = BytesOf(target), Reason = reason } }, cancellationToken);
+
+    /// <summary>Appeals a label on oneself, or on an own post.</summary>
+    public Task<V1.Receipt> AppealAsync(
+        Hash256 target, Did labeler, string value, string reason, CancellationToken cancellationToken = default)
+    {
+        var appeal = new V1.Appeal { Target = BytesOf(target), Labeler = $"{labeler}", Value = value, Reason = reason };
+        return ExecuteNextAsync(Did, new() { Appeal = appeal }, cancellationToken);
+    }
+
+    private static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
+
+    private async Task<V1.Receipt> PublishAsync(
+        Draft draft, Func<V1.PostFiles, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
+    {
+        var nonce = (await client.GetAccountAsync(Did, cancellationToken)).Nonce;
+        using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
+        var document = (await AttachAsync(bytes, cancellationToken: cancellationToken)).Cid;
+        var body = bodyOf(new PostFiles(document, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
+        (body.Sender, body.Nonce) = (Did.ToString(), nonce);
+        try
+        {
+            return await ExecuteAsync(body, cancellationToken);
+        }
+        catch (VivimException e) when (NeverPublished.Contains(e.Reason))
+        {
+            // No post can name this document any more. Other posts may use the attachments, so those stay.
+            Task unpinning = client.Content(key).UnpinAsync(document, cancellationToken: cancellationToken);
+            await unpinning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Vivim.Actors.Parts;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Rpc;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Gateway.Feeds;
+
+/// <summary>Implements the gRPC service vivim.v1.Social. Vivim.Protocol/protos/vivim/v1/social.proto documents each call.</summary>
+[ForPersons]
+internal sealed class SocialService(
+    Offered<FeedQueries> feeds, Offered<Preferences> preferences, Offered<IChain> chain, IHostApplicationLifetime host)
+    : Protocol.V1.Social.SocialBase
+{
+    /// <summary>A post occupies at most about this much.</summary>
+    private const long PostBytes = 20 << 10;
+
+    /// <summary>Small, because a stream holds these posts while its reader is slow.</summary>
+    private const int StreamPageSize = 20;
+
+    private const int MaxFacts = PostRecord.MaxRevisions;
+
+    public override async Task<ListPostsResponse> ListPosts(ListPostsRequest request, ServerCallContext context)
+    {
+        var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
+        var feed = await FeedOf(request.Feed, request.Subject, viewer, context.CancellationToken);
+        await context.TakeBytes(size * PostBytes);
+        var page = await feeds.Value.Posts(viewer, feed, at, size, context.CancellationToken);
+        return new ListPostsResponse { Posts = { page.Items.Select(post => post.ToMessage(viewer)) }, NextPageToken = $"{page.Next}" };
+    }
+
+    public override Task FeedEvents(FeedEventsRequest request, IServerStreamWriter<FeedEvent> responseStream, ServerCallContext context) =>
+        request.Feed == FeedKind.Search
+            ? throw ErrorReason.InvalidArgument.Because("a search cannot be streamed")
+            : responseStream.Send(
+                token => Events(request, context, token), item => item, context.CancellationToken, host.ApplicationStopping);
+
+    public override async Task<ExplainPostResponse> ExplainPost(ExplainPostRequest request, ServerCallContext context)
+    {
+        var (id, cancellation) = (RequestValues.Hash(request.Id), context.CancellationToken);
+        if (await feeds.Value.Explain(await ViewerOf(context), id, cancellation) is { } known) return known.ToMessage();
+        var (values, height, _) = await chain.Value.State.Get(context.Caller().Origin, [SocialKey.Post(id)], cancellation);
+        var why = values[0] is null ? NotExecuted(height, await chain.Value.Status.Read(cancellation)) : feeds.Value.NotProjected();
+        return why.ToMessage();
+    }
+
+    public override async Task<ListNotificationsResponse> ListNotifications(ListNotificationsRequest request, ServerCallContext context)
+    {
+        var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
+        var (items, next, _) = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
+        return new ListNotificationsResponse { Notifications = { items.Select(one => one.ToMessage(viewer)) }, NextPageToken = $"{next}" };
+    }
+
+    public override async Task<ListPreferencesResponse> ListPreferences(ListPreferencesRequest request, ServerCallContext context)
+    {
+        await context.TakeBytes(AnswerBytes.PageBytes);
+        var own = await preferences.Value.List(PersonOf(context), context.Caller().Origin, context.CancellationToken);
+        return new ListPreferencesResponse { Preferences = { own } };
+    }
+
+    public override async Task<SetPreferenceResponse> SetPreference(Preference request, ServerCallContext context)
+    {
+        await preferences.Value.Set(PersonOf(context), context.Caller().Origin, request, context.CancellationToken);
+        return new SetPreferenceResponse();
+    }
+
+    public override async Task<ReadFactsResponse> ReadFacts(ReadFactsRequest request, ServerCallContext context)
+    {
+        if (request.Keys.Count is 0 or > MaxFacts || !request.Keys.All(key => SocialKey.IsSocial(key.Span)))
+            throw ErrorReason.InvalidArgument.Because($"name 1 to {MaxFacts} state keys of docs/spec/social.md");
+        await context.TakeBytes(AnswerBytes.ProofBytes + AnswerBytes.PageBytes);
+        var proof = await chain.Value.State.Prove(
+            context.Caller().Origin, [.. request.Keys.Select(key => key.ToByteArray())], context.CancellationToken);
+        return new ReadFactsResponse { Proof = proof.ToMessage() };
+    }
+
+    private static Did PersonOf(ServerCallContext context) => context.Caller().Did ?? throw ErrorReason.NotAPerson.Because();
+
+    private static int SizeOf(uint wanted) => wanted is 0 or > FeedQueries.MaxPageSize ? FeedQueries.MaxPageSize : (int)wanted;
+
+    private static EventCursor? CursorOf(string token) => token.Length == 0 ? null : RequestValues.Cursor(token);
+
+    private static Explanation NotExecuted(ulong height, ChainStatus status)
+    {
+        var outlook = status.Sync switch
+        {
+            null or { IsLevel: true } => "it knows of no later block",
+            { Remaining: { } eta } sync => $"others are at {sync.NetworkHeight}, which it will reach in about {eta.TotalSeconds:0} s",
+            var sync => $"others are at {sync.NetworkHeight}",
+        };
+        return Explanation.Hidden("NOT_EXECUTED", $"this node has executed no such post up to height {height}; {outlook}");
+    }
+
+    /// <summary>Reads the preferences anew for each page, so a mute also holds in a stream that is already open.</summary>
+    private async IAsyncEnumerable<FeedEvent> Events(
+        FeedEventsRequest request, ServerCallContext context, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var from = RequestValues.Cursor(request.From);
+        await context.TakeBytes(StreamPageSize * PostBytes);
+        while (true)
+        {
+            var viewer = await ViewerOf(context);
+            var feed = await FeedOf(request.Feed, request.Subject, viewer, cancellation);
+            var (posts, next, end) = await feeds.Value.Since(viewer, feed, from, StreamPageSize, cancellation);
+            foreach (var post in posts) yield return new FeedEvent { Post = post.ToMessage(viewer) };
+            from = next ?? (end > from ? end : from);
+            if (next is not null) continue;
+            yield return new FeedEvent { Progress = $"{from}" };
+            if (!request.Watch) yield break;
+            await feeds.Value.WaitFor(from, cancellation);
+        }
+    }
+
+    private async Task<Feed> FeedOf(FeedKind kind, string subject, Viewer viewer, CancellationToken cancellation) => kind switch
+    {
+        FeedKind.Home => new Feed(kind, viewer.Person.Identifier),
+        FeedKind.Public => new Feed(kind),
+        FeedKind.Profile => new Feed(kind, RequestValues.RegisteredDid(subject).Identifier),
+        FeedKind.Thread => await feeds.Value.ThreadOf(viewer, RequestValues.Hash(subject), cancellation),
+        FeedKind.Search => FeedQueries.Search(subject),
+        _ => throw ErrorReason.InvalidArgument.Because("name a feed: home, public, profile, thread or search"),
+    };
+
+    private Task<Viewer> ViewerOf(ServerCallContext context) =>
+        preferences.Value.ViewerOf(PersonOf(context), context.Caller().Origin, context.CancellationToken);
+}

@@ -1,0 +1,22 @@
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>An author marks a post as deleted. The events name the reply and the quote that this takes away.</summary>
+internal sealed class DeletePostRule : ActionRule<DeletePost>
+{
+    protected override ReceiptCode Execute(DeletePost action, Transaction transaction, BlockEffects block)
+    {
+        var post = block.State.Post(action.Post);
+        if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);
+        if (post.Author != transaction.Sender) return ReceiptCode.NotTheAuthor;
+        block.State.Set(SocialKey.Post(action.Post), (post with { DeletionHeight = block.Height }).ToBytes());
+        var (author, id) = (post.Author, transaction.Id);
+        block.Emit(LedgerEventType.PostDeleted, author, author, id, new(action.Post, 0, 0));
+        if (post.ReplyTo is { } above) block.Emit(LedgerEventType.ReplyDeleted, author, above.Author, id, new(above.Id, 0, 0));
+        if (post.Quote is { } inside) block.Emit(LedgerEventType.QuoteDeleted, author, inside.Author, id, new(inside.Id, 0, 0));
+        return ReceiptCode.Ok;
+    }
+}

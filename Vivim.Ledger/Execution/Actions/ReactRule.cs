@@ -1,0 +1,19 @@
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A person reacts to a post.</summary>
+internal sealed class ReactRule : ActionRule<React>
+{
+    protected override ReceiptCode Execute(React action, Transaction transaction, BlockEffects block)
+    {
+        var (post, key) = (block.State.Post(action.Post), SocialKey.Reaction(action.Post, transaction.Sender));
+        if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);
+        if (block.State.Get(key) is not null) return ReceiptCode.AlreadyReacted;
+        var happened = block.Emit(LedgerEventType.Reacted, transaction.Sender, post.Author, transaction.Id, new(action.Post, 0, 0));
+        block.State.Set(key, new ReactionRecord(post.Author, action.Emoji, happened.Cursor).ToBytes());
+        return ReceiptCode.Ok;
+    }
+}

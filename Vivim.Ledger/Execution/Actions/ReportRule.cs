@@ -1,0 +1,15 @@
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A person reports a post or a person. A report is only an event, which labelers subscribe to.</summary>
+internal sealed class ReportRule : ActionRule<Report>
+{
+    protected override ReceiptCode Execute(Report action, Transaction transaction, BlockEffects block)
+    {
+        if (block.State.OwnerOf(action.Target) is not { } owner) return ReceiptCode.TargetUnknown;
+        block.Emit(LedgerEventType.Reported, transaction.Sender, owner, transaction.Id, new(action.Target, (ulong)action.Reason, 0));
+        return ReceiptCode.Ok;
+    }
+}

@@ -1,0 +1,19 @@
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Ledger.Execution.Actions;
+
+/// <summary>A person takes a reaction back, also from a deleted post.</summary>
+internal sealed class UnreactRule : ActionRule<Unreact>
+{
+    protected override ReceiptCode Execute(Unreact action, Transaction transaction, BlockEffects block)
+    {
+        var key = SocialKey.Reaction(action.Post, transaction.Sender);
+        if (block.State.Get(key) is not { } bytes) return ReceiptCode.NotReacted;
+        block.State.Set(key, null);
+        var author = ReactionRecord.FromBytes(bytes).Author;
+        block.Emit(LedgerEventType.Unreacted, transaction.Sender, author, transaction.Id, new(action.Post, 0, 0));
+        return ReceiptCode.Ok;
+    }
+}

@@ -1,0 +1,42 @@
+using Vivim.Protocol.Encoding;
+
+namespace Vivim.Protocol.Content;
+
+/// <summary>The files of one revision of a post, or of a profile.</summary>
+/// <param name="Document">Names a <see cref="Content.Document"/>.</param>
+public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
+{
+    /// <summary>The most attachments of a post.</summary>
+    public const int MaxAttachments = 4;
+
+    /// <summary>The reason of a pin that a client makes for a post. The node removes such a pin when no post needs it any more.</summary>
+    public const string PinReason = "post";
+
+    /// <exception cref="MalformedException">The message breaks the limits of transaction.proto.</exception>
+    public static PostFiles FromMessage(V1.PostFiles? message)
+    {
+        if (!Cid.TryParse(message?.Document ?? "", out var document) || document.Codec != CidCodec.Raw)
+            throw new MalformedException("the document is not the CID of a single leaf");
+        return message!.Attachments is { Count: <= MaxAttachments } texts && texts.Distinct().Count() == texts.Count
+            ? new PostFiles(document, [.. texts.Select(Cid.Parse)])
+            : throw new MalformedException($"there are at most {MaxAttachments} attachments, and none twice");
+    }
+
+    public V1.PostFiles ToMessage() => new() { Document = $"{Document}", Attachments = { Attachments.Select(cid => $"{cid}") } };
+
+    public CanonicalWriter Encode(CanonicalWriter writer)
+    {
+        writer.Raw(Document.ToBytes()).U32((uint)Attachments.Count);
+        foreach (var attachment in Attachments) writer.Raw(attachment.ToBytes());
+        return writer;
+    }
+
+    /// <exception cref="MalformedException">The input is truncated, or holds no CIDs.</exception>
+    public static PostFiles Decode(ref CanonicalReader reader)
+    {
+        var document = Cid.FromBytes(reader.Raw(Cid.Size));
+        var attachments = new Cid[reader.Count(MaxAttachments, Cid.Size)];
+        for (var i = 0; i < attachments.Length; i++) attachments[i] = Cid.FromBytes(reader.Raw(Cid.Size));
+        return new PostFiles(document, attachments);
+    }
+}

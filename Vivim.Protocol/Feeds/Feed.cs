@@ -1,0 +1,51 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Protocol.Feeds;
+
+/// <summary>Which posts a reader asks for.</summary>
+/// <param name="Subject">The reader for the home feed, the author for a profile, or the first post of a thread.</param>
+/// <param name="Match">For a search, an FTS5 query.</param>
+public sealed record Feed(FeedKind Kind, Hash256 Subject = default, string Match = "");
+
+/// <summary>A part of a feed between two cursors.</summary>
+/// <param name="From">Inclusive.</param>
+/// <param name="Before">Exclusive.</param>
+public sealed record FeedRange(EventCursor From, EventCursor Before, bool IsOldestFirst, int Limit);
+
+/// <summary>What one reader does not want to see at one node.</summary>
+/// <param name="Muted">Includes the blocked persons.</param>
+/// <param name="Labelers">The labelers that the operator follows.</param>
+/// <param name="Passed">The label values that hide nothing from this reader.</param>
+public sealed record FeedFilter(
+    IReadOnlyCollection<Did> Muted, IReadOnlyCollection<Did> Blocked, IReadOnlyCollection<Did> Labelers,
+    IReadOnlyCollection<string> Passed);
+
+/// <summary>A label on a post or on its author.</summary>
+public sealed record FoundLabel(Did Labeler, bool IsOnAuthor, LabelRecord Record);
+
+/// <summary>A post as one reader sees it.</summary>
+/// <param name="Document">Null if the post is deleted, or the node lacks the document.</param>
+/// <param name="Problem">Why the node lacks the document. Null if it has not looked yet.</param>
+public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document, string? Problem)
+{
+    /// <summary>Whether the node has still to look for the document.</summary>
+    public bool IsPending => Document is null && Problem is null && !Record.IsDeleted;
+
+    public int Replies { get; init; }
+
+    public int Quotes { get; init; }
+
+    /// <summary>The most frequent first.</summary>
+    public IReadOnlyList<(string Emoji, int Count)> Reactions { get; init; } = [];
+
+    /// <summary>The labels of the labelers that the operator follows.</summary>
+    public IReadOnlyList<FoundLabel> Labels { get; init; } = [];
+}
+
+/// <summary>Something that concerns a person.</summary>
+/// <param name="Post">The actor's post, or for a reaction the recipient's.</param>
+public sealed record NotificationView(EventCursor Cursor, NotificationKind Kind, Did Actor, Hash256? Post);

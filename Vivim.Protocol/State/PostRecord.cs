@@ -1,0 +1,86 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Protocol.State;
+
+/// <summary>One revision of a post, or a profile.</summary>
+/// <param name="Nonce">The nonce of the transaction that made the revision.</param>
+public sealed record Revision(PostFiles Files, ulong Nonce, ulong Height)
+{
+    /// <summary>Reads this revision's document, and checks that the bytes belong to it.</summary>
+    /// <exception cref="MalformedException">The bytes have another CID, are no document, or were made for another revision.</exception>
+    public Document Open(ReadOnlySpan<byte> bytes, in Did author)
+    {
+        if (Cid.Of(CidCodec.Raw, bytes) != Files.Document) throw new MalformedException($"the bytes are not those of {Files.Document}");
+        var document = Document.FromBytes(bytes);
+        return document.Author == author && document.Nonce == Nonce && document.Captions.Count == Files.Attachments.Count
+            ? document
+            : throw new MalformedException("the document was made for another post");
+    }
+
+    public byte[] ToBytes() => Files.Encode(new CanonicalWriter()).U64(Nonce).U64(Height).ToArray();
+
+    /// <exception cref="MalformedException">The input is not a revision.</exception>
+    public static Revision FromBytes(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        return SocialCoding.Whole(Decode(ref reader), ref reader);
+    }
+
+    internal static Revision Decode(ref CanonicalReader reader) => new(PostFiles.Decode(ref reader), reader.U64(), reader.U64());
+}
+
+/// <summary>Another post, with its author.</summary>
+public sealed record PostLink(Hash256 Id, Did Author);
+
+/// <summary>A post. The record stays after a deletion, as its marker.</summary>
+/// <param name="Created">The cursor of its event POSTED, which orders all feeds.</param>
+/// <param name="TimeMs">Block time of its creation, in milliseconds since 1970 (UTC).</param>
+/// <param name="Thread">The first post of its thread. Null if this post is the first.</param>
+public sealed record PostRecord(
+    Did Author, EventCursor Created, long TimeMs, Revision Latest, IReadOnlyList<Did> Mentions, PostLink? ReplyTo, Hash256? Thread,
+    PostLink? Quote)
+{
+    /// <summary>The most revisions of a post. One proof file holds them all.</summary>
+    public const int MaxRevisions = 100;
+
+    /// <summary>How often the post was edited. This is also the number of its latest revision.</summary>
+    public uint Edits { get; init; }
+
+    /// <summary>The height of its deletion, or 0.</summary>
+    public ulong DeletionHeight { get; init; }
+
+    public bool IsDeleted => DeletionHeight > 0;
+
+    public byte[] ToBytes()
+    {
+        var writer = new CanonicalWriter().Person(Author).Cursor(Created).I64(TimeMs).Raw(Latest.ToBytes()).U32((uint)Mentions.Count);
+        foreach (var mention in Mentions) writer.Person(mention);
+        writer.Flag(ReplyTo is not null);
+        if (ReplyTo is not null) writer.Hash(ReplyTo.Id).Person(ReplyTo.Author).Hash(Thread.GetValueOrDefault());
+        writer.Flag(Quote is not null);
+        if (Quote is not null) writer.Hash(Quote.Id).Person(Quote.Author);
+        return writer.U32(Edits).U64(DeletionHeight).ToArray();
+    }
+
+    /// <exception cref="MalformedException">The input is not a post.</exception>
+    public static PostRecord FromBytes(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        var (author, created, timeMs, latest) = (reader.Person(), reader.Cursor(), reader.I64(), Revision.Decode(ref reader));
+        var mentions = new Did[reader.Count(Post.MaxMentions, Hash256.Size)];
+        for (var i = 0; i < mentions.Length; i++) mentions[i] = reader.Person();
+        var replyTo = reader.Flag() ? new PostLink(reader.Hash(), reader.Person()) : null;
+        var thread = replyTo is null ? (Hash256?)null : reader.Hash();
+        var quote = reader.Flag() ? new PostLink(reader.Hash(), reader.Person()) : null;
+        var post = new PostRecord(author, created, timeMs, latest, mentions, replyTo, thread, quote)
+        {
+            Edits = reader.U32(),
+            DeletionHeight = reader.U64(),
+        };
+        return post.Edits < MaxRevisions ? SocialCoding.Whole(post, ref reader) : throw new MalformedException($"{post.Edits} edits");
+    }
+}

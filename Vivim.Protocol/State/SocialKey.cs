@@ -1,0 +1,65 @@
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Protocol.State;
+
+/// <summary>The state keys of posts, reactions, friendships, profiles, anchors and labels (docs/spec/social.md).</summary>
+public static class SocialKey
+{
+    /// <summary>The first byte of each kind of key.</summary>
+    public const byte PostTag = (byte)'P', RevisionTag = (byte)'H', ReactionTag = (byte)'x', FriendshipTag = (byte)'y';
+
+    /// <inheritdoc cref="PostTag"/>
+    public const byte ProfileTag = (byte)'u', AnchorTag = (byte)'A', LabelTag = (byte)'l';
+
+    /// <summary>The prefixes of all keys that <see cref="SocialFact.Of"/> reads.</summary>
+    public static IReadOnlyList<byte[]> FactPrefixes =>
+        [[PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag]];
+
+    /// <summary>A <see cref="PostRecord"/>.</summary>
+    public static byte[] Post(in Hash256 id) => [PostTag, .. id.Bytes];
+
+    /// <summary>A <see cref="State.Revision"/> that an edit has replaced. The first has the number 0.</summary>
+    public static byte[] Revision(in Hash256 post, uint number) =>
+        [RevisionTag, .. post.Bytes, .. new CanonicalWriter(4).U32(number).Written];
+
+    /// <summary>A <see cref="ReactionRecord"/>.</summary>
+    public static byte[] Reaction(in Hash256 post, in Did person) => [ReactionTag, .. post.Bytes, .. person.Identifier.Bytes];
+
+    /// <summary>A <see cref="FriendshipRecord"/>. Both orders of the persons give the same key.</summary>
+    public static byte[] Friendship(in Did one, in Did other) => one.Identifier.CompareTo(other.Identifier) <= 0
+        ? [FriendshipTag, .. one.Identifier.Bytes, .. other.Identifier.Bytes]
+        : Friendship(other, one);
+
+    /// <summary>The <see cref="State.Revision"/> of a person's profile.</summary>
+    public static byte[] Profile(in Did person) => [ProfileTag, .. person.Identifier.Bytes];
+
+    /// <summary>An <see cref="AnchorRecord"/>.</summary>
+    public static byte[] Anchor(in Hash256 id) => [AnchorTag, .. id.Bytes];
+
+    /// <summary>A <see cref="LabelRecord"/>.</summary>
+    public static byte[] Label(in Hash256 target, in Did labeler, ulong slot) =>
+        [LabelTag, .. target.Bytes, .. labeler.Identifier.Bytes, .. new CanonicalWriter(8).U64(slot).Written];
+
+    /// <summary>The first 8 bytes of SHA-256 of a label's value. An event has room for this number, but not for the value.</summary>
+    public static ulong SlotOf(string value) => new CanonicalReader(Hash256.Of(System.Text.Encoding.ASCII.GetBytes(value)).Bytes).U64();
+
+    /// <summary>Whether a key has one of the tags of this class.</summary>
+    public static bool IsSocial(ReadOnlySpan<byte> key) =>
+        key is [PostTag or RevisionTag or ReactionTag or FriendshipTag or ProfileTag or AnchorTag or LabelTag, ..]
+        && key.Length <= StateKey.MaxSize;
+
+    /// <summary>The keys of the facts that an event has changed, except for follows.</summary>
+    public static IEnumerable<byte[]> ChangedBy(LedgerEvent happened) =>
+        happened.Detail is not var (target, amount, _) ? [] : happened.Type switch
+        {
+            LedgerEventType.Posted or LedgerEventType.PostDeleted => [Post(target)],
+            LedgerEventType.PostEdited => [Post(target), Revision(target, (uint)amount - 1)],
+            LedgerEventType.Reacted or LedgerEventType.Unreacted => [Reaction(target, happened.Actor)],
+            >= LedgerEventType.FriendRequested and <= LedgerEventType.Unfriended => [Friendship(happened.Actor, happened.Subject)],
+            LedgerEventType.Labeled or LedgerEventType.Unlabeled => [Label(target, happened.Actor, amount)],
+            LedgerEventType.Appealed => [Label(target, happened.Subject, amount)],
+            _ => [],
+        };
+}

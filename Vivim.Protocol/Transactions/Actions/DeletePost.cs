@@ -1,0 +1,14 @@
+using Vivim.Protocol.Identities;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender marks its post as deleted.</summary>
+public sealed record DeletePost(Hash256 Post) : TransactionAction
+{
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Post;
+
+    internal static Refusal? Decode(V1.DeletePost message, out TransactionAction? action) => Fields.Read(
+        () => new DeletePost(Fields.Hash(message.Post, "a post's id")),
+        out action);
+}

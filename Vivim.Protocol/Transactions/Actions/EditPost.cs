@@ -1,0 +1,15 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Identities;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender replaces the files of its post.</summary>
+public sealed record EditPost(Hash256 Post, PostFiles Files) : TransactionAction
+{
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Post;
+
+    internal static Refusal? Decode(V1.EditPost message, out TransactionAction? action) => Fields.Read(
+        () => new EditPost(Fields.Hash(message.Post, "a post's id"), PostFiles.FromMessage(message.Files)),
+        out action);
+}

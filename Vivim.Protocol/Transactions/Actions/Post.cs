@@ -1,0 +1,26 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender publishes a post, whose id is the transaction's id.</summary>
+public sealed record Post(PostFiles Files, IReadOnlyList<Did> Mentions, Hash256? ReplyTo, Hash256? Quote) : TransactionAction
+{
+    /// <summary>The most mentions of a post.</summary>
+    public const int MaxMentions = 16;
+
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Post;
+
+    internal static Refusal? Decode(V1.Post message, out TransactionAction? action) => Fields.Read(
+        () => new Post(
+            PostFiles.FromMessage(message.Files),
+            message.Mentions.Count <= MaxMentions && message.Mentions.Distinct().Count() == message.Mentions.Count
+                ? [.. message.Mentions.Select(mention => Fields.Person(mention, "a mention"))]
+                : throw new MalformedException($"a post has at most {MaxMentions} mentions, and none twice"),
+            message.ReplyTo.IsEmpty ? null : Fields.Hash(message.ReplyTo, "a post's id"),
+            message.Quote.IsEmpty ? null : Fields.Hash(message.Quote, "a post's id")),
+        out action);
+}

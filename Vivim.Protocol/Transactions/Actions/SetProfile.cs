@@ -1,0 +1,15 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Identities;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender replaces its profile.</summary>
+public sealed record SetProfile(PostFiles Files) : TransactionAction
+{
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Post;
+
+    internal static Refusal? Decode(V1.SetProfile message, out TransactionAction? action) => Fields.Read(
+        () => new SetProfile(PostFiles.FromMessage(message.Files)),
+        out action);
+}

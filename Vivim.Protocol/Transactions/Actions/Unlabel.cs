@@ -1,0 +1,14 @@
+using Vivim.Protocol.Identities;
+
+namespace Vivim.Protocol.Transactions.Actions;
+
+/// <summary>The sender negates its label.</summary>
+public sealed record Unlabel(Hash256 Target, string Value) : TransactionAction
+{
+    /// <inheritdoc/>
+    public override DevicePermission? Permission => DevicePermission.Moderate;
+
+    internal static Refusal? Decode(V1.Unlabel message, out TransactionAction? action) => Fields.Read(
+        () => new Unlabel(Fields.Hash(message.Target, "a target"), Fields.Word(message.Value, "a label")),
+        out action);
+}

@@ -1,0 +1,42 @@
+using Vivim.Protocol.Feeds;
+
+namespace Vivim.Social.Feeds;
+
+/// <summary>One thing that bears on whether a reader sees a post.</summary>
+/// <param name="Reason">In upper snake case; social.proto lists the reasons.</param>
+public sealed record Finding(string Reason, string Detail);
+
+/// <summary>Why a reader does or does not see a post at a node.</summary>
+public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
+{
+    private const string NotFollowed = "this node does not follow that labeler";
+
+    /// <summary>The explanation of a post that is not shown, for one reason.</summary>
+    public static Explanation Hidden(string reason, string detail) => new(IsShown: false, [new Finding(reason, detail)]);
+
+    internal static Explanation Of(bool isShown, PostView post, IEnumerable<FoundLabel> ignored, Viewer viewer) =>
+        new(isShown,
+            [.. Find(post, viewer), .. ignored.Select(label => new Finding("LABEL_IGNORED", $"{Describe(label)}; {NotFollowed}"))]);
+
+    private static IEnumerable<Finding> Find(PostView view, Viewer viewer)
+    {
+        var (post, filter) = (view.Record, viewer.Filter);
+        if (post.IsDeleted) yield return new("DELETED", $"its author deleted it at height {post.DeletionHeight}");
+        if (filter.Blocked.Contains(post.Author)) yield return new("BLOCKED", $"you have blocked its author, {post.Author}");
+        else if (filter.Muted.Contains(post.Author)) yield return new("MUTED", $"you have muted its author, {post.Author}");
+        foreach (var link in new[] { post.ReplyTo, post.Quote }.Where(link => link is not null && filter.Blocked.Contains(link.Author)))
+            yield return new("BLOCKED", $"it replies to or quotes {link!.Author}, whom you have blocked");
+        foreach (var label in view.Labels)
+            yield return new("LABELED", $"{Describe(label)}; effect: {viewer.EffectOf(label.Record.Value).ToString().ToLowerInvariant()}");
+        if (view is { Document: null, Record.IsDeleted: false })
+            yield return new("BYTES_MISSING", view.Problem ?? "the node is fetching its text");
+    }
+
+    private static string Describe(FoundLabel label)
+    {
+        var (value, reason, evidence, policy, appeal) = label.Record;
+        return $"{label.Labeler} labeled {(label.IsOnAuthor ? "its author" : "it")} '{value}' under policy {policy}: {reason}"
+            + (evidence is null ? "" : $"; evidence: {evidence}")
+            + (appeal.Length == 0 ? "" : $"; appealed: {appeal}");
+    }
+}

@@ -1,0 +1,170 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Projections;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Social.Feeds;
+
+/// <summary>A page of a list.</summary>
+/// <param name="Next">The cursor at which the next page goes on. Null on the last page.</param>
+/// <param name="End">The list holds everything before this cursor.</param>
+public sealed record FeedPage<T>(IReadOnlyList<T> Items, EventCursor? Next, EventCursor End);
+
+/// <summary>How many heights each projection is behind the node's chain. Null while it is being built.</summary>
+public sealed record FeedLag(ulong? Posts, ulong? Notifications);
+
+/// <summary>
+/// Reads a node's projections. Lists are ordered by the cursors of events, which every node has alike.
+/// So a reader can change nodes between two pages. Every method may be refused with FEED_BEHIND or FEED_TOO_COSTLY. Thread-safe.
+/// </summary>
+public sealed class FeedQueries
+{
+    /// <summary>The most items of a page.</summary>
+    public const int MaxPageSize = 50;
+
+    /// <summary>How long a read waits for the projections, so that a person sees what they have just done.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private readonly FeedStore store;
+    private readonly IFactSource chain;
+    private readonly PostProjection posts;
+    private readonly Projection notifications;
+    private readonly TimeProvider clock;
+
+    internal FeedQueries(FeedStore store, IFactSource chain, PostProjection posts, Projection notifications, TimeProvider clock) =>
+        (this.store, this.chain, this.posts, this.notifications, this.clock) = (store, chain, posts, notifications, clock);
+
+    public FeedLag Lag => new(posts.Lag, notifications.Lag);
+
+    /// <summary>The feed of the posts that have all words of a text.</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public static Feed Search(string text) => new(FeedKind.Search, Match: SearchWords.QueryOf(text));
+
+    /// <summary>The feed of the thread that a post belongs to.</summary>
+    /// <exception cref="CallRefusedException">POST_NOT_FOUND.</exception>
+    public async Task<Feed> ThreadOf(Viewer viewer, Hash256 id, CancellationToken cancellation)
+    {
+        await CatchUp(null, cancellation);
+        return await store.Read(viewer.Origin, feeds => PostTables.Find(feeds, id), cancellation) is { } post
+            ? new Feed(FeedKind.Thread, post.Thread ?? id)
+            : throw (posts.Height is null ? ErrorReason.FeedBehind : ErrorReason.PostNotFound).Because();
+    }
+
+    /// <summary>A page of a feed. A thread begins with its oldest post, and every other feed with its newest.</summary>
+    /// <param name="at">The <see cref="FeedPage{T}.Next"/> of the previous page, or null for the first page.</param>
+    public async Task<FeedPage<PostView>> Posts(Viewer viewer, Feed feed, EventCursor? at, int size, CancellationToken cancellation)
+    {
+        await CatchUp(at, cancellation);
+        if (feed.Kind == FeedKind.Search) await Until(() => store.Read(viewer.Origin, TextTables.IsCurrent, cancellation), cancellation);
+        return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), cancellation);
+    }
+
+    /// <summary>The oldest posts of a feed from a cursor on, for a stream. The cursor may lie in the future.</summary>
+    public async Task<FeedPage<PostView>> Since(Viewer viewer, Feed feed, EventCursor from, int size, CancellationToken cancellation)
+    {
+        await CatchUp(null, cancellation);
+        return await Read(viewer, feed, end => new FeedRange(from, end, IsOldestFirst: true, size + 1), cancellation);
+    }
+
+    /// <summary>A page of a person's notifications, newest first.</summary>
+    public async Task<FeedPage<NotificationView>> Notifications(Viewer viewer, EventCursor? at, int size, CancellationToken cancellation)
+    {
+        await CatchUp(at, cancellation);
+        return await store.Read(
+            viewer.Origin,
+            feeds =>
+            {
+                var range = RangeOf(new[] { posts, notifications }.Min(one => EndOf(feeds, one)), at, isOldestFirst: false, size);
+                var found = new FeedReader(feeds, viewer.Filter).Notifications(viewer.Person, range, viewer.Silenced);
+                return PageOf(found, notification => notification.Cursor, range);
+            },
+            cancellation);
+    }
+
+    /// <summary>Why a reader does or does not see a post. Null if the projection does not have the post.</summary>
+    public async Task<Explanation?> Explain(Viewer viewer, Hash256 id, CancellationToken cancellation)
+    {
+        await CatchUp(null, cancellation);
+        return await store.Read(
+            viewer.Origin,
+            feeds =>
+            {
+                if (feeds.PositionOf(posts.Name) is not { IsConsistent: true } || PostTables.Find(feeds, id) is not { } post) return null;
+                var reader = new FeedReader(feeds, viewer.Filter);
+                var own = new FeedRange(post.Created, post.Created with { Index = post.Created.Index + 1 }, IsOldestFirst: true, Limit: 1);
+                var isShown = reader.Posts(new Feed(FeedKind.Public), own).Count > 0;
+                return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer);
+            },
+            cancellation);
+    }
+
+    /// <summary>Explains a post that the node has executed, and that the projection does not have yet.</summary>
+    public Explanation NotProjected() => Explanation.Hidden("NOT_PROJECTED", posts.Eta is { } eta
+        ? $"this node's feeds are {posts.Lag} heights behind its chain, and need about {Math.Ceiling(eta.TotalSeconds)} s"
+        : "this node is building its feeds from the state");
+
+    /// <summary>Completes when the feeds hold a post of a cursor's height, or of a later one.</summary>
+    public async Task WaitFor(EventCursor cursor, CancellationToken cancellation)
+    {
+        for (var written = store.NextWrite; !HasPost(); written = store.NextWrite) await written.WaitAsync(cancellation);
+
+        bool HasPost() => posts.Height >= cursor.Height && posts.NewestPostHeight >= cursor.Height;
+    }
+
+    private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
+        feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();
+
+    /// <summary>The range has room for one more item, which shows whether another page follows.</summary>
+    /// <exception cref="CallRefusedException">FEED_BEHIND: going on would skip items that only the previous page's node has.</exception>
+    private static FeedRange RangeOf(EventCursor end, EventCursor? at, bool isOldestFirst, int size) =>
+        at >= end ? throw ErrorReason.FeedBehind.Because()
+        : isOldestFirst ? new FeedRange(at.GetValueOrDefault(), end, IsOldestFirst: true, size + 1)
+        : new FeedRange(default, at ?? end, IsOldestFirst: false, size + 1);
+
+    private static FeedPage<T> PageOf<T>(List<T> found, Func<T, EventCursor> cursorOf, FeedRange range) => found.Count < range.Limit
+        ? new FeedPage<T>(found, null, range.Before)
+        : new FeedPage<T>(found[..^1], cursorOf(range.IsOldestFirst ? found[^1] : found[^2]), range.Before);
+
+    /// <summary>Reads a page. If texts are about to come, it waits for them and reads once more.</summary>
+    private async Task<FeedPage<PostView>> Read(
+        Viewer viewer, Feed feed, Func<EventCursor, FeedRange> rangeOf, CancellationToken cancellation)
+    {
+        var page = await Page();
+        var pending = page.Items.Where(post => post.IsPending).Select(post => post.Record.Created).ToList();
+        if (pending.Count == 0) return page;
+        await Until(() => store.Read(viewer.Origin, feeds => !pending.Exists(post => TextTables.IsPending(feeds, post)), cancellation),
+            cancellation);
+        return await Page();
+
+        Task<FeedPage<PostView>> Page() =>
+            feed.Kind == FeedKind.Search ? store.Search(viewer.Origin, Query, cancellation) : store.Read(
+                viewer.Origin, Query, cancellation);
+
+        FeedPage<PostView> Query(FeedConnection feeds)
+        {
+            var range = rangeOf(EndOf(feeds, posts));
+            return PageOf(new FeedReader(feeds, viewer.Filter).Posts(feed, range), post => post.Record.Created, range);
+        }
+    }
+
+    private Task CatchUp(EventCursor? at, CancellationToken cancellation)
+    {
+        var height = Math.Max(chain.Height, at?.Height ?? 0);
+        return Until(() => Task.FromResult(posts.Height >= height && notifications.Height >= height), cancellation);
+    }
+
+    /// <summary>Checks a condition after each write, until it holds or <see cref="Patience"/> is over.</summary>
+    private async Task Until(Func<Task<bool>> holds, CancellationToken cancellation)
+    {
+        var begun = clock.GetTimestamp();
+        for (var written = store.NextWrite; !await holds(); written = store.NextWrite)
+        {
+            if (Patience - clock.GetElapsedTime(begun) is not { Ticks: > 0 } left) return;
+            await written.WaitAsync(left, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+        }
+    }
+}

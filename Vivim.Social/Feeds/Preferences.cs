@@ -1,0 +1,39 @@
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Content;
+using Vivim.Social.Projections;
+
+namespace Vivim.Social.Feeds;
+
+/// <summary>
+/// The preferences of all persons at this cluster. Every node gives the same answers. Callers take turns by their addresses.
+/// </summary>
+public sealed class Preferences
+{
+    private readonly ContentStores stores;
+    private readonly FeedSettings settings;
+    private readonly AddressTurns turns = new();
+
+    internal Preferences(ContentStores stores, FeedSettings settings) => (this.stores, this.settings) = (stores, settings);
+
+    public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
+        turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
+
+    /// <summary>How a person wants to see things now.</summary>
+    public async Task<Viewer> ViewerOf(Did person, string origin, CancellationToken cancellation) =>
+        new(person, await List(person, origin, cancellation), settings) { Origin = origin };
+
+    /// <summary>Sets a preference, or removes it if its value is empty. A read mark only moves on, whichever device is late.</summary>
+    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>
+    public Task Set(Did person, string origin, Preference preference, CancellationToken cancellation)
+    {
+        Viewer.Require(preference);
+        return turns.Run(origin, () =>
+            stores.Preferences(table => table.Change($"{person}", preference.Kind, preference.Name, Choose), cancellation), cancellation);
+
+        string Choose(string present) => preference.Kind != PreferenceKind.Read || preference.Value.Length == 0
+            ? preference.Value
+            : $"{new[] { present, preference.Value }.Where(mark => mark.Length > 0).Max(EventCursor.Parse)}";
+    }
+}

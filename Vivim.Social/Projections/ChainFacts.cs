@@ -1,0 +1,72 @@
+using System.Runtime.CompilerServices;
+using Vivim.Chain.Queries;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Social.Projections;
+
+/// <summary>Reads facts by the chain's queries, and takes turns there like any other caller.</summary>
+internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
+{
+    /// <summary>Rows or events at a time. The ledger commits nothing while it reads them.</summary>
+    private const int Batch = 2_000;
+
+    private static readonly EventFilter Wanted = new([], Enum.GetValues<LedgerEventType>()
+        .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed or >= LedgerEventType.Posted));
+
+    public ulong Height => chain.State.Height;
+
+    public Task WaitAbove(ulong height, CancellationToken cancellation) => chain.State.WaitAbove(height, cancellation);
+
+    public async Task<bool> IsLevel(CancellationToken cancellation) => (await chain.Status.Read(cancellation)).Sync?.IsLevel == true;
+
+    public async IAsyncEnumerable<(IReadOnlyList<SocialFact> Facts, ulong Height)> Copy(
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (var prefix in SocialKey.FactPrefixes)
+        {
+            for (var after = prefix; after is not null;)
+            {
+                var (rows, height, _) = await chain.State.Range(caller, prefix, after, Batch, cancellation);
+                yield return (rows.ConvertAll(row => SocialFact.Of(row.Key, row.Value)), height);
+                after = rows.Count == Batch ? rows[^1].Key : null;
+            }
+        }
+    }
+
+    public async Task<FactBatch?> Changes(EventCursor from, CancellationToken cancellation)
+    {
+        var (events, next) = (new List<LedgerEvent>(), new EventCursor(Height + 1, 0));
+        try
+        {
+            await foreach (var item in chain.Events.Read(caller, Wanted, from, watch: false, cancellation))
+            {
+                // The ledger announces a height only after it has stored the block, so the scan may be one block ahead.
+                if (item.Event is not { } happened) continue;
+                if (happened.Cursor >= next) break;
+                if (events.Count == Batch) return await FactsOf(events, happened.Cursor, cancellation);
+                events.Add(happened);
+            }
+        }
+        catch (Exception e) when (e is EventsPrunedException or CursorInFutureException)
+        {
+            return null;
+        }
+
+        return await FactsOf(events, next > from ? next : from, cancellation);
+    }
+
+    /// <summary>A follow's event says all there is, so follows need no read of the state.</summary>
+    public static IEnumerable<SocialFact> EdgesOf(IEnumerable<LedgerEvent> events) =>
+        events.Where(e => e.Type is LedgerEventType.Followed or LedgerEventType.Unfollowed)
+            .Select(e => new SocialFact.Edge(e.Actor, e.Subject, e.Type == LedgerEventType.Followed ? e.Cursor : null));
+
+    private async Task<FactBatch> FactsOf(List<LedgerEvent> events, EventCursor next, CancellationToken cancellation)
+    {
+        List<byte[]> keys = [.. events.SelectMany(SocialKey.ChangedBy)];
+        var values = keys.Count == 0 ? [] : (await chain.State.Get(caller, keys, cancellation)).Value;
+        return new FactBatch([.. EdgesOf(events), .. keys.Zip(values, SocialFact.Of)], next);
+    }
+}

@@ -1,0 +1,67 @@
+using Vivim.Social.Content;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Social.Projections;
+
+/// <summary>The feeds' database, and the threads that may block on it. It also tells waiting tasks when something was written.</summary>
+internal sealed class FeedStore(FeedDatabase database) : IDisposable
+{
+    private readonly BlockingThreads writer = new("feeds writer", 1);
+    private readonly BlockingThreads readers = new("feeds reader", 2);
+
+    /// <summary>A search can cost much more than a page, so searches wait only for each other.</summary>
+    private readonly BlockingThreads searcher = new("feeds searcher", 1);
+
+    private readonly AddressTurns readTurns = new(), searchTurns = new();
+    private TaskCompletionSource written = NewSignal(), reset = NewSignal();
+
+    /// <summary>Completes after the next write. Take it before you read, so that no write slips in between.</summary>
+    public Task NextWrite => Volatile.Read(ref written).Task;
+
+    /// <summary>Completes when a projection may have to begin again: it was discarded, or the file was replaced.</summary>
+    public Task NextReset => Volatile.Read(ref reset).Task;
+
+    public void SignalReset() => Interlocked.Exchange(ref reset, NewSignal()).SetResult();
+
+    public async Task<T> Write<T>(Func<FeedConnection, T> work, CancellationToken cancellation)
+    {
+        var result = await Look(work, cancellation);
+        Interlocked.Exchange(ref written, NewSignal()).SetResult();
+        return result;
+    }
+
+    public Task Write(Action<FeedConnection> work, CancellationToken cancellation) => Write(
+        feeds =>
+        {
+            work(feeds);
+            return true;
+        },
+        cancellation);
+
+    /// <summary>Reads for a worker. It uses the writer's thread, so no flood of callers delays the projections.</summary>
+    public Task<T> Look<T>(Func<FeedConnection, T> work, CancellationToken cancellation) => writer.Run(
+        () =>
+        {
+            if (database.ReplaceIfDamaged()) SignalReset();
+            return database.Write(work);
+        },
+        cancellation);
+
+    /// <summary>Reads for a caller at an address.</summary>
+    public Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
+        readTurns.Run(origin, () => readers.Run(() => database.Read(work), cancellation), cancellation);
+
+    /// <summary>As <see cref="Read"/>, for work that uses the full-text index.</summary>
+    public Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
+        searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
+
+    public void Dispose()
+    {
+        searcher.Dispose();
+        readers.Dispose();
+        writer.Dispose();
+        database.Dispose();
+    }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+}

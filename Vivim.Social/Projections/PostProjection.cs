@@ -1,0 +1,48 @@
+using Vivim.Protocol.State;
+using Vivim.Social.Content;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Social.Projections;
+
+/// <summary>The worker <c>feedagg</c>: keeps the tables from which feeds are read, and unpins the files of deleted posts.</summary>
+internal sealed class PostProjection(IFactSource source, FeedStore store, IPostContent content, TimeProvider clock)
+    : Projection(TypeName, source, store, clock)
+{
+    /// <summary>The name of its worker type.</summary>
+    public const string TypeName = "feedagg";
+
+    private const int ReleasesAtOnce = 100;
+
+    private ulong newestPostHeight;
+
+    /// <summary>The height of the newest post that this process has applied.</summary>
+    public ulong NewestPostHeight => Volatile.Read(ref newestPostHeight);
+
+    protected override void Clear(FeedConnection feeds) => PostTables.Clear(feeds);
+
+    protected override void Apply(FeedConnection feeds, SocialFact fact)
+    {
+        PostTables.Apply(feeds, fact);
+        if (fact is SocialFact.Post post) Volatile.Write(ref newestPostHeight, Math.Max(newestPostHeight, post.Record.Created.Height));
+    }
+
+    protected override async Task Settle(IReadOnlyList<SocialFact> facts, CancellationToken cancellation)
+    {
+        foreach (var (_, post) in facts.OfType<SocialFact.Post>().DistinctBy(fact => fact.Id))
+        {
+            if (post is { IsDeleted: false, Latest.Files.Attachments: [_, ..] files }) await content.Keep(post.Author, files, cancellation);
+        }
+    }
+
+    /// <summary>
+    /// The pins are the whole cluster's. A node that lags must not remove one, since a later post may use the file again.
+    /// </summary>
+    protected override async Task<bool> Tidy(CancellationToken cancellation)
+    {
+        var deleted = await Store.Look(feeds => PostTables.Unreleased(feeds, ReleasesAtOnce), cancellation);
+        if (deleted.Count == 0 || !await Source.IsLevel(cancellation)) return false;
+        foreach (var post in deleted) await content.Release(post.Author, post.Files, cancellation);
+        await Store.Write(feeds => deleted.ForEach(post => PostTables.MarkReleased(feeds, post)), cancellation);
+        return true;
+    }
+}

@@ -1,0 +1,123 @@
+using Vivim.Actors.Workers;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Social.Projections;
+
+/// <summary>
+/// Tables that mirror facts of the state. They start as a copy of the state, and then follow the events from where the copy began.
+/// A fact can be applied any number of times. So a crash only repeats work, and the chain need not stand still for the copy.
+/// </summary>
+internal abstract class Projection(string name, IFactSource source, FeedStore store, TimeProvider clock) : IProjection
+{
+    /// <summary>A projection that is further behind the chain counts as degraded.</summary>
+    private const ulong TolerableLag = 30;
+
+    private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(1), ReportPoll = TimeSpan.FromMilliseconds(20);
+
+    private volatile Position? position;
+    private volatile bool isDiscarded;
+    private long ticksPerHeight;
+
+    public string Name => name;
+
+    /// <summary>Null while the projection has no consistent state.</summary>
+    public ulong? Height => position is { IsConsistent: true } at ? at.Height : null;
+
+    /// <summary>The committed heights that are not applied yet. Null while the projection is being built.</summary>
+    public ulong? Lag => Height is { } height ? Math.Max(source.Height, height) - height : null;
+
+    /// <summary>How long catching up would take at the last batch's pace. Null while the projection is being built.</summary>
+    public TimeSpan? Eta => Lag is { } lag ? TimeSpan.FromTicks(Volatile.Read(ref ticksPerHeight) * (long)lag) : null;
+
+    protected FeedStore Store => store;
+
+    protected IFactSource Source => source;
+
+    public async Task Advance(CancellationToken cancellation)
+    {
+        var reset = store.NextReset;
+        if (isDiscarded || (position = await store.Look(feeds => feeds.PositionOf(name), cancellation)) is not { } at)
+        {
+            await Copy(cancellation);
+            return;
+        }
+
+        if (at.Next == new EventCursor(source.Height + 1, 0))
+        {
+            if (at.IsConsistent && await Tidy(cancellation)) return;
+            using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            await await Task.WhenAny(source.WaitAbove(at.Height, done.Token), reset);
+            await done.CancelAsync();
+            return;
+        }
+
+        var begun = clock.GetTimestamp();
+        if (await source.Changes(at.Next, cancellation) is not { } batch)
+        {
+            await Copy(cancellation);
+            return;
+        }
+
+        await Apply(batch.Facts, cancellation);
+        await Settle(batch.Facts, cancellation);
+        await Move(at with { Next = batch.Next }, cancellation);
+        Volatile.Write(ref ticksPerHeight, clock.GetElapsedTime(begun).Ticks / (long)Math.Max(1, batch.Next.Height - at.Next.Height));
+    }
+
+    public Task Discard(CancellationToken cancellation)
+    {
+        (isDiscarded, position) = (true, null);
+        store.SignalReset();
+        return Task.CompletedTask;
+    }
+
+    public async Task<WorkerHealth> Report(CancellationToken cancellation)
+    {
+        // A worker is asked as soon as it starts, and a small state is copied a moment later.
+        for (var waited = TimeSpan.Zero; Lag is null && waited < ReportPatience; waited += ReportPoll)
+            await Task.Delay(ReportPoll, clock, cancellation);
+        return Lag is { } lag
+            ? new WorkerHealth(lag > TolerableLag ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
+            : new WorkerHealth(HealthStatus.Degraded, "is being built from the state");
+    }
+
+    protected abstract void Clear(FeedConnection feeds);
+
+    protected abstract void Apply(FeedConnection feeds, SocialFact fact);
+
+    /// <summary>Acts on the world outside the tables, after facts have changed and before the position moves.</summary>
+    protected virtual Task Settle(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>Does some work that must wait until the projection has all of its node's blocks.</summary>
+    /// <returns>False if there was none to do.</returns>
+    protected virtual Task<bool> Tidy(CancellationToken cancellation) => Task.FromResult(false);
+
+    private async Task Copy(CancellationToken cancellation)
+    {
+        (position, isDiscarded) = (null, false);
+        var (from, copiedAt) = (new EventCursor(source.Height + 1, 0), 0UL);
+        await store.Write(
+            feeds =>
+            {
+                feeds.BeginCopy(name);
+                Clear(feeds);
+            },
+            cancellation);
+        await foreach (var (facts, height) in source.Copy(cancellation))
+        {
+            await Apply(facts, cancellation);
+            copiedAt = height;
+        }
+
+        await Move(new Position(from, copiedAt), cancellation);
+    }
+
+    private Task Apply(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => facts.Count == 0
+        ? Task.CompletedTask
+        : store.Write(feeds => facts.ToList().ForEach(fact => Apply(feeds, fact)), cancellation);
+
+    private Task<Position?> Move(Position to, CancellationToken cancellation) =>
+        store.Write(feeds => position = feeds.Move(name, to), cancellation);
+}

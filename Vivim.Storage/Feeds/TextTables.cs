@@ -1,0 +1,84 @@
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Storage.Feeds;
+
+/// <summary>A post whose document this node does not have yet.</summary>
+/// <param name="Attempts">How often the node has looked for it.</param>
+public sealed record MissingText(PostRecord Post, int Attempts);
+
+/// <summary>The documents of the posts, their full-text index, and the queue of documents to fetch.</summary>
+public static class TextTables
+{
+    /// <summary>Marks count as letters, or Thai and Hindi words would fall apart.</summary>
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS document (cursor INTEGER PRIMARY KEY, bytes BLOB NOT NULL);
+        CREATE TABLE IF NOT EXISTS missing (
+          cursor INTEGER PRIMARY KEY, due_at_ms INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0, problem TEXT);
+        CREATE INDEX IF NOT EXISTS missing_by_due ON missing (due_at_ms);
+        CREATE VIRTUAL TABLE IF NOT EXISTS search USING fts5(words, columnsize = 0, tokenize = "unicode61 categories 'L* N* M*'");
+        INSERT INTO search (search, rank) VALUES ('secure-delete', 1);
+        """;
+
+    private const string IsUnchanged = "cursor = $0 AND (SELECT record FROM post WHERE cursor = $0) = $1";
+
+    /// <summary>The documents to look for now. New posts come first, and the newest of them before the rest.</summary>
+    public static List<MissingText> Due(FeedConnection feeds, long nowMs, int limit)
+    {
+        const string missing = "SELECT record, attempts FROM missing CROSS JOIN post USING (cursor) WHERE";
+        var fresh = feeds.Query($"{missing} due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
+        return [.. fresh,
+            .. feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT $1", Read, nowMs, limit - fresh.Count)];
+
+        static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row) => new(PostRecord.FromBytes((byte[])row[0]), row.GetInt32(1));
+    }
+
+    /// <summary>Stores and indexes a document, unless the post was edited or deleted since it was due.</summary>
+    /// <param name="words">The text to index, with a space between its tokens.</param>
+    public static void Store(FeedConnection feeds, PostRecord post, byte[] document, string words)
+    {
+        var cursor = FeedConnection.NumberOf(post.Created);
+        if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", cursor, post.ToBytes()) == 0) return;
+        feeds.Execute("INSERT INTO document VALUES ($0, $1)", cursor, document);
+        feeds.Execute("INSERT INTO search (rowid, words) VALUES ($0, $1)", cursor, words);
+    }
+
+    /// <summary>Records why a document is still missing, and when to look again.</summary>
+    public static void Postpone(FeedConnection feeds, PostRecord post, string problem, long dueAtMs) => feeds.Execute(
+        $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
+        FeedConnection.NumberOf(post.Created), post.ToBytes(), problem, dueAtMs);
+
+    /// <summary>Throws all documents away, and queues them to be fetched again.</summary>
+    public static int Requeue(FeedConnection feeds)
+    {
+        Clear(feeds);
+        return feeds.Execute("INSERT INTO missing (cursor) SELECT cursor FROM post WHERE NOT is_deleted");
+    }
+
+    /// <summary>The number of documents that the node has not looked for yet.</summary>
+    public static long Waiting(FeedConnection feeds) =>
+        feeds.Query("SELECT count(*) FROM missing WHERE due_at_ms = 0", row => row.GetInt64(0))[0];
+
+    /// <summary>Whether the node has looked for the document of every post.</summary>
+    public static bool IsCurrent(FeedConnection feeds) =>
+        feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 LIMIT 1", _ => 1).Count == 0;
+
+    /// <summary>Whether the node has still to look for the document of the post with this cursor.</summary>
+    public static bool IsPending(FeedConnection feeds, EventCursor post) =>
+        feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND due_at_ms = 0", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
+
+    internal static void Clear(FeedConnection feeds)
+    {
+        // Dropping the index is much faster than erasing each of its entries.
+        feeds.Execute("DROP TABLE search");
+        Sqlite.SqliteDatabase.Execute(feeds.Connection, $"{Schema} DELETE FROM document; DELETE FROM missing;");
+    }
+
+    /// <summary>Removes a post's text, and queues its new document if it has one.</summary>
+    internal static void Replace(FeedConnection feeds, long cursor, bool isWanted)
+    {
+        if (feeds.Execute("DELETE FROM document WHERE cursor = $0", cursor) > 0)
+            feeds.Execute("DELETE FROM search WHERE rowid = $0", cursor);
+        feeds.Execute(isWanted ? "REPLACE INTO missing (cursor) VALUES ($0)" : "DELETE FROM missing WHERE cursor = $0", cursor);
+    }
+}

@@ -1,0 +1,106 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Social.Content;
+using Vivim.Social.Projections;
+using Vivim.Tests.Ledger;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Social.Feeds;
+
+/// <summary>A real ledger with registered persons, and a store of documents. Projections read it in very small pieces.</summary>
+internal sealed class FeedChain : IFactSource, IPostContent
+{
+    private const int Piece = 3;
+
+    private readonly TestChain chain = new(rulesVersion: 2);
+    private readonly List<LedgerEvent> events = [];
+
+    public FeedChain(int persons)
+    {
+        Persons = [.. Enumerable.Range(0, persons).Select(i => new Person($"person {i}"))];
+        chain.Commit([.. Persons.Select(person => person.Register())]);
+    }
+
+    public IReadOnlyList<Person> Persons { get; }
+
+    public Dictionary<Cid, byte[]> Documents { get; } = [];
+
+    /// <summary>The files whose pins the projections have removed.</summary>
+    public HashSet<Cid> Released { get; } = [];
+
+    /// <summary>Runs between two pages of a copy, as a chain that goes on would.</summary>
+    public Action WhileCopying { get; set; } = () => { };
+
+    /// <summary>Whether other nodes have later blocks.</summary>
+    public bool Lags { get; set; }
+
+    public ulong Height => chain.Ledger.Tip.Height;
+
+    public static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
+
+    /// <summary>Stores a document for the person's next transaction.</summary>
+    public V1.PostFiles Files(Person author, string text, params Cid[] attachments)
+    {
+        var draft = new Draft(text) { Attachments = [.. attachments.Select(cid => new Attachment(cid, new Caption("image/png", "")))] };
+        var bytes = draft.ToDocument(author.Did, NonceOf(author)).ToBytes();
+        Documents[Cid.Of(CidCodec.Raw, bytes)] = bytes;
+        return new PostFiles(Cid.Of(CidCodec.Raw, bytes), attachments).ToMessage();
+    }
+
+    /// <summary>Commits an action in a block of its own.</summary>
+    public Receipt Send(Person sender, V1.TransactionBody body)
+    {
+        var result = chain.Commit(sender.Sign(body, sender.Did, NonceOf(sender), expiry: Height + 10));
+        events.AddRange(result.Events);
+        return result.Receipts[0];
+    }
+
+    public Hash256 Post(Person author, string text, params Cid[] attachments) =>
+        Send(author, new() { Post = new() { Files = Files(author, text, attachments) } }).TransactionId;
+
+    public Task WaitAbove(ulong height, CancellationToken cancellation) => Task.CompletedTask;
+
+    public Task<bool> IsLevel(CancellationToken cancellation) => Task.FromResult(!Lags);
+
+    public async IAsyncEnumerable<(IReadOnlyList<SocialFact> Facts, ulong Height)> Copy(
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (var prefix in SocialKey.FactPrefixes)
+        {
+            for (var after = prefix; after is not null;)
+            {
+                var rows = chain.Ledger.Range(prefix, after, Piece, certified: false);
+                yield return ([.. rows.Select(row => SocialFact.Of(row.Key, row.Value))], Height);
+                after = rows.Count == Piece ? rows[^1].Key : null;
+                await Task.Run(WhileCopying, cancellation);
+            }
+        }
+    }
+
+    public Task<FactBatch?> Changes(EventCursor from, CancellationToken cancellation)
+    {
+        var due = events.Where(happened => happened.Cursor >= from).Take(Piece + 1).ToList();
+        var keys = due.Take(Piece).SelectMany(SocialKey.ChangedBy);
+        List<SocialFact> facts =
+            [.. ChainFacts.EdgesOf(due.Take(Piece)), .. keys.Select(key => SocialFact.Of(key, chain.Ledger.State.Get(key)))];
+        return Task.FromResult<FactBatch?>(new FactBatch(facts, due.Count > Piece ? due[^1].Cursor : new EventCursor(Height + 1, 0)));
+    }
+
+    public Task<byte[]> ReadDocument(Cid cid, CancellationToken cancellation) =>
+        Task.FromResult(Documents.GetValueOrDefault(cid) ?? throw ErrorReason.ContentUnknown.Because());
+
+    public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
+        Task.Run(() => Released.UnionWith(files), cancellation);
+
+    public Task Keep(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
+        Task.Run(() => Released.ExceptWith(files), cancellation);
+
+    private ulong NonceOf(Person person) => AccountRecord.FromState(chain.Ledger.State.Get(StateKey.Account(person.Did))).Nonce;
+}

@@ -1,0 +1,54 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+using Vivim.Social.Projections;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Tests.Social.Feeds;
+
+/// <summary>The projections of one node, which the test advances by hand.</summary>
+internal sealed class FeedNode : IDisposable
+{
+    public FeedNode(string path, FeedChain chain, TimeProvider? clock = null)
+    {
+        clock ??= TimeProvider.System;
+        Store = new FeedStore(new FeedDatabase(path, Hash256.Zero, clock));
+        Posts = new PostProjection(chain, Store, chain, clock);
+        Notifications = new NotificationProjection(chain, Store, clock);
+        Texts = new TextIndex(Store, chain, clock);
+        Queries = new FeedQueries(Store, chain, Posts, Notifications, clock);
+    }
+
+    public FeedStore Store { get; }
+
+    public PostProjection Posts { get; }
+
+    public Projection Notifications { get; }
+
+    public TextIndex Texts { get; }
+
+    public FeedQueries Queries { get; }
+
+    public static Viewer ViewerOf(Person person, IEnumerable<Preference>? preferences = null, params Did[] labelers) =>
+        new(person.Did, preferences ?? [], new FeedSettings(labelers, ["spoiler"], null!, null!, null!));
+
+    public async Task CatchUp()
+    {
+        do
+        {
+            await Posts.Advance(default);
+            await Notifications.Advance(default);
+        }
+        while (Posts.Lag != 0 || Notifications.Lag != 0);
+        await Posts.Advance(default);
+        while (!await Store.Look(TextTables.IsCurrent, default)) await Texts.Advance(default);
+    }
+
+    /// <summary>The first page of a feed.</summary>
+    public async Task<IReadOnlyList<PostView>> Read(Viewer viewer, Feed feed) =>
+        (await Queries.Posts(viewer, feed, null, FeedQueries.MaxPageSize, default)).Items;
+
+    public void Dispose() => Store.Dispose();
+}

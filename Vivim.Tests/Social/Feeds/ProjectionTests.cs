@@ -1,0 +1,186 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+using Vivim.Storage.Content;
+using Vivim.Storage.Feeds;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Tests.Social.Feeds;
+
+public sealed class ProjectionTests : IDisposable
+{
+    private static readonly Feed Public = new(FeedKind.Public);
+
+    private readonly TemporaryFolder folder = new();
+    private readonly FeedChain chain = new(persons: 2);
+    private FeedNode node;
+
+    public ProjectionTests() => node = new FeedNode(FeedsFile, chain);
+
+    private string FeedsFile => folder.PathOf("feeds.db");
+
+    private Person Ann => chain.Persons[0];
+
+    private Viewer Bob => FeedNode.ViewerOf(chain.Persons[1]);
+
+    public void Dispose()
+    {
+        node.Dispose();
+        folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData("私は東京タワーに行く", "東京", true)]
+    [InlineData("私は東京タワーに行く", "京", true)]
+    [InlineData("私は東京タワーに行く", "く", true)]
+    [InlineData("私は東京タワーに行く", "ﾀﾜｰ", true)]
+    [InlineData("私は東京タワーに行く", "京都", false)]
+    [InlineData("東京 京都", "東京都", false)]
+    [InlineData("ฉันรักประเทศไทย", "รัก", true)]
+    [InlineData("Ｓｔｒａßｅ und Café", "STRASSE cafe", true)]
+    [InlineData("catalog", "cat*", false)]
+    [InlineData("cat", "cat OR dog", false)]
+    [InlineData("cat near dog", "\"cat\" NEAR(dog\0 ^-:", true)]
+    public async Task A_search_finds_words_in_any_script_and_knows_no_syntax(string text, string query, bool isFound)
+    {
+        chain.Post(Ann, text);
+        await node.CatchUp();
+
+        Assert.Equal(isFound, (await node.Read(Bob, FeedQueries.Search(query))).Count == 1);
+    }
+
+    [Fact]
+    public async Task A_deletion_removes_text_index_and_the_files_that_no_other_post_uses()
+    {
+        var (shared, own) = (Cid.Of(CidCodec.Raw, "shared"u8), Cid.Of(CidCodec.Raw, "own"u8));
+        var post = FeedChain.BytesOf(chain.Post(Ann, "regrettable", shared, own));
+        chain.Send(Ann, new() { EditPost = new() { Post = post, Files = chain.Files(Ann, "regrettable still") } });
+        List<Cid> documents = [.. chain.Documents.Keys];
+        chain.Post(Ann, "harmless", shared);
+        await node.CatchUp();
+
+        chain.Send(Ann, new() { DeletePost = new() { Post = post } });
+        await node.CatchUp();
+
+        Assert.Equal([.. documents, own], chain.Released);
+        node.Dispose();
+        var bytes = Directory.GetFiles(Path.GetDirectoryName(FeedsFile)!).SelectMany(File.ReadAllBytes).ToArray();
+        node = new FeedNode(FeedsFile, chain);
+        Assert.Equal((false, true), (bytes.AsSpan().IndexOf("egrettable"u8) >= 0, bytes.AsSpan().IndexOf("harmless"u8) >= 0));
+    }
+
+    [Fact]
+    public async Task A_node_that_lags_unpins_nothing_and_a_rebuild_misses_no_deletion()
+    {
+        var file = Cid.Of(CidCodec.Raw, "used again"u8);
+        chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(chain.Post(Ann, "first", file)) } });
+        List<Cid> document = [.. chain.Documents.Keys];
+        chain.Lags = true;
+        await node.CatchUp();
+        Assert.Empty(chain.Released);
+
+        chain.Post(Ann, "second", file);
+        chain.Lags = false;
+        await node.Posts.Discard(default);
+        await node.CatchUp();
+
+        Assert.Equal(document.ToHashSet(), chain.Released);
+    }
+
+    [Fact]
+    public async Task A_document_that_arrives_after_the_deletion_does_not_come_back()
+    {
+        var post = chain.Post(Ann, "late");
+        while (node.Posts.Lag != 0) await node.Posts.Advance(default);
+        var due = (await node.Store.Look(feeds => TextTables.Due(feeds, 0, 1), default))[0].Post;
+        chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(post) } });
+        await node.CatchUp();
+
+        await node.Store.Write(feeds => TextTables.Store(feeds, due, chain.Documents.Values.Single(), "late"), default);
+
+        Assert.Null((await node.Read(Bob, new Feed(FeedKind.Thread, post))).Single().Document);
+    }
+
+    [Fact]
+    public async Task A_post_shows_no_text_that_is_missing_or_was_made_for_another_post()
+    {
+        var files = chain.Files(Ann, "mine");
+        var stolen = chain.Send(chain.Persons[1], new() { Post = new() { Files = files } }).TransactionId;
+        chain.Send(Ann, new() { Post = new() { Files = files } });
+        chain.Send(Ann, new() { Post = new() { Files = files } });
+        chain.Send(Ann, new() { Post = new() { Files = new() { Document = $"{Cid.Of(CidCodec.Raw, "nobody has it"u8)}" } } });
+        await node.CatchUp();
+
+        Assert.Equal([null, null, "mine", null], (await node.Read(Bob, Public)).Select(post => post.Document?.Text));
+        Assert.Equal("BYTES_MISSING", (await node.Queries.Explain(Bob, stolen, default))!.Findings.Single().Reason);
+    }
+
+    [Fact]
+    public async Task A_node_that_is_behind_a_page_token_refuses_it()
+    {
+        await node.CatchUp();
+        chain.Post(Ann, "only another node has projected this");
+
+        var refused = await Assert.ThrowsAsync<CallRefusedException>(() =>
+            node.Queries.Posts(Bob, Public, new EventCursor(chain.Height + 1, 0), size: 1, default));
+
+        Assert.Equal(ErrorReason.FeedBehind, refused.Reason);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(-1)]
+    public async Task A_damaged_file_is_replaced_and_built_again(int from)
+    {
+        chain.Post(Ann, "kept");
+        await node.CatchUp();
+        node.Dispose();
+        var bytes = await File.ReadAllBytesAsync(FeedsFile);
+        bytes[from >= 0 ? from : bytes.AsSpan().IndexOf("VIVIMDOC"u8)] ^= 1;
+        await File.WriteAllBytesAsync(FeedsFile, bytes);
+        node = new FeedNode(FeedsFile, chain);
+        await node.CatchUp();
+
+        if (from < 0)
+            Assert.Equal(ErrorReason.FeedBehind, (await Assert.ThrowsAsync<CallRefusedException>(() => node.Read(Bob, Public))).Reason);
+        await node.CatchUp();
+
+        Assert.Equal("kept", (await node.Read(Bob, Public)).Single().Document?.Text);
+        Assert.Empty(DataDamage.In(Path.GetDirectoryName(FeedsFile)!));
+    }
+
+    [Fact]
+    public void A_read_that_takes_too_long_is_refused()
+    {
+        using var database = new FeedDatabase(folder.PathOf("slow.db"), default, new RacingClock());
+        var many = Enumerable.Range(0, 20_000).Select(i => Vivim.Protocol.Keys.Did.OfRegistration(BitConverter.GetBytes(i))).ToList();
+
+        var refused = Assert.Throws<CallRefusedException>(() => database.Read(feeds => new FeedReader(feeds, new(many, [], [], []))));
+
+        Assert.Equal(ErrorReason.FeedTooCostly, refused.Reason);
+        Assert.Null(database.Read(feeds => feeds.PositionOf("any")));
+    }
+
+    [Fact]
+    public void A_person_has_a_bounded_number_of_preferences()
+    {
+        using var database = new ContentDatabase(folder.PathOf("content.db"));
+        var table = new PreferenceTable(database);
+        for (var i = 0; i < PreferenceTable.MaxCount; i++) table.Change("ann", PreferenceKind.Label, $"{i}", _ => "show");
+
+        Assert.Throws<CallRefusedException>(() => table.Change("ann", PreferenceKind.Label, "more", _ => "show"));
+        table.Change("ann", PreferenceKind.Label, "0", _ => "warn");
+        table.Change("bob", PreferenceKind.Label, "more", _ => "show");
+    }
+
+    /// <summary>A minute passes at each look.</summary>
+    private sealed class RacingClock : TimeProvider
+    {
+        private long now;
+
+        public override long GetTimestamp() => now += 60 * TimestampFrequency;
+    }
+}

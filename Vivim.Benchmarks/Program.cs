@@ -12,6 +12,9 @@ object? report = args switch
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
     ["chain"] => await ChainBenchmark.Run(null, CancellationToken.None),
     ["chain", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ChainBenchmark.Run(paced, CancellationToken.None),
+    ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
+    ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
+        await FeedBenchmark.Run(graph, count, CancellationToken.None),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
     ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] =>
@@ -24,7 +27,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|"
-        + "content|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+        + "content|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

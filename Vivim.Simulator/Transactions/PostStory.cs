@@ -20,9 +20,9 @@ internal sealed class PostStory
     private readonly (Did Did, SigningKey Key) bob;
     private readonly ByteString post;
 
-    private PostStory(Action<PostStory> chapter)
+    private PostStory(string name, Action<PostStory> chapter)
     {
-        (ann, bob) = (Register("ann"), Register("bob"));
+        (ann, bob) = (Register($"ann who {name}"), Register($"bob who {name}"));
         post = Add("ann posts", Ok, ann, new() { Post = new() { Files = Files("hello"), Mentions = { $"{bob.Did}" } } });
         chapter(this);
     }
@@ -30,9 +30,13 @@ internal sealed class PostStory
     private static V1.PostFiles Files(string text) =>
         new() { Document = $"{Cid.Of(CidCodec.Raw, System.Text.Encoding.ASCII.GetBytes(text))}" };
 
-    /// <summary>Signs three stories, since one would take too many heights.</summary>
+    /// <summary>Signs three stories, since one would take too many heights. Each has its own persons, so they can share a chain.</summary>
     public static IEnumerable<Story> Write() =>
-        [new PostStory(s => s.EditAndDelete()).story, new PostStory(s => s.Befriend()).story, new PostStory(s => s.Moderate()).story];
+    [
+        new PostStory("edits", s => s.EditAndDelete()).story,
+        new PostStory("befriends", s => s.Befriend()).story,
+        new PostStory("moderates", s => s.Moderate()).story,
+    ];
 
     private void EditAndDelete()
     {

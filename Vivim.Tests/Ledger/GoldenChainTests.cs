@@ -1,23 +1,20 @@
-using System.Text.Json;
 using Vivim.Ledger;
-using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
+using Vivim.Simulator.Transactions;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
 
 /// <summary>
-/// A chain kept as files in tests/golden-chain. Whoever changes what it replays to has changed the rules of every chain there is; the
-/// README there says when it may be written anew (<c>VIVIM_WRITE_GOLDEN=1</c>).
+/// Each rules-version has a chain that is kept as files. A change of what it replays to changes the rules of every chain there is.
+/// tests/golden-chain/README.md says when one may be written anew.
 /// </summary>
 public sealed class GoldenChainTests
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
-    private static readonly string Folder = Repository.PathOf("tests", "golden-chain");
-
     private static readonly ChainParameters Parameters = TestChain.Parameters with
     {
         QuotaWindowHeights = 5,
@@ -25,39 +22,34 @@ public sealed class GoldenChainTests
         MaxRegistrations = 12,
     };
 
-    private static readonly Lazy<IReadOnlyList<(Block Block, CommitCertificate Certificate)>> Generated = new(() =>
-    {
-        var blocks = Generate();
-        if (Environment.GetEnvironmentVariable("VIVIM_WRITE_GOLDEN") == "1") Write(blocks);
-        return blocks;
-    });
+    private static readonly GoldenChain[] ByVersion = [new("golden-chain", MakeVersion1()), new("golden-chain-2", MakeVersion2())];
 
-    /// <summary>What executing a block made.</summary>
-    private sealed record Roots(
-        ulong Height, string BlockId, string StateRoot, string ReceiptRoot, string EventRoot, IReadOnlyList<string> Receipts);
-
-    [Fact]
-    public void The_golden_chain_is_executed_to_the_same_roots()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_golden_chain_is_executed_to_the_same_roots(int version)
     {
-        var verifier = new ChainVerifier(ReadGenesis());
-        var expected = ReadRoots();
+        var golden = ByVersion[version - 1];
+        var (verifier, expected) = (new ChainVerifier(golden.ReadGenesis()), golden.ReadRoots());
         Assert.InRange(expected.Length, 12, 1_000);
         foreach (var roots in expected)
         {
-            var (block, certificate) = ReadBlock(roots.Height);
-            var actual = RootsOf(block, verifier.Add(block, certificate), verifier);
+            var actual = GoldenChain.Execute(verifier, golden.ReadBlock(roots.Height));
             Assert.Equal(roots with { Receipts = [] }, actual with { Receipts = [] });
             Assert.Equal(roots.Receipts, actual.Receipts);
         }
     }
 
-    [Fact]
-    public void The_golden_chain_would_be_made_the_same_today()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_golden_chain_would_be_made_the_same_today(int version)
     {
-        Assert.Equal(Generated.Value[0].Block.Header.Parent, ReadGenesis().Hash);
-        Assert.All(Generated.Value, made =>
+        var golden = ByVersion[version - 1];
+        Assert.Equal(golden.Made[0].Block.Header.Parent, golden.ReadGenesis().Hash);
+        Assert.All(golden.Made, made =>
         {
-            var (block, certificate) = ReadBlock(made.Block.Header.Height);
+            var (block, certificate) = golden.ReadBlock(made.Block.Header.Height);
             Assert.Equal(block.ToBytes(), made.Block.ToBytes());
             Assert.Equal(certificate.ToBytes(), made.Certificate.ToBytes());
         });
@@ -66,16 +58,43 @@ public sealed class GoldenChainTests
     [Fact]
     public void The_golden_chain_holds_every_outcome_an_empty_block_evidence_and_changes_of_the_validators()
     {
-        var roots = ReadRoots();
+        var (roots, made) = (ByVersion[0].ReadRoots(), ByVersion[0].Made);
         Assert.Superset(Enum.GetValues<ReceiptCode>().Where(code => code <= ReceiptCode.AlreadyApproved)
             .Select(code => UpperSnakeCase.Of(code.ToString())).ToHashSet(), roots.SelectMany(r => r.Receipts).ToHashSet());
         Assert.Contains(roots, r => r.Receipts.Count == 0);
-        Assert.Contains(Generated.Value, made => made.Block.Evidence.Count > 0);
-        Assert.Equal(3, Generated.Value.Select(made => made.Block.Header.NextValidatorSetHash).Distinct().Count());
+        Assert.Contains(made, one => one.Block.Evidence.Count > 0);
+        Assert.Equal(3, made.Select(one => one.Block.Header.NextValidatorSetHash).Distinct().Count());
         Assert.InRange(roots.Sum(r => r.Receipts.Count), 60, 1_000);
     }
 
-    private static List<(Block Block, CommitCertificate Certificate)> Generate()
+    [Fact]
+    public void The_second_golden_chain_holds_every_action_of_keys_posts_and_moderation()
+    {
+        var held = ByVersion[1].Made.SelectMany(one => one.Block.Transactions)
+            .Select(envelope => TestChain.Decode(envelope).Action.GetType().Name);
+
+        Assert.Superset(
+            Enum.GetValues<V1.TransactionBody.ActionOneofCase>().Where(action => action >= V1.TransactionBody.ActionOneofCase.KeyOperation)
+                .Select(action => $"{action}").ToHashSet(),
+            held.ToHashSet());
+    }
+
+    /// <summary>Plays the simulator's stories side by side. Each block has the next step of each story.</summary>
+    private static TestChain MakeVersion2()
+    {
+        var chain = new TestChain(rulesVersion: 2, chainId: Traffic.ChainId);
+        var steps = PostStory.Write().Prepend(TheftStory.Write())
+            .SelectMany(story => story.Steps.Where(step => step.Code is not null).Index());
+        foreach (var block in steps.GroupBy(step => step.Index, step => step.Item))
+        {
+            var receipts = chain.Commit([.. block.Select(step => step.Transaction.Envelope)]).Receipts;
+            Assert.Equal(block.Select(step => step.Code), receipts.Select(receipt => (ReceiptCode?)receipt.Code));
+        }
+
+        return chain;
+    }
+
+    private static TestChain MakeVersion1()
     {
         var chain = new TestChain(Parameters, validators: TestChain.Validators(5));
         Person[] people = [.. Enumerable.Range(0, 12).Select(i => new Person($"golden {i}"))];
@@ -101,7 +120,7 @@ public sealed class GoldenChainTests
         chain.Commit(people[11].Register(nonce: 1, variant: 2), Follow(11, 10), Unfollow(11, 9));
         chain.Commit();
         ChangeValidators(chain);
-        return [.. chain.Stored()];
+        return chain;
 
         TransactionEnvelope Follow(int follower, int followee) => people[follower].Follow(people[followee].Did, nonces[follower]++);
 
@@ -121,43 +140,4 @@ public sealed class GoldenChainTests
         chain.Commit(chain.Make([validators[4].Equivocate(14, 2, VoteType.Precommit)]));
         for (var i = 0; i < 4; i++) chain.Commit();
     }
-
-    private static void Write(IReadOnlyList<(Block Block, CommitCertificate Certificate)> blocks)
-    {
-        var genesis = TestChain.GenesisWith(Parameters) with { Validators = TestChain.Validators(5) };
-        File.WriteAllBytes(Path.Combine(Folder, "genesis.json"), genesis.ToJson());
-        var verifier = new ChainVerifier(genesis);
-        var roots = new List<Roots>();
-        foreach (var (block, certificate) in blocks)
-        {
-            roots.Add(RootsOf(block, verifier.Add(block, certificate), verifier));
-            File.WriteAllText(
-                PathOf(block.Header.Height),
-                $"{Convert.ToHexStringLower(block.ToBytes())}\n{Convert.ToHexStringLower(certificate.ToBytes())}\n");
-        }
-
-        File.WriteAllText(Path.Combine(Folder, "roots.json"), JsonSerializer.Serialize(roots, Json) + "\n");
-    }
-
-    private static Roots RootsOf(Block block, ExecutionResult result, ChainVerifier verifier) => new(
-        block.Header.Height,
-        block.Id.ToString(),
-        verifier.StateRoot.ToString(),
-        result.ReceiptRoot.ToString(),
-        result.EventRoot.ToString(),
-        [.. result.Receipts.Select(r => r.CodeName)]);
-
-    /// <summary>Read after the chain has been made, in case that writes it.</summary>
-    private static Roots[] ReadRoots() =>
-        Generated.Value.Count == 0 ? [] : JsonSerializer.Deserialize<Roots[]>(File.ReadAllText(Path.Combine(Folder, "roots.json")), Json)!;
-
-    private static GenesisFile ReadGenesis() => GenesisFile.FromJson(File.ReadAllBytes(Path.Combine(Folder, "genesis.json")));
-
-    private static (Block Block, CommitCertificate Certificate) ReadBlock(ulong height)
-    {
-        var lines = File.ReadAllLines(PathOf(height));
-        return (Block.FromBytes(Convert.FromHexString(lines[0])), CommitCertificate.FromBytes(Convert.FromHexString(lines[1])));
-    }
-
-    private static string PathOf(ulong height) => Path.Combine(Folder, $"{height:D4}.hex");
 }

@@ -26,9 +26,10 @@ internal sealed class TestChain
         IChainStore? chain = null,
         IStateStore? values = null,
         uint rulesVersion = 1,
-        IReadOnlyList<GenesisValidator>? validators = null)
+        IReadOnlyList<GenesisValidator>? validators = null,
+        string chainId = ChainId)
     {
-        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion);
+        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId };
         if (validators is not null) Genesis = Genesis with { Validators = validators };
         for (var i = 0; i < 10; i++) keys[ValidatorOf(i).Key.PublicKey] = ValidatorOf(i).Key;
         Chain = chain ?? new MemoryChainStore();
@@ -100,7 +101,7 @@ internal sealed class TestChain
     public CommitCertificate CertificateOf(Block block, params int[] missing)
     {
         var set = sets.GetValueOrDefault(block.Header.ValidatorSetHash, Ledger.Tip.Validators);
-        var all = Certify(block.Header, Enumerable.Range(0, set.Count).Select(i => keys[set[i].Key]));
+        var all = Certify(block.Header, Enumerable.Range(0, set.Count).Select(i => keys[set[i].Key]), chainId: Genesis.ChainId);
         return all with { Signatures = [.. all.Signatures.Where(signature => !missing.Contains(signature.ValidatorIndex))] };
     }
 
@@ -129,12 +130,13 @@ internal sealed class TestChain
     public static CommitCertificate Certify(Block block, SigningKey? key = null) => Certify(block.Header, [key ?? Validator]);
 
     /// <summary>A certificate by keys in the order of their set.</summary>
-    public static CommitCertificate Certify(BlockHeader header, IEnumerable<SigningKey> keys, uint round = 0) => new(
+    public static CommitCertificate Certify(
+        BlockHeader header, IEnumerable<SigningKey> keys, uint round = 0, string chainId = ChainId) => new(
         header.Height,
         round,
         header.Id,
         [.. keys.Select((key, index) =>
-            new CommitSignature((ushort)index, key.Sign(Vote.SignedBytes(VoteType.Precommit, header.Height, round, header.Id, ChainId))))]);
+            new CommitSignature((ushort)index, key.Sign(Vote.SignedBytes(VoteType.Precommit, header.Height, round, header.Id, chainId))))]);
 
     public static Transaction Decode(TransactionEnvelope envelope) =>
         Transaction.TryDecode(envelope, out var transaction, out var refusal)

@@ -32,6 +32,9 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     private readonly SqliteCommand blockSummaries;
     private readonly SqliteCommand sectionSummaries;
 
+    /// <summary>A scan comes back for every few events of a block, and most scans are at the newest block.</summary>
+    private (ulong Height, byte[]? Events) lastRead;
+
     /// <summary>Opens the file, which its writer must have created.</summary>
     public SqliteChainReader(string path)
     {
@@ -85,9 +88,10 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     {
         lock (gate)
         {
-            var events = readEvents.With((long)height).ReadBlob();
-            if (events is not null) RequireCommitted(height, null, events);
-            return events;
+            if (lastRead.Height != height || lastRead.Events is null || SizeOf(height) is null)
+                lastRead = (height, readEvents.With((long)height).ReadBlob());
+            if (lastRead.Events is { } events) RequireCommitted(height, null, events);
+            return lastRead.Events;
         }
     }
 

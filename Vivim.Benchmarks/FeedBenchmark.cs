@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using Google.Protobuf;
+using Vivim.Cli;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Load;
 using Vivim.Client;
 using Vivim.Faults.Cluster;
@@ -20,7 +23,8 @@ namespace Vivim.Benchmarks;
 /// and pages through all posts while his node is killed. The run fails if he misses a post, or gets one twice.
 /// </summary>
 internal sealed class FeedBenchmark(
-    GatewayCluster cluster, GraphPeople people, PostLoad load, string chainId, SigningKey key, CancellationToken cancellation)
+    GatewayCluster cluster, GraphPeople people, PostLoad load, string chainId, SigningKey key, KeyStore keys,
+    CancellationToken cancellation)
 {
     private const int BusyPerSecond = 200, BusySeconds = 15;
     private const string Settings = "cluster.insecure-bind = true, limits.calls-per-second = 100000";
@@ -51,7 +55,9 @@ internal sealed class FeedBenchmark(
         load.Pin(database, network.HostAddress);
 
         using var key = people.KeyOf(bob);
-        var run = new FeedBenchmark(cluster, people, load, genesis.ChainId, key, cancellation);
+        var keys = new KeyStore(work.Folder("keys"));
+        key.WriteTo(Path.Combine(keys.Folder, "bob"));
+        var run = new FeedBenchmark(cluster, people, load, genesis.ChainId, key, keys, cancellation);
         var (committing, busyHomePage, rebuild) = (await run.Commit(), await run.ReadWhileBusy(), await run.Rebuild());
         var (search, failover) = (await run.Search(), await run.Failover());
         await cluster[1].KillForGoodAsync();
@@ -146,6 +152,7 @@ internal sealed class FeedBenchmark(
             withTextsSeconds = Math.Round(clock.Elapsed.TotalSeconds, 1),
             secondsPerMillion = Math.Round(seconds * 1e6 / load.Posts.Count),
             ratioToCommitting = Math.Round(commitSeconds / seconds, 1),
+            withTextsRatioToCommitting = Math.Round(commitSeconds / clock.Elapsed.TotalSeconds, 1),
         };
     }
 
@@ -156,31 +163,36 @@ internal sealed class FeedBenchmark(
         var japanese = Enumerable.Range(0, load.Posts.Count).Where(i => i % 100 == 0).ToList();
         var wanted = japanese.Where(i => i % people.Count != 0).Select(i => load.Posts[i]).ToList();
         foreach (var word in (string[])[PostLoad.Japanese, PostLoad.Japanese[1..]])
-            RequireEachOnce(wanted, await ReadAll(V1.FeedKind.Search, word, _ => Task.FromResult(Feeds)));
+            RequireEachOnce(wanted, await ReadAll(["search", word], _ => Task.FromResult(Node)));
         await Feeds.PreferAsync(V1.PreferenceKind.Mute, $"{people.DidOf(0)}", "", cancellation);
         return new { found = wanted.Count, muted = japanese.Count - wanted.Count };
     }
 
     private async Task<object> Failover()
     {
-        var (feeds, clock) = (cluster[2].Client.Feeds(key), Stopwatch.StartNew());
-        var half = load.Posts.Count / 100;
-        RequireEachOnce(load.Posts, await ReadAll(V1.FeedKind.Public, "", async page =>
+        var (half, clock) = (load.Posts.Count / 100, Stopwatch.StartNew());
+        RequireEachOnce(load.Posts, await ReadAll(["feed", "--public"], async page =>
         {
             if (page == half) await cluster[2].KillForGoodAsync();
-            return page < half ? feeds : Feeds;
+            return cluster[page < half ? 2 : 1];
         }));
         return new { killedAfterPage = half, readOnce = load.Posts.Count, seconds = Math.Round(clock.Elapsed.TotalSeconds, 1) };
     }
 
-    private async Task<List<string>> ReadAll(V1.FeedKind feed, string subject, Func<int, Task<FeedClient>> nodeOfPage)
+    /// <summary>Runs a command of the CLI once for each page.</summary>
+    private async Task<List<string>> ReadAll(string[] command, Func<int, Task<ClusterNode>> nodeOfPage)
     {
         var (ids, token) = (new List<string>(), "");
-        for (var number = 0; number == 0 || token.Length > 0; number++)
+        for (var number = 0; token is not null; number++)
         {
-            var page = await (await nodeOfPage(number)).ListAsync(feed, subject, token, cancellationToken: cancellation);
-            ids.AddRange(page.Posts.Select(post => post.Id));
-            token = page.NextPageToken;
+            var node = (await nodeOfPage(number)).Address.Grpc.OriginalString;
+            using var output = new StringWriter();
+            string[] arguments = [.. command, "--limit", "50", "--page", token, "--json", "--key", "bob", "--node", node];
+            if (await new VivimCommand(keys, output, output).RunAsync(arguments, cancellation) != 0)
+                throw new InvalidOperationException($"{output}");
+            var page = JsonNode.Parse($"{output}")!;
+            ids.AddRange(page["posts"]!.AsArray().Select(post => (string)post!["id"]!));
+            token = (string?)page["nextPage"];
         }
 
         return ids;
@@ -212,8 +224,12 @@ internal sealed class FeedBenchmark(
     private async Task<double> Seconds(Func<Task<bool>> holds)
     {
         var clock = Stopwatch.StartNew();
-        while (!await holds()) await Task.Delay(
-            clock.Elapsed < Limit ? 100 : throw new TimeoutException("a projection stands still"), cancellation);
+        while (!await holds())
+        {
+            if (clock.Elapsed > Limit) throw new TimeoutException("a projection stands still");
+            await Task.Delay(100, cancellation);
+        }
+
         return Math.Round(clock.Elapsed.TotalSeconds, 1);
     }
 }

@@ -42,12 +42,15 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
         var index = new TextIndex(store, this, TimeProvider.System);
         await index.Discard(cancellation);
         var clock = Stopwatch.StartNew();
-        while (!await store.Look(TextTables.IsCurrent, cancellation)) await index.Advance(cancellation);
+        while (!await store.ReadForWorker(TextTables.IsCurrent, cancellation)) await index.Advance(cancellation);
         var (perSecond, barePerSecond) = (documents.Count / clock.Elapsed.TotalSeconds, BareInserts());
         return new { perSecond = (int)perSecond, barePerSecond = (int)barePerSecond, ratio = Math.Round(perSecond / barePerSecond, 2) };
     }
 
-    public Task<byte[]> ReadDocument(Cid cid, CancellationToken cancellation) => Task.FromResult(documents[cid]);
+    public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> wanted, CancellationToken cancellation) =>
+        Task.FromResult(wanted.Select(documents.GetValueOrDefault).ToList());
+
+    public Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation) => throw new NotSupportedException();
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => throw new NotSupportedException();
 

@@ -73,7 +73,7 @@ public sealed class SocialPart : INodePart
         var facts = new ChainFacts(chain, "feeds");
         var (posts, notifications) = (new PostProjection(facts, store, content, clock), new NotificationProjection(facts, store, clock));
         var texts = new TextIndex(store, content, clock);
-        node.Offers.Add(new FeedQueries(store, facts, posts, notifications, clock));
+        node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         node.Offers.Add(new Preferences(stores, settings));
         node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));

@@ -29,10 +29,10 @@ public sealed record FoundLabel(Did Labeler, bool IsOnAuthor, LabelRecord Record
 
 /// <summary>A post as one reader sees it.</summary>
 /// <param name="Document">Null if the post is deleted, or the node lacks the document.</param>
-/// <param name="Problem">Why the node lacks the document. Null if it has not looked yet.</param>
+/// <param name="Problem">Why the node lacks the document. Null if the node expects it soon.</param>
 public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document, string? Problem)
 {
-    /// <summary>Whether the node has still to look for the document.</summary>
+    /// <summary>Whether the document is about to come.</summary>
     public bool IsPending => Document is null && Problem is null && !Record.IsDeleted;
 
     public int Replies { get; init; }

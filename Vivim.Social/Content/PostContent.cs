@@ -9,10 +9,14 @@ namespace Vivim.Social.Content;
 /// <summary>The files of posts, for the projections.</summary>
 internal interface IPostContent
 {
+    /// <summary>Reads the verified bytes of documents from this node's own store, in order. A document that it lacks has null.</summary>
+    Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation);
+
     /// <summary>Reads the verified bytes of a document from any node of the cluster.</summary>
+    /// <returns>Null if nobody has pinned it.</returns>
     /// <exception cref="CallRefusedException">No node delivers it now. The message says who was asked.</exception>
     /// <exception cref="MalformedException">The file is too large to be a document.</exception>
-    Task<byte[]> ReadDocument(Cid cid, CancellationToken cancellation);
+    Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation);
 
     /// <summary>Removes the pins that an author has made for these files of a deleted post.</summary>
     Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
@@ -26,13 +30,14 @@ internal interface IPostContent
 /// <inheritdoc/>
 internal sealed class PostContent(ContentStores stores, ContentSources sources) : IPostContent
 {
-    public async Task<byte[]> ReadDocument(Cid cid, CancellationToken cancellation)
+    public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation) => stores.Disk.Run(
+        () => documents.Select(cid => stores.Files.ReadInline(cid) is { } own && Cid.Of(CidCodec.Raw, own) == cid ? own : null).ToList(),
+        cancellation);
+
+    public async Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation)
     {
-        if (await stores.Disk.Run(() => stores.Files.ReadInline(cid), cancellation) is { } own && Cid.Of(CidCodec.Raw, own) == cid)
-            return own;
         // The pin tells the size. So a post that names nothing, or a large file, costs no question to other nodes.
-        var size = await stores.Claims(claims => claims.WantedSize(cid), cancellation)
-            ?? throw ErrorReason.ContentUnknown.Because($"asked the pins of this cluster, and nobody has pinned {cid}");
+        if (await stores.Claims(claims => claims.WantedSize(cid), cancellation) is not { } size) return null;
         if (size > Document.MaxSize) throw new MalformedException($"a document has at most {Document.MaxSize} bytes, not {size}");
         var reader = await sources.Open(cid, cancellation);
         return await reader.Read([0], cancellation).Select(leaf => leaf.Bytes.ToArray()).SingleAsync(cancellation);

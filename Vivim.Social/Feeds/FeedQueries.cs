@@ -25,17 +25,23 @@ public sealed class FeedQueries
     /// <summary>The most items of a page.</summary>
     public const int MaxPageSize = 50;
 
-    /// <summary>How long a read waits for the projections, so that a person sees what they have just done.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    /// <summary>How long a stream waits for a text. A stream sends each post only once, so its reader cannot simply look again.</summary>
+    private static readonly TimeSpan StreamPatience = TimeSpan.FromMinutes(1);
 
     private readonly FeedStore store;
     private readonly IFactSource chain;
     private readonly PostProjection posts;
     private readonly Projection notifications;
+    private readonly TimeSpan patience;
     private readonly TimeProvider clock;
 
-    internal FeedQueries(FeedStore store, IFactSource chain, PostProjection posts, Projection notifications, TimeProvider clock) =>
-        (this.store, this.chain, this.posts, this.notifications, this.clock) = (store, chain, posts, notifications, clock);
+    /// <param name="patience">How long a read waits for the projections, so that persons see what they have just done.</param>
+    internal FeedQueries(
+        FeedStore store, IFactSource chain, PostProjection posts, Projection notifications, TimeSpan patience, TimeProvider clock)
+    {
+        (this.store, this.chain, this.posts, this.notifications) = (store, chain, posts, notifications);
+        (this.patience, this.clock) = (patience, clock);
+    }
 
     public FeedLag Lag => new(posts.Lag, notifications.Lag);
 
@@ -57,16 +63,17 @@ public sealed class FeedQueries
     /// <param name="at">The <see cref="FeedPage{T}.Next"/> of the previous page, or null for the first page.</param>
     public async Task<FeedPage<PostView>> Posts(Viewer viewer, Feed feed, EventCursor? at, int size, CancellationToken cancellation)
     {
-        await CatchUp(at, cancellation);
-        if (feed.Kind == FeedKind.Search) await Until(() => store.Read(viewer.Origin, TextTables.IsCurrent, cancellation), cancellation);
-        return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), cancellation);
+        var deadline = await CatchUp(at, cancellation);
+        if (feed.Kind == FeedKind.Search) await Until(viewer, TextTables.IsCurrent, deadline, cancellation);
+        return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), deadline, cancellation);
     }
 
     /// <summary>The oldest posts of a feed from a cursor on, for a stream. The cursor may lie in the future.</summary>
     public async Task<FeedPage<PostView>> Since(Viewer viewer, Feed feed, EventCursor from, int size, CancellationToken cancellation)
     {
         await CatchUp(null, cancellation);
-        return await Read(viewer, feed, end => new FeedRange(from, end, IsOldestFirst: true, size + 1), cancellation);
+        var deadline = new Deadline(clock, StreamPatience);
+        return await Read(viewer, feed, end => new FeedRange(from, end, IsOldestFirst: true, size + 1), deadline, cancellation);
     }
 
     /// <summary>A page of a person's notifications, newest first.</summary>
@@ -128,43 +135,61 @@ public sealed class FeedQueries
         ? new FeedPage<T>(found, null, range.Before)
         : new FeedPage<T>(found[..^1], cursorOf(range.IsOldestFirst ? found[^1] : found[^2]), range.Before);
 
-    /// <summary>Reads a page. If texts are about to come, it waits for them and reads once more.</summary>
+    /// <summary>
+    /// Reads a page. If some of its texts are about to come, it waits for them and reads again, up to where the first read has ended.
+    /// Otherwise a newer post could join the page at the last moment, without its text.
+    /// </summary>
     private async Task<FeedPage<PostView>> Read(
-        Viewer viewer, Feed feed, Func<EventCursor, FeedRange> rangeOf, CancellationToken cancellation)
+        Viewer viewer, Feed feed, Func<EventCursor, FeedRange> rangeOf, Deadline deadline, CancellationToken cancellation)
     {
+        EventCursor? firstEnd = null;
         var page = await Page();
-        var pending = page.Items.Where(post => post.IsPending).Select(post => post.Record.Created).ToList();
-        if (pending.Count == 0) return page;
-        await Until(() => store.Read(viewer.Origin, feeds => !pending.Exists(post => TextTables.IsPending(feeds, post)), cancellation),
-            cancellation);
-        return await Page();
+        while (page.Items.Any(post => post.IsPending) && deadline.Left > TimeSpan.Zero)
+        {
+            var pending = page.Items.Where(post => post.IsPending).Select(post => post.Record.Created).ToList();
+            await Until(viewer, feeds => !pending.Exists(post => TextTables.IsPending(feeds, post)), deadline, cancellation);
+            page = await Page();
+        }
 
-        Task<FeedPage<PostView>> Page() =>
-            feed.Kind == FeedKind.Search ? store.Search(viewer.Origin, Query, cancellation) : store.Read(
-                viewer.Origin, Query, cancellation);
+        return page;
+
+        Task<FeedPage<PostView>> Page() => feed.Kind == FeedKind.Search
+            ? store.Search(viewer.Origin, Query, cancellation)
+            : store.Read(viewer.Origin, Query, cancellation);
 
         FeedPage<PostView> Query(FeedConnection feeds)
         {
-            var range = rangeOf(EndOf(feeds, posts));
+            var end = EndOf(feeds, posts);
+            var range = rangeOf(firstEnd ??= end);
             return PageOf(new FeedReader(feeds, viewer.Filter).Posts(feed, range), post => post.Record.Created, range);
         }
     }
 
-    private Task CatchUp(EventCursor? at, CancellationToken cancellation)
+    /// <returns>The deadline, for the call's further waits.</returns>
+    private async Task<Deadline> CatchUp(EventCursor? at, CancellationToken cancellation)
     {
-        var height = Math.Max(chain.Height, at?.Height ?? 0);
-        return Until(() => Task.FromResult(posts.Height >= height && notifications.Height >= height), cancellation);
+        var (height, deadline) = (Math.Max(chain.StoredHeight, at?.Height ?? 0), new Deadline(clock, patience));
+        await Until(() => Task.FromResult(posts.Height >= height && notifications.Height >= height), deadline, cancellation);
+        return deadline;
     }
 
-    /// <summary>Checks a condition after each write, until it holds or <see cref="Patience"/> is over.</summary>
-    private async Task Until(Func<Task<bool>> holds, CancellationToken cancellation)
+    private Task Until(Viewer viewer, Func<FeedConnection, bool> holds, Deadline deadline, CancellationToken cancellation) =>
+        Until(() => store.Read(viewer.Origin, holds, cancellation), deadline, cancellation);
+
+    /// <summary>Checks a condition after each write, until it holds or the time is over.</summary>
+    private async Task Until(Func<Task<bool>> holds, Deadline deadline, CancellationToken cancellation)
     {
-        var begun = clock.GetTimestamp();
-        for (var written = store.NextWrite; !await holds(); written = store.NextWrite)
+        for (var written = store.NextWrite; !await holds() && deadline.Left is { Ticks: > 0 } left; written = store.NextWrite)
         {
-            if (Patience - clock.GetElapsedTime(begun) is not { Ticks: > 0 } left) return;
             await written.WaitAsync(left, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
         }
+    }
+
+    private sealed class Deadline(TimeProvider clock, TimeSpan limit)
+    {
+        private readonly long begun = clock.GetTimestamp();
+
+        public TimeSpan Left => limit - clock.GetElapsedTime(begun);
     }
 }

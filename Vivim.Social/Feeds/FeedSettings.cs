@@ -6,11 +6,17 @@ using Vivim.Social.Projections;
 
 namespace Vivim.Social.Feeds;
 
-/// <summary>The section <c>moderation</c> of hocon/vivim.conf, and the social workers' settings.</summary>
+/// <summary>The sections <c>feeds</c> and <c>moderation</c> of hocon/vivim.conf, and the social workers' settings.</summary>
 /// <param name="Labelers">The persons whose labels count at this node.</param>
 /// <param name="Warn">The label values that only warn, unless a reader says otherwise. All others hide.</param>
+/// <param name="Patience">How long a read waits for the projections.</param>
 internal sealed record FeedSettings(
-    IReadOnlyList<Did> Labelers, IReadOnlyList<string> Warn, WorkerConfig Posts, WorkerConfig Notifications, WorkerConfig Texts)
+    IReadOnlyList<Did> Labelers,
+    IReadOnlyList<string> Warn,
+    TimeSpan Patience,
+    WorkerConfig Posts,
+    WorkerConfig Notifications,
+    WorkerConfig Texts)
 {
     /// <summary>The longest value of a label, in characters.</summary>
     public const int MaxLabelLength = 32;
@@ -22,6 +28,7 @@ internal sealed record FeedSettings(
         return new FeedSettings(
             [.. reader.List(labelers).Select(Labeler)],
             [.. reader.List(warn).Select(Value)],
+            reader.Duration("feeds.patience", TimeSpan.Zero, TimeSpan.FromSeconds(10)),
             ConfigOf(PostProjection.TypeName),
             ConfigOf(NotificationProjection.TypeName),
             ConfigOf(TextIndex.TypeName));

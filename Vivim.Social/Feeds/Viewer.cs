@@ -29,8 +29,8 @@ public sealed class Viewer
     private static readonly Dictionary<string, NotificationKind> Kinds =
         Enum.GetValues<NotificationKind>().Skip(1).ToDictionary(kind => KebabCase.Of($"{kind}"));
 
-    private static readonly Dictionary<string,
-    LabelEffect> Effects = Enum.GetValues<LabelEffect>().ToDictionary(one => KebabCase.Of($"{one}"));
+    private static readonly Dictionary<string, LabelEffect> Effects =
+        Enum.GetValues<LabelEffect>().ToDictionary(one => KebabCase.Of($"{one}"));
 
     private readonly Dictionary<string, LabelEffect> labels;
 

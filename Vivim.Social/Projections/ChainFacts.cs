@@ -13,10 +13,15 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
     /// <summary>Rows or events at a time. The ledger commits nothing while it reads them.</summary>
     private const int Batch = 2_000;
 
+    /// <summary>The facts in a page of a copy. Each page is a commit that writes all over the file, so pages are large.</summary>
+    private const int PageSize = 20_000;
+
     private static readonly EventFilter Wanted = new([], Enum.GetValues<LedgerEventType>()
         .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed or >= LedgerEventType.Posted));
 
     public ulong Height => chain.State.Height;
+
+    public ulong StoredHeight => chain.Blocks.Newest;
 
     public Task WaitAbove(ulong height, CancellationToken cancellation) => chain.State.WaitAbove(height, cancellation);
 
@@ -25,15 +30,21 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
     public async IAsyncEnumerable<(IReadOnlyList<SocialFact> Facts, ulong Height)> Copy(
         [EnumeratorCancellation] CancellationToken cancellation)
     {
+        var (page, height) = (new List<SocialFact>(), 0UL);
         foreach (var prefix in SocialKey.FactPrefixes)
         {
             for (var after = prefix; after is not null;)
             {
-                var (rows, height, _) = await chain.State.Range(caller, prefix, after, Batch, cancellation);
-                yield return (rows.ConvertAll(row => SocialFact.Of(row.Key, row.Value)), height);
+                (var rows, height, _) = await chain.State.Range(caller, prefix, after, Batch, cancellation);
+                page.AddRange(rows.Select(row => SocialFact.Of(row.Key, row.Value)));
                 after = rows.Count == Batch ? rows[^1].Key : null;
+                if (page.Count < PageSize) continue;
+                yield return (page, height);
+                page = [];
             }
         }
+
+        yield return (page, height);
     }
 
     public async Task<FactBatch?> Changes(EventCursor from, CancellationToken cancellation)
@@ -43,8 +54,8 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
         {
             await foreach (var item in chain.Events.Read(caller, Wanted, from, watch: false, cancellation))
             {
-                // The ledger announces a height only after it has stored the block, so the scan may be one block ahead.
                 if (item.Event is not { } happened) continue;
+                // The ledger announces a height only after it has stored the block, so the scan may be one block ahead.
                 if (happened.Cursor >= next) break;
                 if (events.Count == Batch) return await FactsOf(events, happened.Cursor, cancellation);
                 events.Add(happened);

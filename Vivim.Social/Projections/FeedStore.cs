@@ -23,10 +23,12 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     public void SignalReset() => Interlocked.Exchange(ref reset, NewSignal()).SetResult();
 
+    public void SignalWrite() => Interlocked.Exchange(ref written, NewSignal()).SetResult();
+
     public async Task<T> Write<T>(Func<FeedConnection, T> work, CancellationToken cancellation)
     {
-        var result = await Look(work, cancellation);
-        Interlocked.Exchange(ref written, NewSignal()).SetResult();
+        var result = await ReadForWorker(work, cancellation);
+        SignalWrite();
         return result;
     }
 
@@ -39,7 +41,7 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
         cancellation);
 
     /// <summary>Reads for a worker. It uses the writer's thread, so no flood of callers delays the projections.</summary>
-    public Task<T> Look<T>(Func<FeedConnection, T> work, CancellationToken cancellation) => writer.Run(
+    public Task<T> ReadForWorker<T>(Func<FeedConnection, T> work, CancellationToken cancellation) => writer.Run(
         () =>
         {
             if (database.ReplaceIfDamaged()) SignalReset();

@@ -10,8 +10,11 @@ internal sealed record FactBatch(IReadOnlyList<SocialFact> Facts, EventCursor Ne
 /// <summary>The chain, as a projection sees it.</summary>
 internal interface IFactSource
 {
-    /// <summary>The last committed height.</summary>
+    /// <summary>The last committed height that the node has announced.</summary>
     ulong Height { get; }
+
+    /// <summary>The last height of which a caller may have a receipt. It is ahead of <see cref="Height"/> for a moment.</summary>
+    ulong StoredHeight { get; }
 
     Task WaitAbove(ulong height, CancellationToken cancellation);
 
@@ -19,7 +22,7 @@ internal interface IFactSource
     Task<bool> IsLevel(CancellationToken cancellation);
 
     /// <summary>Pages through all facts of the state, while the chain goes on.</summary>
-    /// <returns>Each page, with the height at which it was read.</returns>
+    /// <returns>Each page, with the height at which its last fact was read.</returns>
     IAsyncEnumerable<(IReadOnlyList<SocialFact> Facts, ulong Height)> Copy(CancellationToken cancellation);
 
     /// <summary>Reads some events from a cursor on.</summary>

@@ -26,7 +26,7 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
         if (fact is SocialFact.Post post) Volatile.Write(ref newestPostHeight, Math.Max(newestPostHeight, post.Record.Created.Height));
     }
 
-    protected override async Task Settle(IReadOnlyList<SocialFact> facts, CancellationToken cancellation)
+    protected override async Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation)
     {
         foreach (var (_, post) in facts.OfType<SocialFact.Post>().DistinctBy(fact => fact.Id))
         {
@@ -37,9 +37,9 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
     /// <summary>
     /// The pins are the whole cluster's. A node that lags must not remove one, since a later post may use the file again.
     /// </summary>
-    protected override async Task<bool> Tidy(CancellationToken cancellation)
+    protected override async Task<bool> ReleaseFiles(CancellationToken cancellation)
     {
-        var deleted = await Store.Look(feeds => PostTables.Unreleased(feeds, ReleasesAtOnce), cancellation);
+        var deleted = await Store.ReadForWorker(feeds => PostTables.Unreleased(feeds, ReleasesAtOnce), cancellation);
         if (deleted.Count == 0 || !await Source.IsLevel(cancellation)) return false;
         foreach (var post in deleted) await content.Release(post.Author, post.Files, cancellation);
         await Store.Write(feeds => deleted.ForEach(post => PostTables.MarkReleased(feeds, post)), cancellation);

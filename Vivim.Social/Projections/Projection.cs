@@ -23,7 +23,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     public string Name => name;
 
     /// <summary>Null while the projection has no consistent state.</summary>
-    public ulong? Height => position is { IsConsistent: true } at ? at.Height : null;
+    public ulong? Height => !isDiscarded && position is { IsConsistent: true } at ? at.Height : null;
 
     /// <summary>The committed heights that are not applied yet. Null while the projection is being built.</summary>
     public ulong? Lag => Height is { } height ? Math.Max(source.Height, height) - height : null;
@@ -38,7 +38,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     public async Task Advance(CancellationToken cancellation)
     {
         var reset = store.NextReset;
-        if (isDiscarded || (position = await store.Look(feeds => feeds.PositionOf(name), cancellation)) is not { } at)
+        if (isDiscarded || (position = await store.ReadForWorker(feeds => feeds.PositionOf(name), cancellation)) is not { } at)
         {
             await Copy(cancellation);
             return;
@@ -46,7 +46,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
 
         if (at.Next == new EventCursor(source.Height + 1, 0))
         {
-            if (at.IsConsistent && await Tidy(cancellation)) return;
+            if (at.IsConsistent && await ReleaseFiles(cancellation)) return;
             using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             await await Task.WhenAny(source.WaitAbove(at.Height, done.Token), reset);
             await done.CancelAsync();
@@ -60,15 +60,14 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
             return;
         }
 
-        await Apply(batch.Facts, cancellation);
-        await Settle(batch.Facts, cancellation);
-        await Move(at with { Next = batch.Next }, cancellation);
+        await KeepFiles(batch.Facts, cancellation);
+        await Commit(batch.Facts, at with { Next = batch.Next }, cancellation);
         Volatile.Write(ref ticksPerHeight, clock.GetElapsedTime(begun).Ticks / (long)Math.Max(1, batch.Next.Height - at.Next.Height));
     }
 
     public Task Discard(CancellationToken cancellation)
     {
-        (isDiscarded, position) = (true, null);
+        isDiscarded = true;
         store.SignalReset();
         return Task.CompletedTask;
     }
@@ -87,12 +86,12 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
 
     protected abstract void Apply(FeedConnection feeds, SocialFact fact);
 
-    /// <summary>Acts on the world outside the tables, after facts have changed and before the position moves.</summary>
-    protected virtual Task Settle(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;
+    /// <summary>Makes sure that the files of changed facts stay pinned. It runs before the position moves, so a crash repeats it.</summary>
+    protected virtual Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;
 
-    /// <summary>Does some work that must wait until the projection has all of its node's blocks.</summary>
-    /// <returns>False if there was none to do.</returns>
-    protected virtual Task<bool> Tidy(CancellationToken cancellation) => Task.FromResult(false);
+    /// <summary>Unpins some files that no fact needs. It runs only when the projection has all of its node's blocks.</summary>
+    /// <returns>False if there were none.</returns>
+    protected virtual Task<bool> ReleaseFiles(CancellationToken cancellation) => Task.FromResult(false);
 
     private async Task Copy(CancellationToken cancellation)
     {
@@ -107,17 +106,33 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
             cancellation);
         await foreach (var (facts, height) in source.Copy(cancellation))
         {
-            await Apply(facts, cancellation);
+            await store.Write(feeds => ApplyAll(feeds, facts), cancellation);
             copiedAt = height;
         }
 
-        await Move(new Position(from, copiedAt), cancellation);
+        await Commit([], new Position(from, copiedAt), cancellation);
     }
 
-    private Task Apply(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => facts.Count == 0
-        ? Task.CompletedTask
-        : store.Write(feeds => facts.ToList().ForEach(fact => Apply(feeds, fact)), cancellation);
+    private async Task Commit(IReadOnlyList<SocialFact> facts, Position to, CancellationToken cancellation)
+    {
+        // Readers wait for the position and then read the file. So they may learn of it only after the commit.
+        position = await store.Write(
+            feeds =>
+            {
+                ApplyAll(feeds, facts);
+                return feeds.Move(name, to);
+            },
+            cancellation);
+        store.SignalWrite();
+    }
 
-    private Task<Position?> Move(Position to, CancellationToken cancellation) =>
-        store.Write(feeds => position = feeds.Move(name, to), cancellation);
+    /// <summary>
+    /// The state has posts in the order of their hashes, and the tables in the order of their cursors. Sorted posts touch each page once.
+    /// The other facts keep their order, and follow the posts that they refer to.
+    /// </summary>
+    private void ApplyAll(FeedConnection feeds, IReadOnlyList<SocialFact> facts)
+    {
+        foreach (var post in facts.OfType<SocialFact.Post>().OrderBy(post => post.Record.Created)) Apply(feeds, post);
+        foreach (var other in facts.Where(fact => fact is not SocialFact.Post)) Apply(feeds, other);
+    }
 }

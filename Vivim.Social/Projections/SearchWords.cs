@@ -20,9 +20,16 @@ internal static class SearchWords
     /// <summary>Normalization can make a text eleven times as long. The rest of such a text is not indexed.</summary>
     private const int MaxNormalizedLength = 16 << 10;
 
+    private enum Script
+    {
+        None,
+        Spaced,
+        Unspaced,
+    }
+
     /// <summary>The tokens of a text, with spaces between them.</summary>
-    public static string Of(string text) =>
-        string.Join(' ', Runs(text).SelectMany(run => IsUnspaced(run[0]) ? [.. Pairs(run), $"{run[^1]}"] : (string[])[Word(run)]));
+    public static string Of(string text) => string.Join(' ', Runs(text).Select(run =>
+        run.Script == Script.Spaced ? Word(run.Text) : string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))));
 
     /// <summary>
     /// The FTS5 query for posts that have all words of a text. Tokens hold only letters and digits, so no syntax gets through.
@@ -32,39 +39,39 @@ internal static class SearchWords
     {
         if (text.Length > MaxQueryLength || Runs(text) is not { Count: > 0 and <= MaxQueryWords } runs)
             throw ErrorReason.InvalidArgument.Because($"a search has 1 to {MaxQueryWords} words, and at most {MaxQueryLength} characters");
-        if (runs.Where(run => IsUnspaced(run[0])).Sum(run => run.Count) > MaxUnspacedLength)
+        if (runs.Where(run => run.Script == Script.Unspaced).Sum(run => run.Text.EnumerateRunes().Count()) > MaxUnspacedLength)
             throw ErrorReason.InvalidArgument.Because($"a search has at most {MaxUnspacedLength} characters of scripts without spaces");
         return string.Join(' ', runs.Select(run =>
-            !IsUnspaced(run[0]) ? $"\"{Word(run)}\""
-            : run.Count == 1 ? $"\"{run[0]}\"*"
-            : $"\"{string.Join(' ', Pairs(run))}\"").Distinct());
+            run.Script == Script.Spaced ? $"\"{Word(run.Text)}\""
+            : Pairs(run.Text).Any() ? $"\"{string.Join(' ', Pairs(run.Text))}\""
+            : $"\"{run.Text}\"*").Distinct());
     }
 
     /// <summary>Splits at everything but letters, digits and marks, and where a script without spaces begins or ends.</summary>
-    private static List<List<Rune>> Runs(string text)
+    private static List<(string Text, Script Script)> Runs(string text)
     {
-        var runs = new List<List<Rune>>();
-        List<Rune>? run = null;
-        foreach (var rune in Normalize(text).EnumerateRunes().Take(MaxNormalizedLength))
+        var normal = Ascii.IsValid(text) ? text.ToLowerInvariant() : Normalizer2.NFKCCaseFoldInstance.Normalize(text);
+        var runs = new List<(string, Script)>();
+        var (start, at, script) = (0, 0, Script.None);
+        // The added space ends the last run.
+        foreach (var rune in string.Concat(normal.AsSpan(0, Math.Min(normal.Length, MaxNormalizedLength)), " ").EnumerateRunes())
         {
-            if (!IsInWord(rune)) run = null;
-            else if (run is not null && IsUnspaced(run[0]) == IsUnspaced(rune)) run.Add(rune);
-            else runs.Add(run = [rune]);
+            var next = !IsInWord(rune) ? Script.None : IsUnspaced(rune) ? Script.Unspaced : Script.Spaced;
+            if (next != script && script != Script.None) runs.Add((normal[start..at], script));
+            if (next != script) (start, script) = (at, next);
+            at += rune.Utf16SequenceLength;
         }
 
         return runs;
     }
 
-    private static string Normalize(string text) =>
-        Ascii.IsValid(text) ? text.ToLowerInvariant() : Normalizer2.NFKCCaseFoldInstance.Normalize(text);
+    private static string Word(string run) => run.Length <= MaxWordLength ? run : string.Concat(run.EnumerateRunes().Take(MaxWordLength));
 
-    private static string Word(List<Rune> run) => string.Concat(run.Take(MaxWordLength));
+    private static IEnumerable<string> Pairs(string run) =>
+        run.EnumerateRunes().Zip(run.EnumerateRunes().Skip(1), (first, second) => $"{first}{second}");
 
-    private static IEnumerable<string> Pairs(List<Rune> run) => run.Zip(run.Skip(1), (first, second) => $"{first}{second}");
-
-    private static bool IsInWord(Rune rune) =>
-        Rune.IsLetterOrDigit(rune)
-            || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
+    private static bool IsInWord(Rune rune) => Rune.IsLetterOrDigit(rune)
+        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
     /// <summary>Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul. Korean has spaces, but joins particles to its words.</summary>
     private static bool IsUnspaced(Rune rune) => rune.Value

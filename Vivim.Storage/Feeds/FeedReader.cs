@@ -132,8 +132,9 @@ public sealed class FeedReader
             cursor)[0];
         return view with
         {
-            Reactions = view.Record.IsDeleted
-                || !hasReactions ? [] : Query(ReactionStatement, row => (row.GetString(0), row.GetInt32(1)), id),
+            Reactions = hasReactions && !view.Record.IsDeleted
+                ? Query(ReactionStatement, row => (row.GetString(0), row.GetInt32(1)), id)
+                : [],
             Labels = filter[2] is "[]" ? [] : Labels(id, author, "IN"),
         };
     }

@@ -20,15 +20,19 @@ public static class TextTables
         INSERT INTO search (search, rank) VALUES ('secure-delete', 1);
         """;
 
+    /// <summary>Few, because each may wait for a silent node while new posts arrive.</summary>
+    private const int RetriesAtOnce = 8;
+
     private const string IsUnchanged = "cursor = $0 AND (SELECT record FROM post WHERE cursor = $0) = $1";
 
-    /// <summary>The documents to look for now. New posts come first, and the newest of them before the rest.</summary>
+    /// <summary>The documents to look for now. New posts come first, the newest before the rest.</summary>
     public static List<MissingText> Due(FeedConnection feeds, long nowMs, int limit)
     {
         const string missing = "SELECT record, attempts FROM missing CROSS JOIN post USING (cursor) WHERE";
         var fresh = feeds.Query($"{missing} due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
-        return [.. fresh,
-            .. feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT $1", Read, nowMs, limit - fresh.Count)];
+        return fresh.Count > 0
+            ? fresh
+            : feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT {RetriesAtOnce}", Read, nowMs);
 
         static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row) => new(PostRecord.FromBytes((byte[])row[0]), row.GetInt32(1));
     }
@@ -44,9 +48,10 @@ public static class TextTables
     }
 
     /// <summary>Records why a document is still missing, and when to look again.</summary>
-    public static void Postpone(FeedConnection feeds, PostRecord post, string problem, long dueAtMs) => feeds.Execute(
+    /// <param name="problem">Null if readers should go on waiting for the document.</param>
+    public static void Postpone(FeedConnection feeds, PostRecord post, string? problem, long dueAtMs) => feeds.Execute(
         $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
-        FeedConnection.NumberOf(post.Created), post.ToBytes(), problem, dueAtMs);
+        FeedConnection.NumberOf(post.Created), post.ToBytes(), (object?)problem ?? DBNull.Value, dueAtMs);
 
     /// <summary>Throws all documents away, and queues them to be fetched again.</summary>
     public static int Requeue(FeedConnection feeds)
@@ -63,9 +68,9 @@ public static class TextTables
     public static bool IsCurrent(FeedConnection feeds) =>
         feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 LIMIT 1", _ => 1).Count == 0;
 
-    /// <summary>Whether the node has still to look for the document of the post with this cursor.</summary>
+    /// <summary>Whether the document of the post with this cursor is about to come.</summary>
     public static bool IsPending(FeedConnection feeds, EventCursor post) =>
-        feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND due_at_ms = 0", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
+        feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND problem IS NULL", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
 
     internal static void Clear(FeedConnection feeds)
     {

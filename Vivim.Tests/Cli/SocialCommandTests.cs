@@ -24,7 +24,8 @@ public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
         using var key = Keys.Create("labeler");
         labeler = Vivim.Client.Person.DidOf(key.PublicKey);
         gateway = await InnerGateway.StartAsync(
-            folder.PathOf("data"), [], ("moderation.labelers", $"{labeler}"), ("genesis.block-interval", "250ms"));
+            folder.PathOf("data"), [],
+            ("moderation.labelers", $"{labeler}"), ("genesis.block-interval", "250ms"), ("feeds.patience", "10s"));
         using var client = VivimClient.Connect(gateway.Grpc);
         await Task.WhenAll(client.As(key).RegisterAsync(), RegisterAsync("ann"), RegisterAsync("bob"), RegisterAsync("eve"));
     }

@@ -23,8 +23,8 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperation>
     /// </summary>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
         transaction.Nonce > sender.Account.Nonce
-        ? new(RefusalReason.NonceTooFar, $"a key operation must have the sender's next nonce, {sender.Account.Nonce}")
-        : null;
+            ? new(RefusalReason.NonceTooFar, $"a key operation must have the sender's next nonce, {sender.Account.Nonce}")
+            : null;
 
     /// <summary>Why an identity's log refuses the operation at a block time, or null.</summary>
     public static Refusal? Check(KeyOperation operation, PublicKey signer, IStateReader state, long timeMs)

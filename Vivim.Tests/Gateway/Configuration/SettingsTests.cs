@@ -78,6 +78,7 @@ public sealed class SettingsTests : IDisposable
         ["database.name"] = "other",
         ["database.user"] = "somebody",
         ["database.password-file"] = Secret,
+        ["feeds.patience"] = "1s",
         ["testing.clock-offset"] = "5s",
         ["logging.format"] = "json",
         ["logging.keep-records"] = "77",

@@ -43,6 +43,11 @@ internal sealed class FeedChain : IFactSource, IPostContent
 
     public ulong Height => chain.Ledger.Tip.Height;
 
+    public ulong StoredHeight => Height;
+
+    /// <summary>Whether the documents are on another node, which does not answer.</summary>
+    public bool IsSilent { get; set; }
+
     public static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
 
     /// <summary>Stores a document for the person's next transaction.</summary>
@@ -93,8 +98,11 @@ internal sealed class FeedChain : IFactSource, IPostContent
         return Task.FromResult<FactBatch?>(new FactBatch(facts, due.Count > Piece ? due[^1].Cursor : new EventCursor(Height + 1, 0)));
     }
 
-    public Task<byte[]> ReadDocument(Cid cid, CancellationToken cancellation) =>
-        Task.FromResult(Documents.GetValueOrDefault(cid) ?? throw ErrorReason.ContentUnknown.Because());
+    public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation) =>
+        Task.FromResult(documents.Select(cid => IsSilent ? null : Documents.GetValueOrDefault(cid)).ToList());
+
+    public Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation) =>
+        IsSilent ? throw ErrorReason.ContentUnknown.Because() : Task.FromResult(Documents.GetValueOrDefault(cid));
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
         Task.Run(() => Released.UnionWith(files), cancellation);

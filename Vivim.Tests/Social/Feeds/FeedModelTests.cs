@@ -79,7 +79,7 @@ public sealed class FeedModelTests : IDisposable
     {
         var number = random.Next(2);
         await (random.Next(2) == 0 ? nodes[number].Posts : nodes[number].Notifications).Advance(default);
-        if (random.Next(4) == 0 && !await nodes[number].Store.Look(TextTables.IsCurrent, default))
+        if (random.Next(4) == 0 && !await nodes[number].Store.ReadForWorker(TextTables.IsCurrent, default))
             await nodes[number].Texts.Advance(default);
         if (random.Next(20) > 0) return;
         nodes[number].Dispose();

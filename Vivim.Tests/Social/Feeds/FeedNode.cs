@@ -17,8 +17,8 @@ internal sealed class FeedNode : IDisposable
         Store = new FeedStore(new FeedDatabase(path, Hash256.Zero, clock));
         Posts = new PostProjection(chain, Store, chain, clock);
         Notifications = new NotificationProjection(chain, Store, clock);
-        Texts = new TextIndex(Store, chain, clock);
-        Queries = new FeedQueries(Store, chain, Posts, Notifications, clock);
+        Texts = new TextIndex(Store, chain, clock, batchSize: 2);
+        Queries = new FeedQueries(Store, chain, Posts, Notifications, TimeSpan.Zero, clock);
     }
 
     public FeedStore Store { get; }
@@ -32,7 +32,7 @@ internal sealed class FeedNode : IDisposable
     public FeedQueries Queries { get; }
 
     public static Viewer ViewerOf(Person person, IEnumerable<Preference>? preferences = null, params Did[] labelers) =>
-        new(person.Did, preferences ?? [], new FeedSettings(labelers, ["spoiler"], null!, null!, null!));
+        new(person.Did, preferences ?? [], new FeedSettings(labelers, ["spoiler"], default, null!, null!, null!));
 
     public async Task CatchUp()
     {
@@ -43,7 +43,7 @@ internal sealed class FeedNode : IDisposable
         }
         while (Posts.Lag != 0 || Notifications.Lag != 0);
         await Posts.Advance(default);
-        while (!await Store.Look(TextTables.IsCurrent, default)) await Texts.Advance(default);
+        while (!await Store.ReadForWorker(TextTables.IsCurrent, default)) await Texts.Advance(default);
     }
 
     /// <summary>The first page of a feed.</summary>

@@ -95,7 +95,7 @@ public sealed class ProjectionTests : IDisposable
     {
         var post = chain.Post(Ann, "late");
         while (node.Posts.Lag != 0) await node.Posts.Advance(default);
-        var due = (await node.Store.Look(feeds => TextTables.Due(feeds, 0, 1), default))[0].Post;
+        var due = (await node.Store.ReadForWorker(feeds => TextTables.Due(feeds, 0, 1), default))[0].Post;
         chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(post) } });
         await node.CatchUp();
 
@@ -116,6 +116,46 @@ public sealed class ProjectionTests : IDisposable
 
         Assert.Equal([null, null, "mine", null], (await node.Read(Bob, Public)).Select(post => post.Document?.Text));
         Assert.Equal("BYTES_MISSING", (await node.Queries.Explain(Bob, stolen, default))!.Findings.Single().Reason);
+    }
+
+    [Fact]
+    public async Task A_stream_waits_for_a_text_and_takes_in_no_newer_post_meanwhile()
+    {
+        await node.CatchUp();
+        chain.Post(Ann, "one");
+        await node.Posts.Advance(default);
+        var first = (await node.Store.Write(feeds => TextTables.Due(feeds, 0, 1), default))[0].Post;
+        var streamed = node.Queries.Since(Bob, Public, default, size: 10, default);
+        // An address's reads take turns, so the stream has read once when this read ends.
+        Assert.True((await node.Read(Bob, Public)).Single().IsPending);
+
+        chain.Post(Ann, "two");
+        await node.Posts.Advance(default);
+        await node.Store.Write(feeds => TextTables.Store(feeds, first, chain.Documents[first.Latest.Files.Document], "one"), default);
+
+        var page = await streamed;
+        Assert.Equal(["one"], page.Items.Select(post => post.Document?.Text));
+        Assert.Equal(new EventCursor(chain.Height, 0), page.End);
+    }
+
+    [Fact]
+    public async Task Readers_wait_out_two_failed_fetches_and_are_then_told_why_a_text_is_missing()
+    {
+        var clock = new SetTime(DateTimeOffset.UnixEpoch);
+        using var patient = new FeedNode(folder.PathOf("patient.db"), chain, clock);
+        chain.Post(Ann, "slow");
+        chain.IsSilent = true;
+        await patient.CatchUp();
+
+        foreach (var isPending in (bool[])[true, true, false])
+        {
+            Assert.Equal(isPending, (await patient.Read(Bob, Public)).Single().IsPending);
+            clock.Now += TimeSpan.FromMinutes(1);
+            chain.IsSilent = isPending;
+            await patient.Texts.Advance(default);
+        }
+
+        Assert.Equal("slow", (await patient.Read(Bob, Public)).Single().Document?.Text);
     }
 
     [Fact]

@@ -47,6 +47,7 @@ public sealed class OwnThreads(Config config, IDispatcherPrerequisites prerequis
             }
         }
 
+        /// <summary>A mailbox handles its actor's exceptions. Any other one ends the process, since a mailbox would stay stuck.</summary>
         private void Work()
         {
             while (Next() is { } run) run.Run();

@@ -10,13 +10,13 @@ internal static partial class NativeHeap
 
     /// <summary>
     /// Allows one arena per processor. glibc makes up to eight times as many, and each keeps what its threads have freed.
-    /// Call this before the node starts its threads. Other C libraries have no such setting.
+    /// Call this before the node starts its threads. An operator's own limit stays. Other C libraries have no such setting.
     /// </summary>
     public static void LimitArenas()
     {
-        var isGlibc = OperatingSystem.IsLinux() && !RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal)
-            && !RuntimeInformation.RuntimeIdentifier.StartsWith("alpine", StringComparison.Ordinal);
-        if (isGlibc) _ = SetOption(MaxArenas, Environment.ProcessorCount);
+        if (!OperatingSystem.IsLinux() || Environment.GetEnvironmentVariable("MALLOC_ARENA_MAX") is not null) return;
+        if (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "mallopt", out _))
+            _ = SetOption(MaxArenas, Environment.ProcessorCount);
     }
 
     /// <returns>0 if the option is refused, which only leaves the default in place.</returns>

@@ -9,6 +9,8 @@ namespace Vivim.Cli.Demo;
 /// <summary>Alice posts, edits and deletes at one running node. Bob reads at another, and verifies each step without any node.</summary>
 internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Action<DemoStep> show) : DemoScript(open, show)
 {
+    private const int MaxLooks = 4;
+
     /// <summary>The offline steps name this address, at which nothing listens.</summary>
     private static readonly Uri Nowhere = new("http://127.0.0.1:1");
 
@@ -73,6 +75,9 @@ internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Act
     {
         if (step.Node == bobs) await CatchUpAsync(cancellationToken);
         var result = Succeeded(await CommandAsync(step.Node, words, cancellationToken));
+        // A node waits a few seconds for a text that it must fetch, and then answers without it. A reader would look again.
+        for (var looks = 1; looks < MaxLooks && words[0] == "feed" && step.Check?.Invoke(result.Json) is null; looks++)
+            result = Succeeded(await CommandAsync(step.Node, words, cancellationToken));
         return step.Check is null ? "done" : step.Check(result.Json)
             ?? throw new CommandFailedException("UNEXPECTED", $"it printed {result.Output}");
     }

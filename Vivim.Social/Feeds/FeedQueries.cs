@@ -53,7 +53,7 @@ public sealed class FeedQueries
     /// <exception cref="CallRefusedException">POST_NOT_FOUND.</exception>
     public async Task<Feed> ThreadOf(Viewer viewer, Hash256 id, CancellationToken cancellation)
     {
-        await CatchUp(null, cancellation);
+        await CatchUp([posts], null, cancellation);
         return await store.Read(viewer.Origin, feeds => PostTables.Find(feeds, id), cancellation) is { } post
             ? new Feed(FeedKind.Thread, post.Thread ?? id)
             : throw (posts.Height is null ? ErrorReason.FeedBehind : ErrorReason.PostNotFound).Because();
@@ -63,7 +63,7 @@ public sealed class FeedQueries
     /// <param name="at">The <see cref="FeedPage{T}.Next"/> of the previous page, or null for the first page.</param>
     public async Task<FeedPage<PostView>> Posts(Viewer viewer, Feed feed, EventCursor? at, int size, CancellationToken cancellation)
     {
-        var deadline = await CatchUp(at, cancellation);
+        var deadline = await CatchUp([posts], at, cancellation);
         if (feed.Kind == FeedKind.Search) await Until(viewer, TextTables.IsCurrent, deadline, cancellation);
         return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), deadline, cancellation);
     }
@@ -71,7 +71,7 @@ public sealed class FeedQueries
     /// <summary>The oldest posts of a feed from a cursor on, for a stream. The cursor may lie in the future.</summary>
     public async Task<FeedPage<PostView>> Since(Viewer viewer, Feed feed, EventCursor from, int size, CancellationToken cancellation)
     {
-        await CatchUp(null, cancellation);
+        await CatchUp([posts], null, cancellation);
         var deadline = new Deadline(clock, StreamPatience);
         return await Read(viewer, feed, end => new FeedRange(from, end, IsOldestFirst: true, size + 1), deadline, cancellation);
     }
@@ -79,7 +79,7 @@ public sealed class FeedQueries
     /// <summary>A page of a person's notifications, newest first.</summary>
     public async Task<FeedPage<NotificationView>> Notifications(Viewer viewer, EventCursor? at, int size, CancellationToken cancellation)
     {
-        await CatchUp(at, cancellation);
+        await CatchUp([posts, notifications], at, cancellation);
         return await store.Read(
             viewer.Origin,
             feeds =>
@@ -94,7 +94,8 @@ public sealed class FeedQueries
     /// <summary>Why a reader does or does not see a post. Null if the projection does not have the post.</summary>
     public async Task<Explanation?> Explain(Viewer viewer, Hash256 id, CancellationToken cancellation)
     {
-        await CatchUp(null, cancellation);
+        var deadline = await CatchUp([posts], null, cancellation);
+        await Until(viewer, IsSettled, deadline, cancellation);
         return await store.Read(
             viewer.Origin,
             feeds =>
@@ -106,6 +107,8 @@ public sealed class FeedQueries
                 return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer);
             },
             cancellation);
+
+        bool IsSettled(FeedConnection feeds) => PostTables.Find(feeds, id) is not { } post || !TextTables.IsPending(feeds, post.Created);
     }
 
     /// <summary>Explains a post that the node has executed, and that the projection does not have yet.</summary>
@@ -166,10 +169,10 @@ public sealed class FeedQueries
     }
 
     /// <returns>The deadline, for the call's further waits.</returns>
-    private async Task<Deadline> CatchUp(EventCursor? at, CancellationToken cancellation)
+    private async Task<Deadline> CatchUp(Projection[] needed, EventCursor? at, CancellationToken cancellation)
     {
         var (height, deadline) = (Math.Max(chain.StoredHeight, at?.Height ?? 0), new Deadline(clock, patience));
-        await Until(() => Task.FromResult(posts.Height >= height && notifications.Height >= height), deadline, cancellation);
+        await Until(() => Task.FromResult(needed.All(projection => projection.Height >= height)), deadline, cancellation);
         return deadline;
     }
 

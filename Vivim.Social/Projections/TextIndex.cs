@@ -19,11 +19,14 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     private const int AtOnce = 4;
     private const long TolerableWaiting = 10_000;
 
-    /// <summary>Readers wait out this many failed fetches of a pinned document, since its node may only have been slow.</summary>
+    /// <summary>Streams wait out this many failed fetches of a pinned document, since its node may only have been slow.</summary>
     private const int HopefulAttempts = 2;
 
     /// <summary>The pause after the first failure. It doubles up to 18 hours, since anybody can name documents that do not exist.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>After this time the worker begins no further batch, but looks for newer posts.</summary>
+    private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -38,7 +41,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         }
 
         // One batch is fetched while the one before it is written.
-        var writing = Task.CompletedTask;
+        var (writing, begun) = (Task.CompletedTask, clock.GetTimestamp());
         try
         {
             foreach (var batch in due.Chunk(batchSize))
@@ -46,6 +49,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
                 var outcomes = await Fetch(batch, cancellation);
                 await writing;
                 writing = store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+                if (clock.GetElapsedTime(begun) > LongestRound) break;
             }
         }
         finally

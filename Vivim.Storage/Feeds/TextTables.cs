@@ -25,14 +25,14 @@ public static class TextTables
 
     private const string IsUnchanged = "cursor = $0 AND (SELECT record FROM post WHERE cursor = $0) = $1";
 
-    /// <summary>The documents to look for now. New posts come first, the newest before the rest.</summary>
+    /// <summary>The documents to look for now. New posts come first, the newest before the rest. A few retries follow.</summary>
+    /// <param name="limit">The most new posts.</param>
     public static List<MissingText> Due(FeedConnection feeds, long nowMs, int limit)
     {
         const string missing = "SELECT record, attempts FROM missing CROSS JOIN post USING (cursor) WHERE";
         var fresh = feeds.Query($"{missing} due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
-        return fresh.Count > 0
-            ? fresh
-            : feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT {RetriesAtOnce}", Read, nowMs);
+        var retries = feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT {RetriesAtOnce}", Read, nowMs);
+        return [.. fresh, .. retries];
 
         static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row) => new(PostRecord.FromBytes((byte[])row[0]), row.GetInt32(1));
     }

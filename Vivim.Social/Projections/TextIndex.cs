@@ -25,7 +25,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <summary>The pause after the first failure. It doubles up to 18 hours, since anybody can name documents that do not exist.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>After this time the worker begins no further batch, but looks for newer posts.</summary>
+    /// <summary>After this time the worker begins no further batch of fresh posts, but looks for newer ones.</summary>
     private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -33,23 +33,26 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     public async Task Advance(CancellationToken cancellation)
     {
         var written = store.NextWrite;
-        var due = await store.ReadForWorker(Due, cancellation);
-        if (due.Count == 0)
+        var (fresh, retries) = await store.ReadForWorker(Due, cancellation);
+        if (fresh.Count + retries.Count == 0)
         {
             await written.WaitAsync(FirstPause, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return;
         }
 
+        // The retries are a batch of their own. So they delay no text of this round, and a backlog does not starve them.
+        var begun = clock.GetTimestamp();
+        var batches = fresh.Chunk(batchSize).TakeWhile((_, number) => number == 0 || clock.GetElapsedTime(begun) < LongestRound)
+            .Concat(retries.Chunk(AtOnce));
         // One batch is fetched while the one before it is written.
-        var (writing, begun) = (Task.CompletedTask, clock.GetTimestamp());
+        var writing = Task.CompletedTask;
         try
         {
-            foreach (var batch in due.Chunk(batchSize))
+            foreach (var batch in batches)
             {
                 var outcomes = await Fetch(batch, cancellation);
                 await writing;
                 writing = store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
-                if (clock.GetElapsedTime(begun) > LongestRound) break;
             }
         }
         finally
@@ -67,8 +70,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     }
 
     /// <summary>Nobody can read a text while the posts are being copied, so the copy has the writer to itself.</summary>
-    private List<MissingText> Due(FeedConnection feeds) =>
-        feeds.PositionOf(PostProjection.TypeName) is null ? [] : TextTables.Due(feeds, NowMs, batchSize * BatchesAtOnce);
+    private (List<MissingText> Fresh, List<MissingText> Retries) Due(FeedConnection feeds) =>
+        feeds.PositionOf(PostProjection.TypeName) is null
+            ? ([], [])
+            : (TextTables.Fresh(feeds, batchSize * BatchesAtOnce), TextTables.Overdue(feeds, NowMs, AtOnce));
 
     private async Task<Action<FeedConnection>[]> Fetch(MissingText[] batch, CancellationToken cancellation)
     {

@@ -20,22 +20,16 @@ public static class TextTables
         INSERT INTO search (search, rank) VALUES ('secure-delete', 1);
         """;
 
-    /// <summary>Few, because each may wait for a silent node while new posts arrive.</summary>
-    private const int RetriesAtOnce = 8;
-
     private const string IsUnchanged = "cursor = $0 AND (SELECT record FROM post WHERE cursor = $0) = $1";
+    private const string Missing = "SELECT record, attempts FROM missing CROSS JOIN post USING (cursor)";
 
-    /// <summary>The documents to look for now. New posts come first, the newest before the rest. A few retries follow.</summary>
-    /// <param name="limit">The most new posts.</param>
-    public static List<MissingText> Due(FeedConnection feeds, long nowMs, int limit)
-    {
-        const string missing = "SELECT record, attempts FROM missing CROSS JOIN post USING (cursor) WHERE";
-        var fresh = feeds.Query($"{missing} due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
-        var retries = feeds.Query($"{missing} due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT {RetriesAtOnce}", Read, nowMs);
-        return [.. fresh, .. retries];
+    /// <summary>The documents that the node has not looked for yet, newest first.</summary>
+    public static List<MissingText> Fresh(FeedConnection feeds, int limit) =>
+        feeds.Query($"{Missing} WHERE due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
 
-        static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row) => new(PostRecord.FromBytes((byte[])row[0]), row.GetInt32(1));
-    }
+    /// <summary>The documents to look for again now, the most overdue first.</summary>
+    public static List<MissingText> Overdue(FeedConnection feeds, long nowMs, int limit) =>
+        feeds.Query($"{Missing} WHERE due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT $1", Read, nowMs, limit);
 
     /// <summary>Stores and indexes a document, unless the post was edited or deleted since it was due.</summary>
     /// <param name="words">The text to index, with a space between its tokens.</param>
@@ -86,4 +80,7 @@ public static class TextTables
             feeds.Execute("DELETE FROM search WHERE rowid = $0", cursor);
         feeds.Execute(isWanted ? "REPLACE INTO missing (cursor) VALUES ($0)" : "DELETE FROM missing WHERE cursor = $0", cursor);
     }
+
+    private static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row) =>
+        new(PostRecord.FromBytes((byte[])row[0]), row.GetInt32(1));
 }

@@ -42,6 +42,8 @@ install_programs() {
   # A server of the tests' own is started from its files, wherever they are.
   compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null || missing+=(postgresql)
   command -v chromium > /dev/null || command -v chromium-browser > /dev/null || command -v google-chrome > /dev/null || missing+=(chromium)
+  # libprotobuf-dev has the .proto files that belong to protoc itself.
+  command -v protoc > /dev/null && [ -d /usr/include/google/protobuf ] || missing+=(protobuf-compiler libprotobuf-dev)
   [ ${#missing[@]} -eq 0 ] && return
   if [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; then
     # libc6-dev: gcc alone lacks the C library's headers.

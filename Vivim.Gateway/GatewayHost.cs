@@ -134,6 +134,7 @@ internal static class GatewayHost
         app.UseLimits(EarlyRefusal.Write, gate.IsOperators);
         app.Use(gate.Serve);
         app.UseReasons();
+        app.UseKnownQueryFields();
         foreach (var wing in wings) wing.Map(app);
         app.MapGrpcService<ClusterService>();
         app.MapGrpcService<SupervisionService>();

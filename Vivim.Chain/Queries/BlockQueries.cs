@@ -40,9 +40,6 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
         return height == 0 ? newest : height;
     }
 
-    /// <summary>Waits for the block that certifies what a height has done.</summary>
-    public Task AwaitCertified(ulong height, CancellationToken cancellation) => heights.WaitAbove(height, cancellation);
-
     /// <summary>The committed heights from one on; without an end where it follows.</summary>
     /// <exception cref="CallRefusedException">HEIGHT_IN_FUTURE.</exception>
     public async IAsyncEnumerable<ulong> Heights(ulong from, bool watch, [EnumeratorCancellation] CancellationToken cancellation)

@@ -19,19 +19,14 @@ public readonly record struct TransactionOutcome(TransactionPosition? Position, 
 /// </summary>
 public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, TransactionWaits waits, HeightSignal heights, TimeProvider clock)
 {
-    /// <summary>How long a transaction is waited for that neither the chain nor the pool knows.</summary>
-    public static readonly TimeSpan UnknownLimit = TimeSpan.FromSeconds(20);
-
     /// <summary>After this long a wait asks the pool again: a transaction that has expired or was dropped is in no block.</summary>
     public static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
     /// <summary>Where the transaction is.</summary>
-    /// <param name="wait">
-    /// If true, the call returns only when the transaction is committed, expired or dropped, or has been unknown for
-    /// <see cref="UnknownLimit"/>.
-    /// </param>
-    /// <exception cref="CallRefusedException">POOL_SILENT.</exception>
-    public async Task<TransactionOutcome> Find(Hash256 id, bool wait, CancellationToken cancellation)
+    /// <param name="wait">Whether to wait while the transaction is pending. Nobody waits for an unknown one.</param>
+    /// <param name="limit">When to stop waiting. The outcome is then still pending.</param>
+    /// <exception cref="CallRefusedException">POOL_SILENT. NOT_ANSWERED if this node lacks a block for the whole limit.</exception>
+    public async Task<TransactionOutcome> Find(Hash256 id, bool wait, TimeSpan limit, CancellationToken cancellation)
     {
         var begun = clock.GetTimestamp();
         while (true)
@@ -41,32 +36,48 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             var known = heights.Current;
             if (chain.Find(id) is { } position) return new TransactionOutcome(position, null, null);
             var found = await FindInPool(id, cancellation);
-            var isUnknown = found.State == PoolState.Unknown;
-            if (isUnknown && found.Height > known)
+            var left = limit - clock.GetElapsedTime(begun);
+            if (found.State == PoolState.Unknown && found.Height > known)
             {
                 // It may have left the pool for a block that has not come here yet.
-                await heights.WaitAbove(known, cancellation);
-                continue;
+                if (await Passes(known, left, cancellation)) continue;
+                throw ErrorReason.NotAnswered.Because($"this node lacks block {known + 1}, which may hold the transaction: try again");
             }
 
-            var patience = isUnknown ? UnknownLimit - clock.GetElapsedTime(begun) : LookPause;
-            var isOver = found.State is PoolState.Expired or PoolState.Dropped || (isUnknown && patience <= TimeSpan.Zero);
-            if (isOver || !wait) return new TransactionOutcome(null, null, found);
-            if (await Settled(watch, patience, cancellation) is { } receipt)
+            if (found.State != PoolState.Pending || !wait) return new TransactionOutcome(null, null, found);
+            if (await Ends(watch.Settled, left < LookPause ? left : LookPause, cancellation))
+            {
+                var receipt = await watch.Settled;
                 return new TransactionOutcome(new TransactionPosition(receipt.Height, receipt.Index), receipt, null);
+            }
+
+            if (left <= LookPause) return new TransactionOutcome(null, null, found);
         }
     }
 
-    /// <returns>Null when it is time to look again.</returns>
-    private async Task<Receipt?> Settled(TransactionWaits.Watch watch, TimeSpan patience, CancellationToken cancellation)
+    /// <summary>Waits until a later block certifies a height's receipts, or until the limit.</summary>
+    public Task AwaitCertified(ulong height, TimeSpan limit, CancellationToken cancellation) => Passes(height, limit, cancellation);
+
+    /// <summary>Whether the chain passes a height within a limit. It leaves no waiter behind, since the chain may stand still.</summary>
+    private async Task<bool> Passes(ulong height, TimeSpan limit, CancellationToken cancellation)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var hasPassed = await Ends(heights.WaitAbove(height, over.Token), limit, cancellation);
+        await over.CancelAsync();
+        return hasPassed;
+    }
+
+    /// <summary>Whether a task ends within a limit.</summary>
+    private async Task<bool> Ends(Task task, TimeSpan limit, CancellationToken cancellation)
     {
         try
         {
-            return await watch.Settled.WaitAsync(patience, clock, cancellation);
+            await task.WaitAsync(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, clock, cancellation);
+            return true;
         }
         catch (TimeoutException)
         {
-            return null;
+            return false;
         }
     }
 

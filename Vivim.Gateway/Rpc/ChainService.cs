@@ -17,6 +17,12 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     /// <summary>What a subscription keeps of events that its reader has not taken.</summary>
     private const long EventPageBytes = 64 * 1024;
 
+    /// <summary>A wait ends after this time, or halfway to the call's deadline, so that the answer still arrives.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(60);
+
+    /// <summary>The gRPC server computes deadlines by the system's clock, whatever clock the node has.</summary>
+    private static readonly TimeProvider CallClock = TimeProvider.System;
+
     public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
         status.Status(context.CancellationToken);
 
@@ -35,11 +41,11 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     public override async Task<GetTransactionResponse> GetTransaction(GetTransactionRequest request, ServerCallContext context)
     {
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
-        var id = RequestValues.Hash(request.Id);
-        var outcome = await chain.Value.Transactions.Find(id, request.Wait, cancellation);
+        var (id, transactions, until) = (RequestValues.Hash(request.Id), chain.Value.Transactions, EndOfWait(context));
+        var outcome = await transactions.Find(id, request.Wait, until - CallClock.GetUtcNow(), cancellation);
         if (outcome.Position is not { } position) return InPool(id, outcome.Pool);
         if (outcome.Receipt is { } told && !request.Prove) return new() { State = TransactionState.Committed, Receipt = told.ToMessage() };
-        if (request.Prove && request.Wait) await blocks.AwaitCertified(position.Height, cancellation);
+        if (request.Prove && request.Wait) await transactions.AwaitCertified(position.Height, until - CallClock.GetUtcNow(), cancellation);
         // The records that are read for it are larger than the answer.
         var forProof = request.Prove ? AnswerBytes.ProofBytes + blocks.SizeOf(position.Height + 1) : 0;
         using var held = await context.TakeBytes(blocks.SizeOf(position.Height) + forProof);
@@ -80,6 +86,13 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         await context.TakeBytes(EventPageBytes);
         await foreach (var item in subscription.Read(events, context.Caller().Origin, context.CancellationToken))
             await responseStream.WriteAsync(item, context.CancellationToken);
+    }
+
+    private static DateTimeOffset EndOfWait(ServerCallContext context)
+    {
+        var now = CallClock.GetUtcNow();
+        var half = (context.Deadline - now.UtcDateTime) / 2;
+        return now + (half < LongestWait ? half : LongestWait);
     }
 
     private static GetTransactionResponse InPool(Hash256 id, PoolTransactionState? known) => new()

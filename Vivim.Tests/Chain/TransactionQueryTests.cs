@@ -2,6 +2,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Ledger;
 
@@ -13,6 +14,8 @@ public sealed class TransactionQueryTests
     private const int Many = 500;
     private const ulong Last = 12;
 
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
     private readonly VirtualTime time = new();
     private readonly MemoryChainStore chain = new();
     private readonly HeightSignal heights = new();
@@ -20,6 +23,7 @@ public sealed class TransactionQueryTests
     private readonly Dictionary<Hash256, PoolState> pool = [];
     private readonly TransactionQuery query;
     private TaskCompletionSource answering = new();
+    private ulong poolLead;
     private int asks;
     private int idsAsked;
 
@@ -34,7 +38,7 @@ public sealed class TransactionQueryTests
     {
         var ids = Enumerable.Range(0, Many).Select(Id).ToList();
         foreach (var id in ids) pool[id] = PoolState.Pending;
-        var waiting = await Look(() => ids.Select(id => query.Find(id, wait: true, CancellationToken.None)).ToList());
+        var waiting = await Look(() => ids.Select(id => query.Find(id, wait: true, Limit, CancellationToken.None)).ToList());
         await Eventually.Async(() => Task.FromResult(idsAsked == Many));
 
         await Eventually.Async(() => Task.FromResult(time.Timers == Many));
@@ -58,36 +62,39 @@ public sealed class TransactionQueryTests
     }
 
     [Fact]
-    public async Task A_wait_for_what_nobody_knows_ends()
+    public async Task Nobody_waits_for_what_nobody_knows()
     {
-        var waiting = query.Find(Id(1), wait: true, CancellationToken.None);
-        await Eventually.Async(() => Task.FromResult(time.Timers == 1));
-        time.Advance(TransactionQuery.UnknownLimit - TimeSpan.FromMilliseconds(1));
-        Assert.False(waiting.IsCompleted);
-        time.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Equal(PoolState.Unknown, (await waiting).Pool!.State);
-        Assert.Equal((0, 2 * PoolPartitions.Count), (waits.Count, asks));
+        Assert.Equal(PoolState.Unknown, (await query.Find(Id(1), wait: true, Limit, CancellationToken.None)).Pool!.State);
+        Assert.Equal((0, PoolPartitions.Count), (waits.Count, asks));
     }
 
     [Fact]
-    public async Task What_becomes_known_before_the_limit_is_waited_for_further()
+    public async Task A_wait_ends_at_its_limit_with_what_is_known()
     {
-        var waiting = query.Find(Id(1), wait: true, CancellationToken.None);
-        await Eventually.Async(() => Task.FromResult(time.Timers == 1));
         lock (pool) pool[Id(1)] = PoolState.Pending;
-        time.Advance(TransactionQuery.UnknownLimit);
-        await Eventually.Async(() => Task.FromResult(asks == 2 * PoolPartitions.Count && waits.Count == 1 && time.Timers == 1));
-        time.Advance(10 * TransactionQuery.UnknownLimit);
+        var waiting = query.Find(Id(1), wait: true, TimeSpan.FromSeconds(3), CancellationToken.None);
+        await Eventually.Async(() => Task.FromResult(time.Timers == 1));
+        time.Advance(TimeSpan.FromMilliseconds(2_999));
         Assert.False(waiting.IsCompleted);
-        Commit(1, Id(1));
-        Assert.Equal(1UL, (await waiting).Position!.Value.Height);
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal((PoolState.Pending, 0), ((await waiting).Pool!.State, waits.Count));
+    }
+
+    [Fact]
+    public async Task A_node_that_lacks_a_block_does_not_call_a_transaction_unknown()
+    {
+        poolLead = 1;
+        var waiting = query.Find(Id(1), wait: false, Limit, CancellationToken.None);
+        await Eventually.Async(() => Task.FromResult(time.Timers == 1));
+        time.Advance(Limit);
+        Assert.Equal(ErrorReason.NotAnswered, (await Assert.ThrowsAsync<CallRefusedException>(() => waiting)).Reason);
     }
 
     [Fact]
     public async Task What_expires_is_told_at_the_next_look()
     {
         lock (pool) pool[Id(1)] = PoolState.Pending;
-        var waiting = query.Find(Id(1), wait: true, CancellationToken.None);
+        var waiting = query.Find(Id(1), wait: true, Limit, CancellationToken.None);
         await Eventually.Async(() => Task.FromResult(time.Timers == 1));
         lock (pool) pool[Id(1)] = PoolState.Expired;
         time.Advance(TransactionQuery.LookPause);
@@ -97,10 +104,11 @@ public sealed class TransactionQueryTests
     [Fact]
     public async Task Who_does_not_wait_or_gives_up_leaves_nothing_behind_and_a_stop_ends_every_wait()
     {
-        Assert.Equal(PoolState.Unknown, (await query.Find(Id(1), wait: false, CancellationToken.None)).Pool!.State);
+        Assert.Equal(PoolState.Unknown, (await query.Find(Id(1), wait: false, Limit, CancellationToken.None)).Pool!.State);
+        lock (pool) pool[Id(2)] = PoolState.Pending;
         using var cancel = new CancellationTokenSource();
-        var tired = query.Find(Id(2), wait: true, cancel.Token);
-        var patient = query.Find(Id(2), wait: true, CancellationToken.None);
+        var tired = query.Find(Id(2), wait: true, Limit, cancel.Token);
+        var patient = query.Find(Id(2), wait: true, Limit, CancellationToken.None);
         await Eventually.Async(() => Task.FromResult(time.Timers == 2));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => tired);
@@ -108,7 +116,7 @@ public sealed class TransactionQueryTests
         waits.Close(new InvalidOperationException("the node stops"));
         await Assert.ThrowsAsync<InvalidOperationException>(() => patient);
         Assert.Equal(0, waits.Count);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => query.Find(Id(2), wait: true, CancellationToken.None));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => query.Find(Id(2), wait: true, Limit, CancellationToken.None));
     }
 
     [Fact]
@@ -168,6 +176,6 @@ public sealed class TransactionQueryTests
         Interlocked.Increment(ref asks);
         if (find.Partition == 0) Interlocked.Add(ref idsAsked, find.TransactionIds.Count);
         lock (pool) return new TransactionsFound(
-            [.. find.TransactionIds.Select(id => new PoolTransactionState(pool.GetValueOrDefault(id), heights.Current))]);
+            [.. find.TransactionIds.Select(id => new PoolTransactionState(pool.GetValueOrDefault(id), heights.Current + poolLead))]);
     }
 }

@@ -119,6 +119,9 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     [InlineData("POST", "v1/transactions", "{", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("POST", "v1/transactions", "{\"body\":7}", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/many", "", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("GET", "v1/blocks/0?Prove=true", "", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("GET", "v1/blocks/0?prove.really=true", "", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("GET", "v1/followers/nobody?pageSize=1&page_token=", "", 400, "INVALID_ARGUMENT", 3)]
     public async Task An_error_that_is_made_before_any_service_has_a_reason_in_JSON(
         string method, string path, string body, int status, string reason, int code)
     {
@@ -129,6 +132,19 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         Assert.Contains(' ', error.GetProperty("message").GetString()!);
         Assert.Equal(reason, error.GetProperty("details")[0].GetProperty("reason").GetString());
         Assert.Equal("vivim", error.GetProperty("details")[0].GetProperty("domain").GetString());
+    }
+
+    [Fact]
+    public async Task A_wait_answers_instead_of_running_into_its_deadline()
+    {
+        var (person, chain) = (Person.Generate(fixture.ChainId), new V1.Chain.ChainClient(fixture.Node.Channel));
+        var afterGap = await fixture.Node.Client.SubmitAsync(person.Sign(person.Registration(nonce: 1)));
+
+        var (_, unknown) = await AskAsync("GET", $"v1/transactions/{new string('0', 64)}?wait=true", "");
+        var pending = await chain.GetTransactionAsync(
+            new() { Id = afterGap.TransactionId, Wait = true }, deadline: DateTime.UtcNow.AddSeconds(12));
+
+        Assert.Equal(("UNKNOWN", V1.TransactionState.Pending), (unknown.GetProperty("state").GetString(), pending.State));
     }
 
     [Theory]

@@ -93,7 +93,11 @@ public sealed class RestartTests
         var chain = new V1.Chain.ChainClient(node.Channel);
         using var events = chain.SubscribeEvents(new V1.SubscribeEventsRequest { Watch = true });
         using var blocks = chain.StreamBlocks(new V1.StreamBlocksRequest { Watch = true });
-        using var waiting = chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = new string('0', 64), Wait = true });
+        var person = Person.Generate((await node.Client.GetStatusAsync()).ChainId);
+        var afterGap = await node.Client.SubmitAsync(person.Sign(person.Registration(nonce: 1)));
+        using var waiting = chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = afterGap.TransactionId, Wait = true });
+        // The node answers this after it has begun the wait.
+        await chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = afterGap.TransactionId });
         Assert.True(await blocks.ResponseStream.MoveNext(CancellationToken.None));
 
         node.Terminate();

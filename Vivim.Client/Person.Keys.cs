@@ -16,7 +16,7 @@ public sealed partial class Person
     /// <param name="signingKey">The new signing key, which signs its consent here.</param>
     /// <param name="rotationKeys">The new rotation keys, strongest first.</param>
     /// <exception cref="VivimException">The node refused the transaction with a reason such as KEY_TOO_WEAK or UNDO_TOO_LATE.</exception>
-    public async Task<V1.Receipt> ReplaceKeysAsync(
+    public async Task<V1.TransactionReceipt> ReplaceKeysAsync(
         KeyLogEntry previous, SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default)
     {
         var chainId = (await client.GetStatusAsync(cancellationToken)).ChainId;
@@ -35,19 +35,20 @@ public sealed partial class Person
     /// <summary>As the signing key, lets a device act for the identity, and waits for the receipt.</summary>
     /// <param name="consent">The device makes it with <see cref="KeyConsent.Sign"/>.</param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with KEY_IN_USE or TOO_MANY_DEVICES.</exception>
-    public Task<V1.Receipt> AddDeviceAsync(Device device, Signature consent, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> AddDeviceAsync(Device device, Signature consent, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             Did, new() { AddDevice = new() { Device = device.ToMessage(), Consent = ByteString.CopyFrom(consent.Bytes) } },
             cancellationToken);
 
     /// <summary>As the signing key, removes a device, and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with DEVICE_UNKNOWN.</exception>
-    public Task<V1.Receipt> RemoveDeviceAsync(PublicKey device, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> RemoveDeviceAsync(PublicKey device, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { RemoveDevice = new() { Key = TextOf(device) } }, cancellationToken);
 
     /// <summary>As the signing key, replaces all service endpoints with at most 8 others, and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction.</exception>
-    public Task<V1.Receipt> SetEndpointsAsync(IEnumerable<ServiceEndpoint> endpoints, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> SetEndpointsAsync(
+        IEnumerable<ServiceEndpoint> endpoints, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             Did, new() { SetEndpoints = new() { Endpoints = { endpoints.Select(endpoint => endpoint.ToMessage()) } } }, cancellationToken);
 }

@@ -30,7 +30,7 @@ public sealed partial class Person
 
     /// <summary>Uploads a document and publishes it. The receipt's transaction id is the post's id.</summary>
     /// <exception cref="Protocol.Encoding.MalformedException">The draft breaks a limit of <see cref="Document"/>.</exception>
-    public Task<V1.Receipt> PostAsync(
+    public Task<V1.TransactionReceipt> PostAsync(
         Draft draft, IEnumerable<Did>? mentions = null, Hash256? replyTo = null, Hash256? quote = null,
         CancellationToken cancellationToken = default)
     {
@@ -44,32 +44,33 @@ public sealed partial class Person
     }
 
     /// <summary>Replaces the text and the attachments of an own post. Its earlier revisions stay provable.</summary>
-    public Task<V1.Receipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
         PublishAsync(draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
 
     /// <summary>Replaces the profile. The first line of the text is the display name.</summary>
-    public Task<V1.Receipt> SetProfileAsync(Draft draft, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> SetProfileAsync(Draft draft, CancellationToken cancellationToken = default) =>
         PublishAsync(draft, files => new() { SetProfile = new() { Files = files } }, cancellationToken);
 
     /// <summary>Marks an own post as deleted.</summary>
-    public Task<V1.Receipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { DeletePost = new() { Post = BytesOf(post) } }, cancellationToken);
 
-    public Task<V1.Receipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { React = new() { Post = BytesOf(post), Emoji = emoji } }, cancellationToken);
 
-    public Task<V1.Receipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(post) } }, cancellationToken);
 
     /// <summary>Requests, accepts, declines or ends a friendship.</summary>
-    public Task<V1.Receipt> ChangeFriendshipAsync(Did person, V1.FriendshipStep step, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ChangeFriendshipAsync(
+        Did person, V1.FriendshipStep step, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { ChangeFriendship = new() { Person = $"{person}", Step = step } }, cancellationToken);
 
     /// <summary>
     /// Anchors a batch. The receipt's transaction id is the anchor's id. Keep the batch, because each proof needs all of it.
     /// </summary>
     /// <param name="items">The SHA-256 hashes of the objects.</param>
-    public Task<V1.Receipt> AnchorAsync(string kind, IReadOnlyList<Hash256> items, CancellationToken cancellationToken = default)
+    public Task<V1.TransactionReceipt> AnchorAsync(string kind, IReadOnlyList<Hash256> items, CancellationToken cancellationToken = default)
     {
         var root = MerkleTree.Root([.. items.Select(item => MerkleTree.LeafHash(item.Bytes))]);
         return ExecuteNextAsync(
@@ -78,7 +79,7 @@ public sealed partial class Person
 
     /// <summary>Labels a post or a person.</summary>
     /// <param name="target">A post's id, or the identifier of a did:vivim.</param>
-    public Task<V1.Receipt> LabelAsync(
+    public Task<V1.TransactionReceipt> LabelAsync(
         Hash256 target, string value, string reason, Cid? evidence = null, uint policyVersion = 0,
         CancellationToken cancellationToken = default)
     {
@@ -94,15 +95,15 @@ public sealed partial class Person
     }
 
     /// <summary>Negates an own label.</summary>
-    public Task<V1.Receipt> UnlabelAsync(Hash256 target, string value, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> UnlabelAsync(Hash256 target, string value, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Unlabel = new() { Target = BytesOf(target), Value = value } }, cancellationToken);
 
     /// <summary>Reports a post or a person, in public.</summary>
-    public Task<V1.Receipt> ReportAsync(Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ReportAsync(Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Report = new() { Target = BytesOf(target), Reason = reason } }, cancellationToken);
 
     /// <summary>Appeals a label on oneself, or on an own post.</summary>
-    public Task<V1.Receipt> AppealAsync(
+    public Task<V1.TransactionReceipt> AppealAsync(
         Hash256 target, Did labeler, string value, string reason, CancellationToken cancellationToken = default)
     {
         var appeal = new V1.Appeal { Target = BytesOf(target), Labeler = $"{labeler}", Value = value, Reason = reason };
@@ -111,8 +112,8 @@ public sealed partial class Person
 
     private static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
 
-    private async Task<V1.Receipt> PublishAsync(
-        Draft draft, Func<V1.PostFiles, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
+    private async Task<V1.TransactionReceipt> PublishAsync(
+        Draft draft, Func<V1.PostCids, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
     {
         var nonce = (await client.GetAccountAsync(Did, cancellationToken)).Nonce;
         using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());

@@ -70,7 +70,7 @@ public sealed partial class Person
     /// </summary>
     /// <param name="recoveryKey">See <see cref="Registration"/>.</param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as IDENTITY_EXISTS.</exception>
-    public async Task<V1.Receipt> RegisterAsync(PublicKey? recoveryKey = null, CancellationToken cancellationToken = default)
+    public async Task<V1.TransactionReceipt> RegisterAsync(PublicKey? recoveryKey = null, CancellationToken cancellationToken = default)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -94,14 +94,14 @@ public sealed partial class Person
     /// Whether to spend an invitation that this key holds as a validator, instead of one that its identity holds.
     /// </param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with NO_INVITATION_LEFT or KEY_NOT_NEW.</exception>
-    public Task<V1.Receipt> InviteAsync(Did invited, bool asValidator = false, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> InviteAsync(Did invited, bool asValidator = false, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(asValidator ? KeyDid : Did, new() { Invite = new() { Key = invited.ToString() } }, cancellationToken);
 
     /// <summary>As an authority, agrees to activate the next rules-version at a height, and waits for the receipt.</summary>
     /// <exception cref="VivimException">
     /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with ACTIVATION_IMPOSSIBLE.
     /// </exception>
-    public Task<V1.Receipt> ActivateRulesAsync(uint version, ulong height, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ActivateRulesAsync(uint version, ulong height, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(KeyDid, new() { ActivateRules = new() { Version = version, Height = height } }, cancellationToken);
 
     /// <summary>
@@ -113,7 +113,8 @@ public sealed partial class Person
     /// <exception cref="VivimException">
     /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with CHANGE_IMPOSSIBLE.
     /// </exception>
-    public Task<V1.Receipt> ProposeValidatorChangeAsync(Did validator, ulong power, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ProposeValidatorChangeAsync(
+        Did validator, ulong power, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             KeyDid,
             new V1.TransactionBody
@@ -126,7 +127,8 @@ public sealed partial class Person
     /// <exception cref="VivimException">
     /// The node refused the transaction (e.g. NOT_AN_AUTHORITY), or it failed with e.g. PROPOSAL_UNKNOWN.
     /// </exception>
-    public Task<V1.Receipt> ApproveValidatorChangeAsync(Did proposer, Hash256 proposalId, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> ApproveValidatorChangeAsync(
+        Did proposer, Hash256 proposalId, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             KeyDid,
             new V1.TransactionBody
@@ -138,12 +140,12 @@ public sealed partial class Person
 
     /// <summary>Follows a did:vivim and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as ALREADY_FOLLOWING.</exception>
-    public Task<V1.Receipt> FollowAsync(Did followee, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> FollowAsync(Did followee, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new V1.TransactionBody { Follow = new V1.Follow { Followee = followee.ToString() } }, cancellationToken);
 
     /// <summary>Unfollows a did:vivim and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as NOT_FOLLOWING.</exception>
-    public Task<V1.Receipt> UnfollowAsync(Did followee, CancellationToken cancellationToken = default) =>
+    public Task<V1.TransactionReceipt> UnfollowAsync(Did followee, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new V1.TransactionBody { Unfollow = new V1.Unfollow { Followee = followee.ToString() } }, cancellationToken);
 
     /// <summary>Signs a body unchanged. The caller must set the chain id, sender, nonce and expiry.</summary>
@@ -175,7 +177,7 @@ public sealed partial class Person
         return body;
     }
 
-    private async Task<V1.Receipt> ExecuteNextAsync(Did sender, V1.TransactionBody body, CancellationToken cancellationToken)
+    private async Task<V1.TransactionReceipt> ExecuteNextAsync(Did sender, V1.TransactionBody body, CancellationToken cancellationToken)
     {
         var account = await client.GetAccountAsync(sender, cancellationToken);
         body.Sender = sender.ToString();
@@ -183,7 +185,7 @@ public sealed partial class Person
         return await ExecuteAsync(body, cancellationToken);
     }
 
-    private async Task<V1.Receipt> ExecuteAsync(V1.TransactionBody body, CancellationToken cancellationToken)
+    private async Task<V1.TransactionReceipt> ExecuteAsync(V1.TransactionBody body, CancellationToken cancellationToken)
     {
         var status = await client.GetStatusAsync(cancellationToken);
         body.ChainId = status.ChainId;
@@ -197,7 +199,7 @@ public sealed partial class Person
 
     private static string TextOf(PublicKey key) => Did.OfKey(key).ToString();
 
-    private static string WhyFailed(V1.Receipt receipt) => receipt.Code switch
+    private static string WhyFailed(V1.TransactionReceipt receipt) => receipt.Code switch
     {
         "IDENTITY_EXISTS" or "KEY_IN_USE" => "that key signs for an identity already; make another key",
         "FOLLOWEE_UNKNOWN" => "the person to follow is not registered; they register first",

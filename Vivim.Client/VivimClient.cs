@@ -207,7 +207,7 @@ public sealed partial class VivimClient : IDisposable
     /// EXPIRED if no block included the transaction by its expiry height. UNKNOWN if the node never saw it. If the pool dropped it, the
     /// reason says why, such as POOL_FULL or DROPPED_BY_OPERATOR. You may resend a dropped transaction unchanged.
     /// </exception>
-    public async Task<V1.Receipt> AwaitReceiptAsync(Hash256 id, CancellationToken cancellationToken = default)
+    public async Task<V1.TransactionReceipt> AwaitReceiptAsync(Hash256 id, CancellationToken cancellationToken = default)
     {
         var request = new V1.GetTransactionRequest { Id = id.ToString(), Wait = true };
         while (true)

@@ -18,7 +18,7 @@ public sealed record FoundIdentity(Did? Did, IdentityRecord? Record)
     /// <summary>Whether a token by this key counts as the identity's token at a height.</summary>
     public bool AcceptsTokenOf(PublicKey key, ulong height) =>
         Record?.SigningKey == key
-        || Devices.Any(device => device.Key == key && device.Permissions.Contains(DevicePermission.Token) && device.IsValidAt(height));
+        || Devices.Any(device => device.Key == key && device.Permissions.Contains(Permission.Token) && device.IsValidAt(height));
 }
 
 /// <summary>Consecutive key operations of an identity.</summary>

@@ -166,7 +166,7 @@ internal static class ChainCommands
         eventCount = receipt.EventCount,
     };
 
-    private static object View(V1.Receipt receipt) => new
+    private static object View(V1.TransactionReceipt receipt) => new
     {
         transactionId = receipt.TransactionId,
         height = receipt.Height,

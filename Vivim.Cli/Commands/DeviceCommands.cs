@@ -62,7 +62,7 @@ internal static class DeviceCommands
     {
         var name = new Argument<string>("NAME") { Description = "What to call the device. Everybody can read the name" };
         var request = new Argument<string>("REQUEST") { Description = "The line that 'device add' printed" };
-        var words = Enum.GetValues<DevicePermission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
+        var words = Enum.GetValues<Permission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
         var allowed = new Option<string[]>(
             "--allow")
         { Description = "What the device may do; repeat it for more. 'post' needs 'token' too", Required = true };
@@ -74,7 +74,7 @@ internal static class DeviceCommands
         {
             var arguments = context.Arguments;
             var (key, consent) = ParseRequest(arguments.GetRequiredValue(request));
-            DevicePermission[] permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word]).Distinct().Order()];
+            Permission[] permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word]).Distinct().Order()];
             var device =
                 new Device(key, arguments.GetRequiredValue(name), arguments.GetValue(purpose)!, permissions, arguments.GetValue(last));
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
@@ -108,12 +108,13 @@ internal static class DeviceCommands
         return (new PublicKey(bytes.AsSpan(0, PublicKey.Size)), new Signature(bytes.AsSpan(PublicKey.Size)));
     }
 
-    private static IEnumerable<string> WordsOf(V1.Device device) => device.Permissions.Select(permission => KebabCase.Of($"{permission}"));
+    private static IEnumerable<string> WordsOf(V1.DeviceEntry device) =>
+        device.Permissions.Select(permission => KebabCase.Of($"{permission}"));
 
-    private static object[] RowOf(V1.Device device) =>
+    private static object[] RowOf(V1.DeviceEntry device) =>
         [device.Name, device.Purpose, string.Join(", ", WordsOf(device)), device.LastHeight > 0 ? device.LastHeight : "none", device.Key];
 
-    private static void ShowChange(Terminal terminal, string change, PublicKey key, V1.Receipt receipt) => terminal.Show(
+    private static void ShowChange(Terminal terminal, string change, PublicKey key, V1.TransactionReceipt receipt) => terminal.Show(
         new { device = $"{Did.OfKey(key)}", receipt.Height, receipt.TransactionId },
         (change, Did.OfKey(key)), ("height", receipt.Height), ("transaction", receipt.TransactionId));
 }

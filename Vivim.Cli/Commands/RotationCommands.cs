@@ -115,7 +115,7 @@ internal static class RotationCommands
         && latest.Keys.SigningKey == key
         && history.PreviousOf(latest).Keys.RankOf(signer) == latest.SignerRank;
 
-    private static int Show(CommandContext context, KeyHistory history, string name, V1.Receipt? receipt)
+    private static int Show(CommandContext context, KeyHistory history, string name, V1.TransactionReceipt? receipt)
     {
         var (made, signingKey) = (history.Latest, Did.OfKey(history.Latest.Keys.SigningKey).ToString());
         context.Keys.Remember(made.Keys.SigningKey, history.Did);

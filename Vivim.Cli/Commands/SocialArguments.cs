@@ -21,6 +21,6 @@ internal static class SocialArguments
 
     /// <summary>Shows where an action is on the chain.</summary>
     /// <param name="name">What the transaction's id names, such as "post".</param>
-    public static void ShowReceipt(this Terminal terminal, V1.Receipt receipt, string name = "transaction") =>
+    public static void ShowReceipt(this Terminal terminal, V1.TransactionReceipt receipt, string name = "transaction") =>
         terminal.Show(new { receipt.TransactionId, receipt.Height }, (name, receipt.TransactionId), ("height", receipt.Height));
 }

@@ -11,7 +11,7 @@ namespace Vivim.Gateway.Rpc;
 /// <summary>The chain's own types as API messages.</summary>
 internal static class Messages
 {
-    public static Protocol.V1.Receipt ToMessage(this Receipt receipt) => new()
+    public static Protocol.V1.TransactionReceipt ToMessage(this Receipt receipt) => new()
     {
         TransactionId = receipt.TransactionId.ToString(),
         Height = receipt.Height,

@@ -75,7 +75,7 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         JailHeight = validator.JailHeight,
     };
 
-    private static Protocol.V1.ValidatorProposal ToMessage(ListedProposal listed) => new()
+    private static Protocol.V1.ProposalEntry ToMessage(ListedProposal listed) => new()
     {
         Proposer = Messages.DidOf(listed.Proposer),
         ProposalId = listed.Proposal.Id.ToString(),

@@ -53,7 +53,7 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     {
         if (Devices.FirstOrDefault(one => one.Key == transaction.Envelope.Signer) is not { } device)
             return $"the signer is not the signing key of {transaction.Sender}, nor one of its devices";
-        if (transaction.Action.Permission is not { } permission) return "only the signing key may do this, and no device";
+        if (transaction.Action.NeededPermission is not { } permission) return "only the signing key may do this, and no device";
         if (!device.Permissions.Contains(permission))
             return $"the device '{device.Name}' lacks the permission '{KebabCase.Of($"{permission}")}'";
         // The expiry decides, so that no transaction waits in a pool beyond its device's last height.

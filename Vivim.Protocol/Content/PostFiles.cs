@@ -13,7 +13,7 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
     public const string PinReason = "post";
 
     /// <exception cref="MalformedException">The message breaks the limits of transaction.proto.</exception>
-    public static PostFiles FromMessage(V1.PostFiles? message)
+    public static PostFiles FromMessage(V1.PostCids? message)
     {
         if (!Cid.TryParse(message?.Document ?? "", out var document) || document.Codec != CidCodec.Raw)
             throw new MalformedException("the document is not the CID of a single leaf");
@@ -22,7 +22,7 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
             : throw new MalformedException($"there are at most {MaxAttachments} attachments, and none twice");
     }
 
-    public V1.PostFiles ToMessage() => new() { Document = $"{Document}", Attachments = { Attachments.Select(cid => $"{cid}") } };
+    public V1.PostCids ToMessage() => new() { Document = $"{Document}", Attachments = { Attachments.Select(cid => $"{cid}") } };
 
     public CanonicalWriter Encode(CanonicalWriter writer)
     {

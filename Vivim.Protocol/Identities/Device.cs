@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Identities;
 
 /// <summary>What a device may do. No permission lets a device change keys, devices or endpoints.</summary>
-public enum DevicePermission
+public enum Permission
 {
     /// <summary>Follow and unfollow.</summary>
     Follow = 1,
@@ -35,7 +35,7 @@ public enum DevicePermission
 /// <param name="Purpose">What holds the key, such as "agent". The rules do not interpret it.</param>
 /// <param name="Permissions">At least one, ascending.</param>
 /// <param name="LastHeight">The last height at which the device may act, or 0 for no limit.</param>
-public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnlyList<DevicePermission> Permissions, ulong LastHeight)
+public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnlyList<Permission> Permissions, ulong LastHeight)
 {
     /// <summary>The most devices of one identity. A device past its last height counts until it is removed.</summary>
     public const int MaxCount = 16;
@@ -49,14 +49,14 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     internal string? Problem =>
         !ChosenName.IsValid(Name, MaxNameLength) || !ChosenName.IsValid(Purpose, MaxNameLength)
             ? $"a device's name and purpose have {ChosenName.FormOf(MaxNameLength)}"
-        : Permissions.Count == 0 || !Permissions.SequenceEqual(Enum.GetValues<DevicePermission>().Where(Permissions.Contains))
+        : Permissions.Count == 0 || !Permissions.SequenceEqual(Enum.GetValues<Permission>().Where(Permissions.Contains))
             ? "a device has at least one known permission, in ascending order and none twice"
         : null;
 
     /// <summary>Whether the device may still act at a height.</summary>
     public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
 
-    public V1.Device ToMessage() => new()
+    public V1.DeviceEntry ToMessage() => new()
     {
         Key = Did.OfKey(Key).ToString(),
         Name = Name,
@@ -90,7 +90,7 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
         for (var i = 0; i < devices.Length; i++)
         {
             var (key, name, purpose) = (new PublicKey(reader.Raw(PublicKey.Size)), reader.Text(MaxNameLength), reader.Text(MaxNameLength));
-            var permissions = Array.ConvertAll(reader.Raw(reader.U8()).ToArray(), number => (DevicePermission)number);
+            var permissions = Array.ConvertAll(reader.Raw(reader.U8()).ToArray(), number => (Permission)number);
             devices[i] = new Device(key, name, purpose, permissions, reader.U64());
             if (devices[i].Problem is { } problem) throw new MalformedException(problem);
         }

@@ -19,7 +19,7 @@ public sealed record ServiceEndpoint(string Type, string Uri)
         : !IsUri(Uri) ? $"an endpoint is an absolute URI of at most {MaxUriLength} visible ASCII characters"
         : null;
 
-    public V1.ServiceEndpoint ToMessage() => new() { Type = Type, Uri = Uri };
+    public V1.EndpointEntry ToMessage() => new() { Type = Type, Uri = Uri };
 
     /// <summary>The state value of an identity's endpoints. Null if there is none.</summary>
     public static byte[]? ToState(IReadOnlyList<ServiceEndpoint> endpoints)

@@ -55,7 +55,7 @@ public sealed record KeyLogEntry(uint Number, uint Previous, byte SignerRank, Id
         return entry;
     }
 
-    public V1.KeyLogEntry ToMessage() => new()
+    public V1.KeyOperationEntry ToMessage() => new()
     {
         Number = Number,
         Previous = Previous,
@@ -69,7 +69,7 @@ public sealed record KeyLogEntry(uint Number, uint Previous, byte SignerRank, Id
     };
 
     /// <exception cref="MalformedException">The message does not hold an identity's keys.</exception>
-    public static KeyLogEntry FromMessage(V1.KeyLogEntry message) =>
+    public static KeyLogEntry FromMessage(V1.KeyOperationEntry message) =>
         IdentityKeys.TryParse(message.SigningKey, message.RotationKeys, out var keys, out var problem)
             ? new KeyLogEntry(message.Number, message.Previous, (byte)message.SignerRank, keys, message.Height, message.TimeMs)
             {

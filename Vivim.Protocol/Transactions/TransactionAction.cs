@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Transactions;
 public abstract record TransactionAction
 {
     /// <summary>What a device needs to send this action. Null if no device may send it.</summary>
-    public virtual DevicePermission? Permission => null;
+    public virtual Permission? NeededPermission => null;
 }
 
 /// <summary>An action of an authority: sent by the did:key of a current validator.</summary>

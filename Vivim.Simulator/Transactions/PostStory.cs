@@ -27,7 +27,7 @@ internal sealed class PostStory
         chapter(this);
     }
 
-    private static V1.PostFiles Files(string text) =>
+    private static V1.PostCids Files(string text) =>
         new() { Document = $"{Cid.Of(CidCodec.Raw, System.Text.Encoding.ASCII.GetBytes(text))}" };
 
     /// <summary>Signs three stories, since one would take too many heights. Each has its own persons, so they can share a chain.</summary>

@@ -92,7 +92,7 @@ internal sealed class TheftStory
 
     private V1.TransactionBody AddDevice(SigningKey key)
     {
-        var device = new Device(key.PublicKey, "phone", "device", [DevicePermission.Follow], LastHeight: Story.Expiry);
+        var device = new Device(key.PublicKey, "phone", "device", [Permission.Follow], LastHeight: Story.Expiry);
         return new() { AddDevice = new() { Device = device.ToMessage(), Consent = Consent(key, ann) } };
     }
 }

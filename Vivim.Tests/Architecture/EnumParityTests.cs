@@ -6,7 +6,7 @@ namespace Vivim.Tests.Architecture;
 public sealed class EnumParityTests
 {
     private static readonly Dictionary<string, string> OtherNames =
-        new() { ["LogLevel"] = "LogSeverity", ["WorkerHealth"] = "HealthStatus" };
+        new() { ["LogLevel"] = "LogSeverity", ["WorkerHealth"] = "HealthStatus", ["DevicePermission"] = "Permission" };
 
     /// <summary>These count from 0 in the code, and their serializer adds 1.</summary>
     private static readonly Type[] Shifted = [typeof(MessagePriority), typeof(RequestFailure)];

@@ -47,7 +47,7 @@ internal sealed class Identity
     {
         AddDevice = new()
         {
-            Device = new Device(KeyOf(device), device, "device", [DevicePermission.Follow], lastHeight).ToMessage(),
+            Device = new Device(KeyOf(device), device, "device", [Permission.Follow], lastHeight).ToMessage(),
             Consent = ConsentOf(device),
         },
     };

@@ -159,5 +159,5 @@ public sealed class KeyOperationTests
     }
 
     private static V1.TransactionBody Endpoints(params string[] uris) =>
-        new() { SetEndpoints = new() { Endpoints = { uris.Select(uri => new V1.ServiceEndpoint { Type = "mailbox", Uri = uri }) } } };
+        new() { SetEndpoints = new() { Endpoints = { uris.Select(uri => new V1.EndpointEntry { Type = "mailbox", Uri = uri }) } } };
 }

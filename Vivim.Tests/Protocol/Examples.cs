@@ -46,7 +46,7 @@ internal static class Examples
     public static readonly KeyLogEntry KeyLogEntry =
         new(2, 1, 1, new IdentityKeys(Alice.Key.PublicKey, [Bob.Key.PublicKey]), 5, TestChain.GenesisTime) { UndoneBy = 3 };
 
-    public static readonly Device Device = new(Bob.Key.PublicKey, "phone", "device", [DevicePermission.Follow, DevicePermission.Token], 9);
+    public static readonly Device Device = new(Bob.Key.PublicKey, "phone", "device", [Permission.Follow, Permission.Token], 9);
 
     public static readonly ServiceEndpoint Endpoint = new("mailbox", "https://example.org");
 

@@ -11,7 +11,7 @@ public sealed record AddDevice(Device Device, Signature Consent) : TransactionAc
         action = null;
         if (message.Device is not { } sent || !Did.TryParseKey(sent.Key, out var key))
             return Refusal.Malformed("the device's key is not a did:key");
-        var device = new Device(key, sent.Name, sent.Purpose, [.. sent.Permissions.Select(one => (DevicePermission)one)], sent.LastHeight);
+        var device = new Device(key, sent.Name, sent.Purpose, [.. sent.Permissions.Select(one => (Permission)one)], sent.LastHeight);
         if (device.Problem is { } problem) return Refusal.Malformed(problem);
         if (message.Consent.Length != Signature.Size) return Refusal.Malformed($"a consent has {Signature.Size} bytes");
         action = new AddDevice(device, new Signature(message.Consent.Span));

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Anchor(Hash256 Root, uint Count, string Kind) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Anchor;
+    public override Permission? NeededPermission => Permission.Anchor;
 
     internal static Refusal? Decode(V1.Anchor message, out TransactionAction? action) => Fields.Read(
         () => new Anchor(

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Appeal(Hash256 Target, Did Labeler, string Value, string Reason) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Moderate;
+    public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Appeal message, out TransactionAction? action) => Fields.Read(
         () => new Appeal(

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record ChangeFriendship(Did Person, V1.FriendshipStep Step) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Friend;
+    public override Permission? NeededPermission => Permission.Friend;
 
     internal static Refusal? Decode(V1.ChangeFriendship message, out TransactionAction? action) => Fields.Read(
         () => new ChangeFriendship(Fields.Person(message.Person, "the person"), Fields.Choice(message.Step, "the step")),

@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record DeletePost(Hash256 Post) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Post;
+    public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.DeletePost message, out TransactionAction? action) => Fields.Read(
         () => new DeletePost(Fields.Hash(message.Post, "a post's id")),

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record EditPost(Hash256 Post, PostFiles Files) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Post;
+    public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.EditPost message, out TransactionAction? action) => Fields.Read(
         () => new EditPost(Fields.Hash(message.Post, "a post's id"), PostFiles.FromMessage(message.Files)),

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Follow(Did Followee) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Follow;
+    public override Permission? NeededPermission => Permission.Follow;
 
     internal static Refusal? Decode(V1.Follow message, out TransactionAction? action)
     {

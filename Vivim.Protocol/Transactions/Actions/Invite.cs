@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Invite(PublicKey Key) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Invite;
+    public override Permission? NeededPermission => Permission.Invite;
 
     internal static Refusal? Decode(V1.Invite message, out TransactionAction? action)
     {

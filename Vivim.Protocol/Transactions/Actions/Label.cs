@@ -8,7 +8,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Label(Hash256 Target, string Value, string Reason, Cid? Evidence, uint PolicyVersion) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Moderate;
+    public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Label message, out TransactionAction? action) => Fields.Read(
         () => new Label(

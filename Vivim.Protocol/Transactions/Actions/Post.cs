@@ -12,7 +12,7 @@ public sealed record Post(PostFiles Files, IReadOnlyList<Did> Mentions, Hash256?
     public const int MaxMentions = 16;
 
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Post;
+    public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.Post message, out TransactionAction? action) => Fields.Read(
         () => new Post(

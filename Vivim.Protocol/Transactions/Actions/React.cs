@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record React(Hash256 Post, string Emoji) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.React;
+    public override Permission? NeededPermission => Permission.React;
 
     internal static Refusal? Decode(V1.React message, out TransactionAction? action) => Fields.Read(
         () => new React(Fields.Hash(message.Post, "a post's id"), Fields.Line(message.Emoji, Fields.MaxWordBytes, "a reaction")),

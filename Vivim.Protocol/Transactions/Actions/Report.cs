@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Report(Hash256 Target, V1.ReportReason Reason) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Moderate;
+    public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Report message, out TransactionAction? action) => Fields.Read(
         () => new Report(Fields.Hash(message.Target, "a target"), Fields.Choice(message.Reason, "the reason")),

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record SetProfile(PostFiles Files) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Post;
+    public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.SetProfile message, out TransactionAction? action) => Fields.Read(
         () => new SetProfile(PostFiles.FromMessage(message.Files)),

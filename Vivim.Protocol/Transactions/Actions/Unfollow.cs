@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Unfollow(Did Followee) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Follow;
+    public override Permission? NeededPermission => Permission.Follow;
 
     internal static Refusal? Decode(V1.Unfollow message, out TransactionAction? action)
     {

@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Unlabel(Hash256 Target, string Value) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.Moderate;
+    public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Unlabel message, out TransactionAction? action) => Fields.Read(
         () => new Unlabel(Fields.Hash(message.Target, "a target"), Fields.Word(message.Value, "a label")),

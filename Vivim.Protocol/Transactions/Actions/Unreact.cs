@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 public sealed record Unreact(Hash256 Post) : TransactionAction
 {
     /// <inheritdoc/>
-    public override DevicePermission? Permission => DevicePermission.React;
+    public override Permission? NeededPermission => Permission.React;
 
     internal static Refusal? Decode(V1.Unreact message, out TransactionAction? action) => Fields.Read(
         () => new Unreact(Fields.Hash(message.Post, "a post's id")),

@@ -19,7 +19,7 @@ public sealed class NodeWithGraph : IAsyncLifetime, IDisposable
     internal Person Carol { get; private set; } = null!;
 
     /// <summary>Of the follow.</summary>
-    internal V1.Receipt Receipt { get; private set; } = null!;
+    internal V1.TransactionReceipt Receipt { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {

@@ -51,7 +51,7 @@ internal sealed class FeedChain : IFactSource, IPostContent
     public static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
 
     /// <summary>Stores a document for the person's next transaction.</summary>
-    public V1.PostFiles Files(Person author, string text, params Cid[] attachments)
+    public V1.PostCids Files(Person author, string text, params Cid[] attachments)
     {
         var draft = new Draft(text) { Attachments = [.. attachments.Select(cid => new Attachment(cid, new Caption("image/png", "")))] };
         var bytes = draft.ToDocument(author.Did, NonceOf(author)).ToBytes();

@@ -4,7 +4,7 @@ WORKDIR /src
 # The compiler runs once here: to optimize it for later runs would only take time.
 ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_EnableWriteXorExecute=0
 # Packages change seldom: restored from the project files alone, they stay a layer of their own.
-COPY global.json Directory.Build.props Directory.Packages.props ReadyToRun.targets .editorconfig ./
+COPY global.json Directory.Build.props Directory.Packages.props Package.props ReadyToRun.targets .editorconfig ./
 COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/
 COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
 COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/

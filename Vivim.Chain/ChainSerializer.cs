@@ -9,6 +9,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
@@ -119,14 +120,15 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static V1.Envelopes Write(int partition, IReadOnlyList<TransactionEnvelope> envelopes, ulong height = 0)
     {
         var message = new V1.Envelopes { Partition = partition, Height = height };
-        foreach (var envelope in envelopes)
-        {
-            var writer = new CanonicalWriter(envelope.Size);
-            envelope.Encode(writer);
-            message.Envelopes_.Add(ByteString.CopyFrom(writer.Written));
-        }
-
+        message.Envelopes_.AddRange(envelopes.Select(Bytes));
         return message;
+    }
+
+    internal static ByteString Bytes(TransactionEnvelope envelope)
+    {
+        var writer = new CanonicalWriter(envelope.Size);
+        envelope.Encode(writer);
+        return ByteString.CopyFrom(writer.Written);
     }
 
     private static V1.Envelopes Write(SubmitTransactions submission)
@@ -152,7 +154,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
 
     private static TransactionEnvelope[] Read(V1.Envelopes message) => [.. message.Envelopes_.Select(ReadEnvelope)];
 
-    private static TransactionEnvelope ReadEnvelope(ByteString bytes)
+    internal static TransactionEnvelope ReadEnvelope(ByteString bytes)
     {
         var reader = new CanonicalReader(bytes.Span);
         var envelope = TransactionEnvelope.Decode(ref reader);
@@ -172,13 +174,18 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static V1.TransactionsFound Write(TransactionsFound found)
     {
         var message = new V1.TransactionsFound();
-        message.States.AddRange(found.States.Select(state =>
-            new V1.PoolTransactionState { State = (int)state.State, Height = state.Height, Dropped = Write(state.Dropped) }));
+        message.States.AddRange(found.States.Select(state => new V1.PoolTransactionState
+        {
+            State = (int)state.State,
+            Height = state.Height,
+            Dropped = Write(state.Dropped),
+            Pending = Write(state.Pending),
+        }));
         return message;
     }
 
     private static PoolTransactionState Read(V1.PoolTransactionState message) =>
-        new((PoolState)message.State, message.Height) { Dropped = Read(message.Dropped) };
+        new((PoolState)message.State, message.Height) { Dropped = Read(message.Dropped), Pending = Read(message.Pending) };
 
     private static V1.Blocks Write(BlocksFound found)
     {
@@ -230,7 +237,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         var message = new V1.SubmitOutcomes();
         foreach (var outcome in outcomes.Outcomes)
         {
-            var item = new V1.SubmitOutcome { TransactionId = Bytes(outcome.TransactionId) };
+            var item = new V1.SubmitOutcome { TransactionId = Bytes(outcome.TransactionId), Pending = Write(outcome.Pending) };
             if (outcome.Receipt is { } receipt)
             {
                 var writer = new CanonicalWriter(Receipt.Size);
@@ -246,13 +253,27 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     }
 
     private static SubmitOutcomes Read(V1.SubmitOutcomes message) => new([.. message.Outcomes.Select(item =>
-        new SubmitOutcome(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)))]);
+        new SubmitOutcome(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)) { Pending = Read(item.Pending) })]);
 
-    private static V1.Refusal? Write(Refusal? refusal) =>
-        refusal is null ? null : new V1.Refusal { Reason = (int)refusal.Reason, Message = refusal.Message };
+    private static V1.Refusal? Write(Refusal? refusal) => refusal is null
+        ? null
+        : new V1.Refusal { Reason = (int)refusal.Reason, Message = refusal.Message, Metadata = { refusal.Metadata.ToMap() } };
 
-    private static Refusal? Read(V1.Refusal? refusal) =>
-        refusal is null ? null : new Refusal((RefusalReason)refusal.Reason, refusal.Message);
+    private static Refusal? Read(V1.Refusal? refusal) => refusal is null
+        ? null
+        : new Refusal((RefusalReason)refusal.Reason, refusal.Message) { Metadata = ErrorMetadata.FromMap(refusal.Metadata) };
+
+    private static V1.PendingState? Write(PendingState? pending)
+    {
+        if (pending is null) return null;
+        var message = new V1.PendingState { EarliestHeight = pending.EarliestHeight, MissingNonce = pending.MissingNonce };
+        if (pending.ParkedFor is { } reason) message.ParkedFor = (int)reason;
+        return message;
+    }
+
+    private static PendingState? Read(V1.PendingState? pending) => pending is null
+        ? null
+        : new PendingState(pending.EarliestHeight, pending.HasParkedFor ? (RefusalReason)pending.ParkedFor : null, pending.MissingNonce);
 
     private static Receipt? ReadReceipt(ByteString bytes)
     {

@@ -3,6 +3,7 @@ using Vivim.Actors.Serialization;
 using Vivim.Chain.Pool;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain;
@@ -20,7 +21,31 @@ internal static class PoolSenderForms
         ChainSerializer.Form<SendersListed, V1.PoolSenders>("senders/1", V1.PoolSenders.Parser, Write, Read),
         ChainSerializer.Form<DropSender, V1.DropSender>("drop-sender/1", V1.DropSender.Parser, Write, Read),
         ChainSerializer.Form<SenderDropped, V1.Count>("sender-dropped/1", V1.Count.Parser, Write, Read),
+        ChainSerializer.Form<FindNonce, V1.FindNonce>(
+            "find-nonce/1",
+            V1.FindNonce.Parser,
+            m => new V1.FindNonce { Partition = m.Partition, Sender = Bytes(m.Sender) },
+            m => new FindNonce(m.Partition, ReadDid(m.Sender))),
+        ChainSerializer.Form<NonceFound, V1.NonceFound>(
+            "nonce-found/1",
+            V1.NonceFound.Parser,
+            m => new V1.NonceFound { NextFreeNonce = m.NextFreeNonce, Pending = m.Pending, Height = m.Height },
+            m => new NonceFound(m.NextFreeNonce, m.Pending, m.Height)),
+        ChainSerializer.Form<SimulateAdmission, V1.SimulateAdmission>("simulate/1", V1.SimulateAdmission.Parser, Write, Read),
     ];
+
+    private static V1.SimulateAdmission Write(SimulateAdmission simulation) => new()
+    {
+        Partition = simulation.Partition,
+        Envelope = ChainSerializer.Bytes(simulation.Transaction.Envelope),
+        Account = ByteString.CopyFrom(simulation.Account.ToBytes()),
+        Origin = simulation.Origin,
+    };
+
+    private static SimulateAdmission Read(V1.SimulateAdmission message) =>
+        Transaction.TryDecode(ChainSerializer.ReadEnvelope(message.Envelope), out var transaction, out var refusal)
+            ? new SimulateAdmission(message.Partition, transaction, AccountRecord.FromBytes(message.Account.Span), message.Origin)
+            : throw new MalformedException(refusal.Message);
 
     private static V1.DroppedTransactions Write(TransactionsDropped dropped)
     {

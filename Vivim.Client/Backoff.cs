@@ -19,6 +19,8 @@ public sealed class Backoff
     private TimeSpan next = First;
     private long? failingSince;
 
+    /// <summary>Begins with the shortest delay.</summary>
+    /// <param name="limit">How long attempts may fail, or null for <see cref="DefaultLimit"/>.</param>
     public Backoff(TimeProvider time, TimeSpan? limit = null)
     {
         this.time = time;

@@ -1,4 +1,3 @@
-using Vivim.Ledger.Storage;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 

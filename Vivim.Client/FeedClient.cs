@@ -25,7 +25,8 @@ public sealed class FeedClient
     public Task<V1.ListPostsResponse> ListAsync(
         V1.FeedKind feed, string subject = "", string pageToken = "", uint pageSize = 0, CancellationToken cancellationToken = default) =>
         calls.CallAsync(
-            o => social.ListPostsAsync(new() { Feed = feed, Subject = subject, PageToken = pageToken, PageSize = pageSize }, o),
+            o => social.ListPostsAsync(
+                new() { Feed = feed, Subject = subject, PageToken = pageToken, PageSize = pageSize, MinHeight = calls.MinHeight }, o),
             cancellationToken);
 
     /// <summary>Streams the posts of a feed in order, each once. If the node becomes unreachable, retries for up to 5 minutes.</summary>
@@ -41,7 +42,7 @@ public sealed class FeedClient
             if (item.Post is null) from = EventCursor.Parse(item.Progress);
             else if (EventCursor.Parse(item.Post.Cursor) is var cursor && cursor >= from)
             {
-                from = cursor with { Index = cursor.Index + 1 };
+                from = cursor.Next();
                 yield return item.Post;
             }
         }
@@ -57,8 +58,11 @@ public sealed class FeedClient
     /// <summary>One page of notifications, newest first.</summary>
     public Task<V1.ListNotificationsResponse> NotificationsAsync(
         string pageToken = "", uint pageSize = 0, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => social.ListNotificationsAsync(new() { PageToken = pageToken, PageSize = pageSize }, o), cancellationToken);
+        calls.CallAsync(
+            o => social.ListNotificationsAsync(new() { PageToken = pageToken, PageSize = pageSize, MinHeight = calls.MinHeight }, o),
+            cancellationToken);
 
+    /// <summary>The person's preferences at this node's cluster.</summary>
     public async Task<IReadOnlyList<V1.Preference>> PreferencesAsync(CancellationToken cancellationToken = default) =>
         (await calls.CallAsync(o => social.ListPreferencesAsync(new(), o), cancellationToken)).Preferences;
 

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -9,6 +10,30 @@ namespace Vivim.Client;
 // Key operations, devices and endpoints (docs/spec/keys.md).
 public sealed partial class Person
 {
+    /// <summary>
+    /// As a rotation key, gives the identity new keys, and waits for the receipt. This removes all devices and endpoints.
+    /// For 72 hours, a stronger rotation key can undo it.
+    /// </summary>
+    /// <inheritdoc cref="ReplaceKeysAsync" path="/param"/>
+    /// <exception cref="VivimException">The node refused the transaction with a reason such as SIGNER_NOT_AUTHORIZED.</exception>
+    public async Task<V1.TransactionReceipt> RotateAsync(
+        SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default) =>
+        await ReplaceKeysAsync((await HistoryAsync(cancellationToken)).Latest, signingKey, rotationKeys, cancellationToken);
+
+    /// <summary>
+    /// As a rotation key, undoes all that weaker keys did in the last 72 hours, gives the identity new keys, and waits for the receipt.
+    /// </summary>
+    /// <inheritdoc cref="ReplaceKeysAsync" path="/param"/>
+    /// <exception cref="VivimException">NOTHING_TO_UNDO, or the node refused the transaction.</exception>
+    public async Task<V1.TransactionReceipt> UndoAsync(
+        SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default)
+    {
+        var history = await HistoryAsync(cancellationToken);
+        var oldest = history.UndoableBy(key.PublicKey).FirstOrDefault()
+            ?? throw new VivimException("NOTHING_TO_UNDO", $"no weaker key has changed the keys of {Did} in the last 72 hours");
+        return await ReplaceKeysAsync(history.PreviousOf(oldest), signingKey, rotationKeys, cancellationToken);
+    }
+
     /// <summary>
     /// As a rotation key, replaces all keys of the identity, and waits for the receipt. This removes all devices and endpoints.
     /// </summary>
@@ -51,4 +76,8 @@ public sealed partial class Person
         IEnumerable<ServiceEndpoint> endpoints, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(
             Did, new() { SetEndpoints = new() { Endpoints = { endpoints.Select(endpoint => endpoint.ToMessage()) } } }, cancellationToken);
+
+    private async Task<KeyHistory> HistoryAsync(CancellationToken cancellationToken) =>
+        await client.GetKeyHistoryAsync(Did, genesis: null, cancellationToken)
+        ?? throw new VivimException(ErrorReason.SenderUnknown.Name, $"{Did} is not registered: register first");
 }

@@ -55,9 +55,11 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { DeletePost = new() { Post = BytesOf(post) } }, cancellationToken);
 
+    /// <summary>Reacts to a post with an emoji of 1 to 32 bytes. A person has one reaction to each post.</summary>
     public Task<V1.TransactionReceipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { React = new() { Post = BytesOf(post), Emoji = emoji } }, cancellationToken);
 
+    /// <summary>Takes back the reaction to a post.</summary>
     public Task<V1.TransactionReceipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(post) } }, cancellationToken);
 
@@ -115,21 +117,25 @@ public sealed partial class Person
     private async Task<V1.TransactionReceipt> PublishAsync(
         Draft draft, Func<V1.PostCids, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
     {
-        var nonce = (await client.GetAccountAsync(Did, cancellationToken)).Nonce;
-        using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
-        var document = (await AttachAsync(bytes, cancellationToken: cancellationToken)).Cid;
-        var body = bodyOf(new PostFiles(document, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
-        (body.Sender, body.Nonce) = (Did.ToString(), nonce);
+        Cid? document = null;
         try
         {
-            return await ExecuteAsync(body, cancellationToken);
+            return await ExecuteAsync(Did, UploadAsync, cancellationToken);
         }
-        catch (VivimException e) when (NeverPublished.Contains(e.Reason))
+        catch (VivimException e) when (document is { } unused && NeverPublished.Contains(e.Reason))
         {
             // No post can name this document any more. Other posts may use the attachments, so those stay.
-            Task unpinning = client.Content(key).UnpinAsync(document, cancellationToken: cancellationToken);
+            Task unpinning = client.Content(key).UnpinAsync(unused, cancellationToken: cancellationToken);
             await unpinning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
+        }
+
+        async Task<V1.TransactionBody> UploadAsync(ulong nonce)
+        {
+            using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
+            var cid = (await AttachAsync(bytes, cancellationToken: cancellationToken)).Cid;
+            document = cid;
+            return bodyOf(new PostFiles(cid, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
         }
     }
 }

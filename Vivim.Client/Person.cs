@@ -9,8 +9,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Client;
 
 /// <summary>
-/// Acts for a key and its DID through one client. Each action builds, signs and submits a transaction, then waits for the receipt. Run one
-/// action at a time. To send many at once, build them with <see cref="Sign"/>. Does not own the key.
+/// Acts for a key and its DID through one client. Each action builds, signs and submits a transaction, then waits for the receipt.
+/// Actions may run concurrently: they take their nonces in the order of the calls, and wait for their blocks together.
+/// Does not own the key.
 /// </summary>
 public sealed partial class Person
 {
@@ -45,7 +46,7 @@ public sealed partial class Person
         this.lastHeight = lastHeight;
     }
 
-    /// <summary>The did:vivim that the key acts for. A successful <see cref="RegisterAsync"/> sets it.</summary>
+    /// <summary>The did:vivim that the key acts for. A successful registration sets it.</summary>
     public Did Did { get; private set; }
 
     /// <summary>The did:key of the signing key.</summary>
@@ -53,12 +54,8 @@ public sealed partial class Person
 
     /// <summary>Builds a registration. The signing key is also the weakest rotation key.</summary>
     /// <param name="recoveryKey">A stronger rotation key. Without one, nothing can undo a theft or replace a lost key.</param>
-    public static V1.RegisterIdentity Registration(PublicKey key, PublicKey? recoveryKey = null)
-    {
-        var registration = new V1.RegisterIdentity { SigningKey = TextOf(key), RotationKeys = { TextOf(key) } };
-        if (recoveryKey is { } stronger) registration.RotationKeys.Insert(0, TextOf(stronger));
-        return registration;
-    }
+    public static V1.RegisterIdentity Registration(PublicKey key, PublicKey? recoveryKey = null) =>
+        RegistrationOf(key, recoveryKey is { } stronger ? [stronger, key] : [key]);
 
     /// <summary>The did:vivim that a <see cref="Registration"/> creates. Needs no node.</summary>
     public static Did DidOf(PublicKey key, PublicKey? recoveryKey = null) =>
@@ -70,24 +67,14 @@ public sealed partial class Person
     /// </summary>
     /// <param name="recoveryKey">See <see cref="Registration"/>.</param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with a code such as IDENTITY_EXISTS.</exception>
-    public async Task<V1.TransactionReceipt> RegisterAsync(PublicKey? recoveryKey = null, CancellationToken cancellationToken = default)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            V1.TransactionBody? body = null;
-            while (body is null) body = await PayAsync(recoveryKey, cancellationToken);
-            try
-            {
-                var receipt = await ExecuteAsync(body, cancellationToken);
-                Did = DidOf(key.PublicKey, recoveryKey);
-                return receipt;
-            }
-            catch (VivimException e) when (e.Reason == ErrorReason.RegistrationUnpaid.Name && attempt < MaxPayments)
-            {
-                // Other registrations got in first, so pay again.
-            }
-        }
-    }
+    public Task<V1.TransactionReceipt> RegisterAsync(PublicKey? recoveryKey = null, CancellationToken cancellationToken = default) =>
+        RegisterAsync(Registration(key.PublicKey, recoveryKey), cancellationToken);
+
+    /// <summary>As <see cref="RegisterAsync(PublicKey?, CancellationToken)"/>, with rotation keys of the caller's choice.</summary>
+    /// <param name="rotationKeys">1 to 5 different keys, strongest first. The signing key need not be among them.</param>
+    public Task<V1.TransactionReceipt> RegisterWithAsync(
+        IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default) =>
+        RegisterAsync(RegistrationOf(key.PublicKey, rotationKeys), cancellationToken);
 
     /// <summary>Lets a new did:key register without work, and waits for the receipt.</summary>
     /// <param name="asValidator">
@@ -148,18 +135,42 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> UnfollowAsync(Did followee, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new V1.TransactionBody { Unfollow = new V1.Unfollow { Followee = followee.ToString() } }, cancellationToken);
 
-    /// <summary>Signs a body unchanged. The caller must set the chain id, sender, nonce and expiry.</summary>
-    public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
+    private static V1.RegisterIdentity RegistrationOf(PublicKey key, IEnumerable<PublicKey> rotationKeys) =>
+        new() { SigningKey = TextOf(key), RotationKeys = { rotationKeys.Select(TextOf) } };
+
+    private async Task<V1.TransactionReceipt> RegisterAsync(V1.RegisterIdentity registration, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var receipt = await ExecuteAsync(KeyDid, PayAsync, cancellationToken);
+                Did = Did.OfRegistration(registration.ToByteArray());
+                return receipt;
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.RegistrationUnpaid.Name && attempt < MaxPayments)
+            {
+                // Other registrations got in first, so pay again.
+            }
+        }
+
+        async Task<V1.TransactionBody> PayAsync(ulong nonce)
+        {
+            while (true)
+            {
+                if (await TryPayAsync(registration, nonce, cancellationToken) is { } body) return body;
+            }
+        }
+    }
 
     /// <returns>Null if the search found no proof of work within one time slice.</returns>
-    private async Task<V1.TransactionBody?> PayAsync(PublicKey? recoveryKey, CancellationToken cancellationToken)
+    private async Task<V1.TransactionBody?> TryPayAsync(V1.RegisterIdentity registration, ulong nonce, CancellationToken cancellationToken)
     {
-        var account = await client.GetAccountAsync(KeyDid, cancellationToken);
         var status = await client.GetStatusAsync(cancellationToken);
-        var body = new V1.TransactionBody { Sender = KeyDid.ToString(), Nonce = account.Nonce };
-        if (status.WorkBits == 0) body.RegisterIdentity = Registration(key.PublicKey, recoveryKey);
-        else body.PaidRegistration = new() { Registration = Registration(key.PublicKey, recoveryKey) };
-        if (status.WorkBits == 0 || account is { InvitedBy.Length: > 0, Nonce: 0 }) return body;
+        if (status.WorkBits == 0) return new() { RegisterIdentity = registration };
+        var paid = new V1.PaidRegistration { Registration = registration };
+        if (nonce == 0 && (await client.GetAccountAsync(KeyDid, cancellationToken)).InvitedBy.Length > 0)
+            return new() { PaidRegistration = paid };
         if (status.WorkBits > MaxWorkBits)
         {
             var price = $"the chain asks for work of {status.WorkBits} bits now";
@@ -170,31 +181,10 @@ public sealed partial class Person
         using var slice = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         slice.CancelAfter(WorkSlice);
         var first = new RegistrationWork(anchor, (ulong)Random.Shared.NextInt64());
-        var did = DidOf(key.PublicKey, recoveryKey);
-        if (await Task.Run(() => first.CountOn(did, body.Nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work)
-            return null;
-        (body.PaidRegistration.Anchor, body.PaidRegistration.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
-        return body;
-    }
-
-    private async Task<V1.TransactionReceipt> ExecuteNextAsync(Did sender, V1.TransactionBody body, CancellationToken cancellationToken)
-    {
-        var account = await client.GetAccountAsync(sender, cancellationToken);
-        body.Sender = sender.ToString();
-        body.Nonce = account.Nonce;
-        return await ExecuteAsync(body, cancellationToken);
-    }
-
-    private async Task<V1.TransactionReceipt> ExecuteAsync(V1.TransactionBody body, CancellationToken cancellationToken)
-    {
-        var status = await client.GetStatusAsync(cancellationToken);
-        body.ChainId = status.ChainId;
-        body.ExpiryHeight = status.Height + DefaultExpiry;
-        if (lastHeight > status.Height) body.ExpiryHeight = Math.Min(body.ExpiryHeight, lastHeight);
-        var envelope = Sign(body);
-        var answer = await client.SubmitAsync(envelope, cancellationToken);
-        var receipt = answer.Receipt ?? await client.AwaitReceiptAsync(envelope.IdOn(body.ChainId), cancellationToken);
-        return receipt.Code == Succeeded ? receipt : throw new VivimException(receipt.Code, WhyFailed(receipt));
+        var did = Did.OfRegistration(registration.ToByteArray());
+        if (await Task.Run(() => first.CountOn(did, nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work) return null;
+        (paid.Anchor, paid.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
+        return new() { PaidRegistration = paid };
     }
 
     private static string TextOf(PublicKey key) => Did.OfKey(key).ToString();

@@ -60,6 +60,7 @@ public sealed class SubmitPipeline : IDisposable
         await pump;
     }
 
+    /// <inheritdoc/>
     public void Dispose() => places.Dispose();
 
     /// <summary>True when the source has completed or failed, and the node has answered all its transactions.</summary>

@@ -21,6 +21,9 @@ internal sealed class TokenCalls(VivimClient client, SigningKey key, TimeProvide
     /// <summary>The node that is called.</summary>
     public Uri Node => client.Node;
 
+    /// <inheritdoc cref="VivimClient.MinHeight"/>
+    public ulong MinHeight => client.MinHeight;
+
     public async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
     {
         var headers = await HeadersAsync(cancellationToken);
@@ -54,7 +57,7 @@ internal sealed class TokenCalls(VivimClient client, SigningKey key, TimeProvide
         {
             return (await client.GetStatusAsync(cancellationToken)).ChainId;
         }
-        catch (VivimException e) when (e.ChainId is { } chainId)
+        catch (VivimException e) when (e.Metadata.ChainId is { } chainId)
         {
             return chainId;
         }

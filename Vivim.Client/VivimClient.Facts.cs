@@ -15,9 +15,9 @@ public sealed partial class VivimClient
     public async Task<ProvenFacts> ProveFactsAsync(
         IEnumerable<byte[]> keys, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var request = new V1.ReadFactsRequest { Keys = { keys.Select(ByteString.CopyFrom) } };
+        var request = new V1.ReadFactsRequest { Keys = { keys.Select(ByteString.CopyFrom) }, MinHeight = MinHeight };
         var answer = await CallAsync(o => new V1.Social.SocialClient(channel).ReadFactsAsync(request, o), cancellationToken);
-        return ProofFile.FromBytes(answer.Proof.Span).Verify(genesis);
+        return Verify(answer.Proof, genesis, request.MinHeight);
     }
 
     /// <summary>

@@ -45,9 +45,15 @@ public sealed partial class VivimClient
         var entries = new List<KeyLogEntry>();
         while (entries.Count < MaxKeyOperations)
         {
-            var request = new V1.ListKeyOperationsRequest { Did = did.ToString(), From = (uint)entries.Count, Prove = genesis is not null };
+            var request = new V1.ListKeyOperationsRequest
+            {
+                Did = did.ToString(),
+                From = (uint)entries.Count,
+                Prove = genesis is not null,
+                MinHeight = MinHeight,
+            };
             var page = await CallAsync(o => identity.ListKeyOperationsAsync(request, o), cancellationToken);
-            var proven = genesis is null ? null : ProofFile.FromBytes(page.Proof.Span).Verify(genesis);
+            var proven = genesis is null ? null : Verify(page.Proof, genesis, request.MinHeight);
             foreach (var listed in page.Operations)
             {
                 var entry = proven is null ? KeyLogEntry.FromMessage(listed) : NextProven(proven);

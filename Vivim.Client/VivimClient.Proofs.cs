@@ -1,4 +1,7 @@
+using Google.Protobuf;
+using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
@@ -12,19 +15,37 @@ namespace Vivim.Client;
 /// <param name="Proof">The proof file, which third parties can verify too.</param>
 public sealed record ProvenEdge(Did Follower, Did Followee, EventCursor? Since, ulong Height, ReadOnlyMemory<byte> Proof)
 {
+    /// <summary>Whether the follower follows the followee.</summary>
     public bool Exists => Since is not null;
 }
 
-/// <summary>All followers of a person at a height. Each follower is proven, and the list is proven to be complete.</summary>
-public sealed record ProvenFollowers(Did Followee, IReadOnlyList<Did> Followers, ulong Height);
+/// <summary>All followers of a person at a height, or all persons that it follows. The list is proven to be complete.</summary>
+public sealed record ProvenNeighbors(Did Did, IReadOnlyList<Did> Neighbors, ulong Height);
 
 /// <summary>A proven account at a height. The account is <see cref="AccountRecord.Empty"/> if it is proven absent.</summary>
-public sealed record ProvenAccount(Did Did, AccountRecord Account, ulong Height);
+/// <param name="Proof">The proof file, which third parties can verify too.</param>
+public sealed record ProvenAccount(Did Did, AccountRecord Account, ulong Height, ReadOnlyMemory<byte> Proof);
 
-/// <summary>The queries that trust only a genesis. Each throws <see cref="ProofException"/> if the node's proof is invalid.</summary>
+/// <summary>A proven identity at a height, with its devices and endpoints.</summary>
+/// <param name="Identity">Null if the DID is proven not to be registered.</param>
+/// <param name="Proof">The proof file, which third parties can verify too.</param>
+public sealed record ProvenIdentity(
+    Did Did,
+    IdentityRecord? Identity,
+    IReadOnlyList<Device> Devices,
+    IReadOnlyList<ServiceEndpoint> Endpoints,
+    ulong Height,
+    ReadOnlyMemory<byte> Proof);
+
+/// <summary>The proven outcome of a transaction.</summary>
+/// <param name="Proof">The proof file, which third parties can verify too.</param>
+public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof);
+
+// The queries that trust only a genesis.
 public sealed partial class VivimClient
 {
-    private const uint ProvenPageSize = 100;
+    /// <summary>How often a list of followees may come incomplete. An honest node misses only follows of its very last blocks.</summary>
+    private const int FollowingAttempts = 5;
 
     private static readonly TimeSpan CertificationPoll = TimeSpan.FromMilliseconds(100);
 
@@ -45,66 +66,131 @@ public sealed partial class VivimClient
     }
 
     /// <summary>Whether one did:vivim follows another in the last certified state, with the proof.</summary>
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenEdge> ProveEdgeAsync(
         Did follower, Did followee, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var request = new V1.GetEdgeRequest { Follower = follower.ToString(), Followee = followee.ToString(), Prove = true };
+        var request = new V1.GetEdgeRequest { Follower = $"{follower}", Followee = $"{followee}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => graph.GetEdgeAsync(request, o), cancellationToken);
-        var state = ProofFile.FromBytes(answer.Proof.Span).Verify(genesis);
+        var state = Verify(answer.Proof, genesis, request.MinHeight);
         EventCursor? since = state.ValueOf(StateKey.Edge(follower, followee)) is { } value ? EdgeRecord.FromBytes(value.Span).Since : null;
         return new ProvenEdge(follower, followee, since, state.Height, answer.Proof.Memory);
     }
 
     /// <summary>Gets an account from the last certified state and verifies its proof.</summary>
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenAccount> ProveAccountAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var answer = await CallAsync(
-            o => identity.GetAccountAsync(new V1.GetAccountRequest { Did = did.ToString(), Prove = true }, o), cancellationToken);
-        var state = ProofFile.FromBytes(answer.Proof.Span).Verify(genesis);
-        return new ProvenAccount(did, Account(state, did), state.Height);
+        var request = new V1.GetAccountRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
+        var answer = await CallAsync(o => identity.GetAccountAsync(request, o), cancellationToken);
+        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        return new ProvenAccount(did, Account(state, did), state.Height, answer.Proof.Memory);
+    }
+
+    /// <summary>Gets the keys, devices and endpoints of a did:vivim from the last certified state, and verifies their proof.</summary>
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
+    public async Task<ProvenIdentity> ProveIdentityAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        var (key, request) = (StateKey.Identity(did), new V1.GetIdentityRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight });
+        var answer = await CallAsync(o => identity.GetIdentityAsync(request, o), cancellationToken);
+        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        if (state.ValueOf(key) is not { } record) return new ProvenIdentity(did, null, [], [], state.Height, answer.Proof.Memory);
+        var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
+        var endpoints = ServiceEndpoint.FromState(state.ValueOf(StateKey.Endpoints(did))?.ToArray());
+        return new ProvenIdentity(did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, answer.Proof.Memory);
+    }
+
+    /// <summary>Waits until an acknowledged transaction is in a certified block, and verifies the proof of its receipt.</summary>
+    /// <exception cref="VivimException">As for <see cref="AwaitReceiptAsync"/>.</exception>
+    /// <exception cref="ProofException">The node's proof is invalid.</exception>
+    public async Task<ProvenReceipt> ProveReceiptAsync(Hash256 id, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        await AwaitReceiptAsync(id, cancellationToken);
+        var request = new V1.GetTransactionRequest { Id = $"{id}", Prove = true, Wait = true };
+        var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken);
+        return new ProvenReceipt(Verify(answer.Proof, genesis, minHeight: 0).ReceiptOf(id), answer.Proof.Memory);
     }
 
     /// <summary>
     /// Gets and verifies all followers of a person in one certified state. The account's follower count proves that the list is complete.
     /// Starts over whenever the chain advances between pages, so choose a quiet moment if the person has many followers.
     /// </summary>
-    public async Task<ProvenFollowers> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
+    public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        while (true)
+        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis);
+        var total = Account(state, did).Followers;
+        return followers.Count == total
+            ? new ProvenNeighbors(did, [.. followers], state.Height)
+            : throw new ProofException($"the node proves {followers.Count} followers, but there are {total}");
+
+        async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
         {
-            if (await TryProveFollowersAsync(did, genesis, cancellationToken) is { } followers) return followers;
+            var request = new V1.ListFollowersRequest { Did = $"{did}", PageToken = token, Prove = true, MinHeight = height };
+            var page = await CallAsync(o => graph.ListFollowersAsync(request, o), cancellationToken);
+            return (page.Followers, page.NextPageToken, page.Proof);
         }
     }
 
-    /// <summary>Returns null if the pages came from different heights.</summary>
-    private async Task<ProvenFollowers?> TryProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken)
+    /// <summary>As <see cref="ProveFollowersAsync"/>, for the persons that a person follows.</summary>
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
+    public async Task<ProvenNeighbors> ProveFollowingAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var followers = new HashSet<Did>();
-        ulong? height = null;
-        var token = "";
-        while (true)
+        for (var attempt = 1; ; attempt++)
         {
-            var request = new V1.ListFollowersRequest { Did = did.ToString(), PageSize = ProvenPageSize, PageToken = token, Prove = true };
-            var page = await CallAsync(o => graph.ListFollowersAsync(request, o), cancellationToken);
-            var state = ProofFile.FromBytes(page.Proof.Span).Verify(genesis);
-            height ??= state.Height;
-            if (state.Height != height) return null;
-            foreach (var follower in page.Followers.Select(f => Did.Parse(f.Did)))
-            {
-                if (state.ValueOf(StateKey.Edge(follower, did)) is null)
-                    throw new ProofException($"the node lists {follower} as a follower and proves that they are not");
-                followers.Add(follower);
-            }
-
-            token = page.NextPageToken;
-            if (token.Length > 0) continue;
-            var total = Account(state, did).Followers;
-            return followers.Count == total
-                ? new ProvenFollowers(did, [.. followers], state.Height)
-                : throw new ProofException($"the node proves {followers.Count} followers, but there are {total}");
+            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis);
+            var total = Account(state, did).Following;
+            if (followees.Count == total) return new ProvenNeighbors(did, [.. followees], state.Height);
+            if (attempt == FollowingAttempts)
+                throw new ProofException($"the node proves {followees.Count} followees, but there are {total}");
+            await AwaitCertifiedAsync(cancellationToken);
         }
+
+        async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
+        {
+            var request = new V1.ListFollowingRequest { Did = $"{did}", PageToken = token, Prove = true, MinHeight = height };
+            var page = await CallAsync(o => graph.ListFollowingAsync(request, o), cancellationToken);
+            return (page.Following, page.NextPageToken, page.Proof);
+        }
+    }
+
+    private static ProvenFacts Verify(ByteString proof, GenesisFile genesis, ulong minHeight)
+    {
+        var facts = ProofFile.FromBytes(proof.Span).Verify(genesis);
+        return facts.Height >= minHeight ? facts : throw new ProofException($"the proof is of height {facts.Height}, below {minHeight}");
     }
 
     private static AccountRecord Account(ProvenFacts state, Did did) =>
         state.ValueOf(StateKey.Account(did)) is { } value ? AccountRecord.FromBytes(value.Span) : AccountRecord.Empty;
+
+    /// <summary>Reads a list again and again, until all its pages are of one height.</summary>
+    /// <param name="read">Gets a page by its token and a least height.</param>
+    /// <returns>The persons whose edges are proven, and the facts of the last page.</returns>
+    private async Task<(HashSet<Did> Persons, ProvenFacts State)> ProvePagesAsync(
+        Func<string, ulong, Task<(IEnumerable<V1.Neighbor> Listed, string Next, ByteString Proof)>> read,
+        Func<Did, byte[]> edgeOf,
+        GenesisFile genesis)
+    {
+        var (persons, token, height) = (new HashSet<Did>(), "", MinHeight);
+        while (true)
+        {
+            var (listed, next, proof) = await read(token, height);
+            var state = Verify(proof, genesis, height);
+            var hasMoved = token.Length > 0 && state.Height != height;
+            (token, height) = (hasMoved ? "" : next, state.Height);
+            if (hasMoved)
+            {
+                persons.Clear();
+                continue;
+            }
+
+            foreach (var person in listed.Select(one => Did.Parse(one.Did)))
+            {
+                if (state.ValueOf(edgeOf(person)) is null) throw new ProofException($"the node lists {person}, and proves no such follow");
+                persons.Add(person);
+            }
+
+            if (token.Length == 0) return (persons, state);
+        }
+    }
 }

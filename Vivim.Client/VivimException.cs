@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Client;
 
@@ -12,6 +13,7 @@ public sealed class VivimException : Exception
     /// <summary>The reasons that a node gives when it has no capacity for a call (docs/spec/errors.md).</summary>
     private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED", "RATE_LIMITED"];
 
+    /// <summary>Creates a failure that has no metadata.</summary>
     public VivimException(string reason, string message, Exception? inner = null)
         : base(message, inner) => Reason = reason;
 
@@ -21,7 +23,13 @@ public sealed class VivimException : Exception
     /// <summary>True if no answer arrived, so the request may or may not have taken effect. Retry with the same bytes.</summary>
     public bool OutcomeUnknown { get; private init; }
 
-    /// <summary>The retry delay that the node asked for when it had no capacity for the call. Null for every other failure.</summary>
+    /// <summary>The values that the node sent with the reason, such as the next free nonce. docs/spec/errors.md lists them.</summary>
+    public ErrorMetadata Metadata { get; private init; } = ErrorMetadata.None;
+
+    /// <summary>The id under which the node logs the refused call. Null if the failure is not the node's error for a call.</summary>
+    public string? RequestId { get; private init; }
+
+    /// <summary>How long the node asks the caller to wait before it tries again. Null if waiting does not help.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
     /// <summary>True if the outcome is unknown or the node had no capacity for the call. A retry with the same bytes may succeed.</summary>
@@ -30,8 +38,13 @@ public sealed class VivimException : Exception
     /// <summary>True if the node had no capacity for the call and executed none of it.</summary>
     internal bool IsNoRoom => NoRoom.Contains(Reason);
 
-    /// <summary>The node's chain id if a limit caused the refusal, otherwise null.</summary>
-    internal string? ChainId { get; private init; }
+    /// <summary>Reads why the node has refused or dropped a transaction.</summary>
+    public static VivimException From(Protocol.V1.Refused refused) => new(refused.Reason, refused.Message)
+    {
+        OutcomeUnknown = refused.Reason == ErrorReason.OutcomeUnknown.Name,
+        Metadata = ErrorMetadata.FromMap(refused.Metadata),
+        RetryAfter = refused.RetryDelayMs == 0 ? null : TimeSpan.FromMilliseconds(Math.Min(refused.RetryDelayMs, int.MaxValue)),
+    };
 
     /// <summary>Reads a failed call's status and its google.rpc.ErrorInfo.</summary>
     /// <param name="node">The node that was called.</param>
@@ -40,12 +53,12 @@ public sealed class VivimException : Exception
         var status = e.GetRpcStatus();
         if (status?.GetDetail<Google.Rpc.ErrorInfo>() is { } info)
         {
-            var delay = NoRoom.Contains(info.Reason) ? status.GetDetail<Google.Rpc.RetryInfo>()?.RetryDelay?.ToTimeSpan() : null;
             return new VivimException(info.Reason, e.Status.Detail, e)
             {
                 OutcomeUnknown = IsUnknown(e),
-                RetryAfter = delay,
-                ChainId = info.Metadata.GetValueOrDefault("chainId"),
+                Metadata = ErrorMetadata.FromMap(info.Metadata),
+                RequestId = status.GetDetail<Google.Rpc.RequestInfo>()?.RequestId,
+                RetryAfter = status.GetDetail<Google.Rpc.RetryInfo>()?.RetryDelay?.ToTimeSpan(),
             };
         }
 

@@ -8,6 +8,7 @@ using Vivim.Gateway.Callers;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Health;
+using Vivim.Gateway.Json;
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.Logging;
 using Vivim.Gateway.Metrics;
@@ -101,13 +102,15 @@ internal static class GatewayHost
         builder.Services.AddGrpc(grpc =>
             {
                 grpc.MaxReceiveMessageSize = LimitPipeline.SmallMessageBytes;
+                grpc.Interceptors.Add<ServerSentEvents>();
                 grpc.Interceptors.Add<FailureInterceptor>();
                 grpc.Interceptors.Add<MessageLimiter>();
             })
-            .AddJsonTranscoding(json => json.TypeRegistry = RpcErrors.ErrorDetails)
+            .AddJsonTranscoding()
             .AddServiceOptions<ChainService>(chain => chain.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes)
             .AddServiceOptions<WorkersService>(workers => workers.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes);
         foreach (var wing in wings) wing.Configure?.Invoke(builder.Services);
+        builder.Services.AddJsonForms();
         builder.Services.KeepKnownFieldsOnly();
         builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>();
         builder.Services.AddSingleton<OperatorStreams>();

@@ -8,6 +8,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger;
 

@@ -150,6 +150,12 @@ public sealed class NodeLedger
         return new Block(Tip.NextHeader(round, time, proposer, included, proven, Tip.Certificate), included, proven, Tip.Certificate);
     }
 
+    /// <summary>Executes a transaction as if the next block held only that one, and keeps nothing of it. Its nonce is ignored.</summary>
+    /// <param name="transaction">It has passed <see cref="InclusionRules.CheckAlone"/>.</param>
+    /// <param name="timeMs">The block's time, in milliseconds since 1970 (UTC).</param>
+    public ExecutionResult Simulate(Transaction transaction, long timeMs) =>
+        BlockExecution.Execute(state, Tip, Assemble([], [], round: 0, timeMs, Tip.Proposers.Proposer(0)), [transaction]);
+
     /// <summary>Null when the next block may carry the evidence, else a sentence saying why not.</summary>
     public string? EvidenceProblem(Evidence evidence) => EvidenceRules.Problem(evidence, Tip, state, scheme);
 

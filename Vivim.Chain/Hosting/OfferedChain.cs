@@ -23,10 +23,11 @@ internal sealed class OfferedChain : IChain
         Graph = new GraphQueries(state);
         State = new StateQuery(state, actors.Heights);
         Validators = new ValidatorQueries(node.System, actors.Ledger, stores.Reader, node.Clock);
-        Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known);
+        Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known, node.Clock);
         Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
+        Sending = new SenderQueries(state, Blocks, actors.Pool, node.Clock);
         Submissions = new Submissions(Genesis.ChainId, () => actors.Parameters, actors.Pool, actors.Heights, actors.Known, actors.Accepted);
         Senders = new PoolSenders(actors.Pool);
     }
@@ -48,6 +49,8 @@ internal sealed class OfferedChain : IChain
     public EventQuery Events { get; }
 
     public StatusQuery Status { get; }
+
+    public SenderQueries Sending { get; }
 
     public Submissions Submissions { get; }
 

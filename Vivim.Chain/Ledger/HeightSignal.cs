@@ -35,6 +35,23 @@ public sealed class HeightSignal
         }
     }
 
+    /// <summary>As <see cref="WaitAbove"/>, for a limited time. It leaves no waiter behind, since the chain may stand still.</summary>
+    /// <returns>False if the time was over first.</returns>
+    public async Task<bool> Passes(ulong known, TimeSpan limit, TimeProvider clock, CancellationToken cancellation)
+    {
+        using var timer = new CancellationTokenSource(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, clock);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
+        try
+        {
+            await WaitAbove(known, end.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (timer.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The node stops: every wait, now and later, fails with this.</summary>
     public void Close(Exception reason)
     {

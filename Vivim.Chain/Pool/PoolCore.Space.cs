@@ -187,7 +187,7 @@ public sealed partial class PoolCore
         return gone;
     }
 
-    private Refusal NoRoom(Transaction transaction, AccountRecord account, bool isParked)
+    private Refusal NoRoom(Transaction transaction, AccountRecord account, SenderQueue? queue, bool isParked)
     {
         if (!isParked)
         {
@@ -198,7 +198,7 @@ public sealed partial class PoolCore
 
         var gap =
             $"nonce {transaction.Nonce} does not follow what is known, the next on the chain is {account.Nonce}, and no more can wait";
-        return new Refusal(RefusalReason.NonceGap, $"{gap}: send the missing nonce first");
+        return new Refusal(RefusalReason.NonceGap, $"{gap}: send the missing nonce first") { Metadata = NoncesOf(account, queue) };
     }
 
     /// <summary>Drops a sender's last transaction: because the next block could not include it, else because the pool is full.</summary>

@@ -4,7 +4,6 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
-using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Chain.Pool;
 
@@ -77,7 +76,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         var account = queue?.Account ?? sender.Account;
         if (Check(transaction, account, queue, origin) is { } refusal) return Admission.Refused(refusal);
         var isParked = queue is null ? transaction.Nonce != account.Nonce : !queue.Continues(transaction.Nonce);
-        if (MakeRoom(transaction, queue, isParked) is not { } gone) return Admission.Refused(NoRoom(transaction, account, isParked));
+        if (MakeRoom(transaction, queue, isParked) is not { } gone) return Admission.Refused(NoRoom(transaction, account, queue, isParked));
         Insert(transaction, account, origin);
         return new Admission(true, null, gone);
     }
@@ -196,56 +195,13 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     /// <summary>What this partition knows of a transaction that is not in a block.</summary>
     public PoolTransactionState Find(in Hash256 id)
     {
-        if (byId.ContainsKey(id) || leaving.ContainsKey(id)) return new PoolTransactionState(PoolState.Pending, Height);
+        if (PendingOf(id) is { } pending) return new PoolTransactionState(PoolState.Pending, Height) { Pending = pending };
         if (dropped.TryFind(id, out var drop)) return new PoolTransactionState(PoolState.Dropped, Height) { Dropped = drop.Refusal };
         return new PoolTransactionState(expired.Contains(id) ? PoolState.Expired : PoolState.Unknown, Height);
     }
 
     /// <summary>Whether a transaction waits here.</summary>
     public bool Holds(in Hash256 id) => byId.ContainsKey(id);
-
-    private Refusal? Check(Transaction transaction, AccountRecord account, SenderQueue? queue, string origin)
-    {
-        var next = account.Nonce;
-        var nonce = transaction.Nonce;
-        if (nonce < next) return new Refusal(RefusalReason.NonceStale, $"nonce {nonce} is used by another transaction, the next is {next}");
-        if (nonce - next >= Parameters.MaxNonceAhead)
-        {
-            var ahead = $"nonce {nonce} is {nonce - next} ahead of the committed {next}, less than {Parameters.MaxNonceAhead} is allowed";
-            return new Refusal(RefusalReason.NonceTooFar, $"{ahead}: wait for commits");
-        }
-
-        if (queue?.Contains(nonce) == true)
-        {
-            var conflict =
-                $"another transaction with nonce {nonce} is waiting: use the next free nonce, or wait until it is committed or expires";
-            return new Refusal(RefusalReason.NonceConflict, conflict);
-        }
-
-        if (leaving.ContainsKey(transaction.Id))
-            return new Refusal(RefusalReason.PoolFull, "the pool is dropping this transaction to make room: send it again shortly");
-        var quota = account.QuotaLeft(tip.NextHeight, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
-        if (quota <= (uint)(queue?.Count ?? 0)) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
-        var behind = queue?.RegistrationsBehind(nonce) ?? [];
-        // Waiting work may be outbid yet, and must not keep an invited key out. Invitations are scarce by themselves.
-        if (transaction.Action is PaidRegistration { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
-        return transaction.Action is RegisterIdentity || behind.Count > 0 ? CheckShare(origin, behind) : null;
-    }
-
-    /// <summary>
-    /// Whether an address may have another registration. Those that wait behind it get their places of the window with it, and are the
-    /// address's own from then on.
-    /// </summary>
-    private Refusal? CheckShare(string origin, IReadOnlyList<WaitingTransaction> behind)
-    {
-        // A partition gives out its part of what the chain has left.
-        var free = ((tip.RegistrationsLeft + PoolPartitions.Count - 1L) / PoolPartitions.Count) - space.Registrations - behind.Count;
-        if (free <= 0) return InclusionRules.RegistrationsExceeded(tip.NextHeight, Parameters);
-        if (origin.Length == 0 || !shares.HasHadItsShare(origin, free, behind.Count(waiting => waiting.Origin != origin))) return null;
-        var height = InclusionRules.NextWindow(tip.NextHeight, Parameters);
-        var share = $"this address has had its share of the registrations that the chain takes per {Parameters.QuotaWindowHeights} heights";
-        return new Refusal(RefusalReason.RegistrationsLimited, $"{share}: send again from height {height}");
-    }
 
     private void Insert(Transaction transaction, AccountRecord account, string origin)
     {

@@ -45,7 +45,11 @@ public sealed record SubmitTransactions(int Partition, IReadOnlyList<Transaction
 }
 
 /// <summary>What became of one submitted transaction: pending, committed with a receipt, or refused.</summary>
-public sealed record SubmitOutcome(Hash256 TransactionId, Receipt? Receipt, Refusal? Refusal);
+public sealed record SubmitOutcome(Hash256 TransactionId, Receipt? Receipt, Refusal? Refusal)
+{
+    /// <summary>When a block can include it. Null unless it is pending.</summary>
+    public PendingState? Pending { get; init; }
+}
 
 /// <summary>An outcome per submitted transaction, in order.</summary>
 public sealed record SubmitOutcomes(IReadOnlyList<SubmitOutcome> Outcomes);
@@ -88,6 +92,9 @@ public sealed record PoolTransactionState(PoolState State, ulong Height)
 {
     /// <summary>Why it was dropped; null where it was not.</summary>
     public Refusal? Dropped { get; init; }
+
+    /// <summary>When a block can include it. Null unless it is pending.</summary>
+    public PendingState? Pending { get; init; }
 }
 
 /// <summary>Answer to <see cref="FindTransactions"/>: one state for each id that was asked for, in order.</summary>

@@ -210,7 +210,10 @@ public sealed partial class PoolPartition
         var admission = core.Admit(transaction, sender, message.Request.Origin);
         if (admission.Admit) batch.Add(transaction);
         dropped.AddRange(admission.Dropped);
-        return new SubmitOutcome(transaction.Id, null, admission.Refusal);
+        return new SubmitOutcome(transaction.Id, null, admission.Refusal)
+        {
+            Pending = admission.Refusal is null ? core.PendingOf(transaction.Id) : null,
+        };
     }
 
     /// <summary>A partition that leaves ends when what it has begun is journalled and answered.</summary>

@@ -183,6 +183,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
         Command<CountPending>(_ => Sender.Tell(new PendingCount(core.Count)));
+        Command<FindNonce>(find => Sender.Tell(core.FindNonce(find.Sender)));
+        Command<SimulateAdmission>(one => Sender.Tell(new SubmitOutcomes([core.Simulate(one.Transaction, one.Account, one.Origin)])));
         Command<ListSenders>(OnListSenders);
         Command<DropSender>(OnDropSender);
         Command<WakePartition>(_ => AnnounceWork());

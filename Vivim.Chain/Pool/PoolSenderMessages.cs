@@ -1,4 +1,5 @@
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;
@@ -40,3 +41,18 @@ public sealed record DropSender(int Partition, Did Sender, string By) : IPoolMes
 /// <summary>Answer to <see cref="DropSender"/>.</summary>
 /// <param name="Count">Transactions that are dropped.</param>
 public sealed record SenderDropped(int Count);
+
+/// <summary>Asks which nonce a sender can use next. The answer is <see cref="NonceFound"/>.</summary>
+public sealed record FindNonce(int Partition, Did Sender) : IPoolMessage;
+
+/// <summary>Answer to <see cref="FindNonce"/>.</summary>
+/// <param name="NextFreeNonce">0 if no transaction of the sender waits. Then only the ledger knows the nonce.</param>
+/// <param name="Pending">The sender's waiting transactions.</param>
+/// <param name="Height">The last block that the partition has heard of.</param>
+public sealed record NonceFound(ulong NextFreeNonce, int Pending, ulong Height);
+
+/// <summary>Asks what the partition would say to a transaction. The answer is <see cref="SubmitOutcomes"/> with one outcome.</summary>
+/// <param name="Transaction">Its signature is ignored.</param>
+/// <param name="Account">The sender's, as the asking node's ledger has it.</param>
+/// <param name="Origin">See <see cref="SubmitTransactions.Origin"/>.</param>
+public sealed record SimulateAdmission(int Partition, Transaction Transaction, AccountRecord Account, string Origin) : IPoolMessage;

@@ -80,6 +80,23 @@ internal sealed class SenderQueue
     /// <summary>Whether a nonce before this one is missing.</summary>
     public bool HasGapBefore(ulong nonce) => nonce > Account.Nonce + (ulong)Run;
 
+    /// <summary>Why the next block could not include the transaction with this nonce, or null if it could.</summary>
+    public RefusalReason? WhyParked(ulong nonce, PoolTip tip, ChainParameters parameters) => byNonce.IndexOfKey(nonce) switch
+    {
+        var index when index < Ready => null,
+        var index when index >= Run => RefusalReason.NonceGap,
+        var index when index >= QuotaLeft(tip, parameters) => RefusalReason.QuotaExceeded,
+        _ => Blocks(this[Ready], tip),
+    };
+
+    /// <summary>The first nonce from one on that no transaction here has.</summary>
+    public ulong FreeNonce(ulong from)
+    {
+        var nonce = Math.Max(from, Account.Nonce + (ulong)Run);
+        while (Contains(nonce)) nonce++;
+        return nonce;
+    }
+
     /// <summary>The registrations that would follow without a gap, once a transaction with this nonce is there.</summary>
     public IReadOnlyList<WaitingTransaction> RegistrationsBehind(ulong nonce)
     {

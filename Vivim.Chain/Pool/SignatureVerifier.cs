@@ -34,7 +34,7 @@ public sealed class SignatureVerifier : ReceiveActor
             return new CheckedTransaction(
                 id,
                 null,
-                new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'"));
+                Refusal.WrongChain(transaction.ChainId, chainId));
         return verified.Verify(envelope, chainId)
             ? new CheckedTransaction(id, transaction, null)
             : new CheckedTransaction(

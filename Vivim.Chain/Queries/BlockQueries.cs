@@ -17,7 +17,8 @@ namespace Vivim.Chain.Queries;
 /// <summary>Reads committed blocks and their receipts. Each read may be refused with BLOCK_PRUNED.</summary>
 /// <param name="reads">The turns of single reads.</param>
 /// <param name="scans">The turns of streams.</param>
-public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTurns scans, HeightSignal heights, KnownHeights known)
+public sealed class BlockQueries(
+    IChainReader chain, CallerTurns reads, CallerTurns scans, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
     /// <summary>The last height of this node.</summary>
     public ulong Newest => chain.Heights().Newest;
@@ -28,6 +29,35 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
     /// <summary>The bytes that a read of a block occupies; 0 where the block is not held.</summary>
     public long SizeOf(ulong height) => chain.SizeOf(height) ?? 0;
 
+    /// <summary>The time of a block in milliseconds since 1970 (UTC); 0 if the block is not held.</summary>
+    public long TimeOf(ulong height) => chain.TimeOf(height) ?? 0;
+
+    /// <summary>The <see cref="TimeOf"/> of each of some heights, read in one turn.</summary>
+    public async Task<Dictionary<ulong, long>> TimesOf(string caller, IEnumerable<ulong> wanted, CancellationToken cancellation)
+    {
+        using var turn = await scans.Next(caller, cancellation);
+        return wanted.Distinct().ToDictionary(height => height, TimeOf);
+    }
+
+    /// <summary>Makes sure that later reads see a height. Waits a few seconds if another node may have it.</summary>
+    /// <exception cref="CallRefusedException">NODE_BEHIND.</exception>
+    public async Task Require(ulong height, CancellationToken cancellation)
+    {
+        // The ledger announces a height a moment after it has stored the block, and a caller may have read that block.
+        if (height > heights.Current && height <= Newest) await heights.WaitAbove(height - 1, cancellation);
+        if (await known.Reach(height, cancellation)) return;
+        var own = heights.Current;
+        throw ErrorReason.NodeBehind.Because($"this node is at height {own}, and not yet at {height}", new() { Height = own });
+    }
+
+    /// <summary>Waits until a later block certifies the state and the receipts of a height.</summary>
+    /// <exception cref="CallRefusedException">NOT_YET_CERTIFIED after the limit.</exception>
+    public async Task AwaitCertified(ulong height, TimeSpan limit, CancellationToken cancellation)
+    {
+        if (!await heights.Passes(height, limit, clock, cancellation))
+            throw ErrorReason.NotYetCertified.Because($"a proof at height {height} needs block {height + 1}: try again after that block");
+    }
+
     /// <summary>Waits a few seconds for a height that the caller may have from another node.</summary>
     /// <param name="height">0 for the newest.</param>
     /// <returns>The height, which is committed here.</returns>
@@ -36,7 +66,7 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
     {
         await known.Reach(height, cancellation);
         var newest = Newest;
-        if (height > newest || newest == 0) throw ErrorReason.HeightInFuture.Because(NoBlockYet(height, newest));
+        if (height > newest || newest == 0) throw NoBlockYet(ErrorReason.HeightInFuture, height, newest);
         return height == 0 ? newest : height;
     }
 
@@ -49,8 +79,7 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
         while (true)
         {
             var newest = Newest;
-            if (height > newest + 1)
-                throw (ErrorReason.HeightInFuture with { Code = StatusCode.OutOfRange }).Because(NoBlockYet(height, newest));
+            if (height > newest + 1) throw NoBlockYet(ErrorReason.HeightInFuture with { Code = StatusCode.OutOfRange }, height, newest);
             for (; height <= newest; height++) yield return height;
             if (!watch) yield break;
             await heights.WaitAbove(newest, cancellation);
@@ -86,8 +115,13 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
         return (receipt, ProofBy(next, [new ProofEntry.Included(receipt, (uint)(stored.Length / Receipt.Size), path)]));
     }
 
-    private BlockRecord Stored(ulong height) => chain.Read(height) ?? throw ErrorReason.BlockPruned.Because(
-        $"block {height} is no longer kept here, the oldest is {chain.Heights().Oldest}: ask a node that keeps all");
+    private BlockRecord Stored(ulong height)
+    {
+        if (chain.Read(height) is { } record) return record;
+        var oldest = chain.Heights().Oldest;
+        throw ErrorReason.BlockPruned.Because(
+            $"block {height} is no longer kept here, the oldest is {oldest}: ask a node that keeps all", new() { OldestHeight = oldest });
+    }
 
     private ProofFile ProofBy(BlockRecord record, IReadOnlyList<ProofEntry> entries) => new(
         Block.FromBytes(record.Block).Header,
@@ -95,5 +129,6 @@ public sealed class BlockQueries(IChainReader chain, CallerTurns reads, CallerTu
         chain.SetChangesBelow(record.Height),
         entries);
 
-    private static string NoBlockYet(ulong height, ulong newest) => $"there is no block {height} yet; the chain is at height {newest}";
+    private static CallRefusedException NoBlockYet(ErrorReason reason, ulong height, ulong newest) =>
+        reason.Because($"there is no block {height} yet; the chain is at height {newest}", new() { Height = newest });
 }

@@ -10,10 +10,20 @@ namespace Vivim.Chain.Queries;
 
 /// <summary>A subscription asks for an event that there is not yet.</summary>
 public sealed class CursorInFutureException(EventCursor cursor, ulong newest)
-    : Exception($"there is no event at {cursor} yet; the chain is at height {newest}");
+    : Exception($"there is no event at {cursor} yet; the chain is at height {newest}")
+{
+    /// <summary>The last height of this node.</summary>
+    public ulong Newest { get; } = newest;
+}
 
 /// <summary>What a subscription gets: an event, or the cursor before which everything has been looked at. Exactly one is set.</summary>
-public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progress);
+/// <param name="TimeMs">The time of the event's block, in milliseconds since 1970 (UTC).</param>
+public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progress, long TimeMs = 0);
+
+/// <summary>Some events in order.</summary>
+/// <param name="Next">The cursor before which everything has been looked at.</param>
+/// <param name="HasMore">False if the search has reached the end of the chain.</param>
+public sealed record EventPage(IReadOnlyList<EventItem> Events, EventCursor Next, bool HasMore);
 
 /// <summary>
 /// Streams events in order from a cursor, at the reader's pace, and never skips an event silently. Concurrent scans take turns, each doing
@@ -24,16 +34,23 @@ public readonly record struct EventItem(LedgerEvent? Event, EventCursor? Progres
 public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
     /// <summary>
-    /// The number of blocks without a matching event after which a filtered reader gets a progress report. The report may come later, but
-    /// never sooner.
+    /// The number of blocks without a matching event after which a reader that is catching up gets a progress report.
+    /// The report may come later, but never sooner.
     /// </summary>
     public const ulong ProgressIntervalHeights = 100;
+
+    /// <summary>A waiting stream repeats its progress this often, so that readers and proxies see that it is alive.</summary>
+    public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
+
+    /// <summary>After this long, a page ends at the next progress report.</summary>
+    private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Work of one turn; the step that passes it ends the turn.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
     /// Reads items up to the newest event or, when watching, until cancelled. The scan holds no turn while the reader consumes the results.
+    /// Whenever it reaches the newest event, it reports its progress.
     /// </summary>
     /// <param name="caller">Whose turns the scan takes.</param>
     /// <param name="from">Inclusive.</param>
@@ -51,28 +68,48 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
         {
             while (scan.Next.Height <= newest)
             {
-                IReadOnlyList<LedgerEvent> found;
+                IReadOnlyList<EventItem> found;
                 using (await turns.Next(caller, cancellation)) found = Work(scan, newest);
-                foreach (var e in found) yield return new EventItem(e, null);
-                if (found.Count == 0 && (filter.IsAll || scan.Next.Height < told.Height + ProgressIntervalHeights)) continue;
-                if (found.Count == 0) yield return new EventItem(null, scan.Next);
-                told = scan.Next;
+                foreach (var item in found) yield return item;
+                if (found.Count > 0) told = scan.Next;
+                else if (scan.Next.Height <= newest && scan.Next.Height >= told.Height + ProgressIntervalHeights)
+                    yield return new EventItem(null, told = scan.Next);
             }
 
-            if (!filter.IsAll && scan.Next > told) yield return new EventItem(null, told = scan.Next);
+            yield return new EventItem(null, told = scan.Next);
             if (!watch) yield break;
-            await heights.WaitAbove(newest, cancellation);
+            await heights.Passes(newest, KeepAlive, clock, cancellation);
         }
     }
 
+    /// <summary>Reads at most <paramref name="size"/> events, and fails as <see cref="Read"/> does. A long search finds fewer.</summary>
+    public async Task<EventPage> Page(string caller, EventFilter filter, EventCursor from, int size, CancellationToken cancellation)
+    {
+        var (events, begun) = (new List<EventItem>(), clock.GetTimestamp());
+        await foreach (var item in Read(caller, filter, from, watch: false, cancellation))
+        {
+            if (item.Event is { } extra && events.Count == size) return new EventPage(events, extra.Cursor, HasMore: true);
+            if (item.Progress is not { } progress) events.Add(item);
+            else if ((from = progress).Height <= heights.Current && clock.GetElapsedTime(begun) >= PageLimit)
+                return new EventPage(events, from, HasMore: true);
+        }
+
+        return new EventPage(events, from, HasMore: false);
+    }
+
     /// <summary>Steps until something is found, or the slice is over.</summary>
-    private IReadOnlyList<LedgerEvent> Work(EventScan scan, ulong newest)
+    private List<EventItem> Work(EventScan scan, ulong newest)
     {
         var begun = clock.GetTimestamp();
         while (true)
         {
-            var found = scan.Step(newest);
-            if (found.Count > 0 || scan.Next.Height > newest || clock.GetElapsedTime(begun) >= Slice) return found;
+            if (scan.Step(newest) is [var first, ..] found)
+            {
+                var timeMs = chain.TimeOf(first.Height) ?? throw new EventsPrunedException(chain.Heights().Oldest);
+                return [.. found.Select(e => new EventItem(e, null, timeMs))];
+            }
+
+            if (scan.Next.Height > newest || clock.GetElapsedTime(begun) >= Slice) return [];
         }
     }
 

@@ -35,6 +35,9 @@ public interface IChain
     /// <summary>Where this node is.</summary>
     StatusQuery Status { get; }
 
+    /// <summary>What a sender asks before it signs.</summary>
+    SenderQueries Sending { get; }
+
     /// <summary>Takes transactions.</summary>
     Submissions Submissions { get; }
 

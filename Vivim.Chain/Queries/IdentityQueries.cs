@@ -39,6 +39,10 @@ public sealed class IdentityQueries(StateReads reads)
     public Task<StateAnswer<FoundIdentity>> Find(string caller, Did did, bool prove, CancellationToken cancellation) =>
         reads.Read(caller, prove, state => Find(state, did), cancellation);
 
+    /// <summary>Several identities at one height, in order.</summary>
+    public Task<StateAnswer<List<FoundIdentity>>> Find(string caller, IEnumerable<Did> dids, bool prove, CancellationToken cancellation) =>
+        reads.Read(caller, prove, state => dids.Select(did => Find(state, did)).ToList(), cancellation);
+
     /// <summary>Up to 100 key operations of a did:vivim, from a number on.</summary>
     public Task<StateAnswer<KeyLogPage>> KeyLog(string caller, Did did, uint from, bool prove, CancellationToken cancellation) =>
         reads.Read(caller, prove, state => KeyLog(state, did, from), cancellation);
@@ -50,6 +54,11 @@ public sealed class IdentityQueries(StateReads reads)
     /// <summary>The account of a sender; an empty one where it has sent nothing.</summary>
     public Task<StateAnswer<FoundAccount>> Account(string caller, Did did, bool prove, CancellationToken cancellation) =>
         reads.Read(caller, prove, state => Account(state, did), cancellation);
+
+    /// <summary>Several accounts at one height, in order.</summary>
+    public Task<StateAnswer<List<FoundAccount>>> Accounts(
+        string caller, IEnumerable<Did> dids, bool prove, CancellationToken cancellation) =>
+        reads.Read(caller, prove, state => dids.Select(did => Account(state, did)).ToList(), cancellation);
 
     private static FoundIdentity Find(StateView state, Did did)
     {

@@ -6,6 +6,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Proofs;
+using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Queries;
 
@@ -59,6 +60,9 @@ internal sealed class StateView(NodeLedger ledger, bool prove)
         keys.AddRange(rows.Select(row => row.Key));
         return (rows, found.Count > size);
     }
+
+    /// <inheritdoc cref="NodeLedger.Simulate"/>
+    public ExecutionResult Simulate(Transaction transaction, long timeMs) => ledger.Simulate(transaction, timeMs);
 
     public StateAnswer<T> Answer<T>(Func<StateView, T> read)
     {

@@ -3,7 +3,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
-using Vivim.Ledger.Execution;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
 
@@ -24,13 +24,14 @@ public sealed class Submissions(
     ];
 
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
-    /// <summary>The time to the next window of quota and registrations, at the fastest pace of blocks.</summary>
-    public TimeSpan UntilNextWindow()
+    /// <summary>A refusal as its caller gets it. The delay is the time to its retry height, at the fastest pace of blocks.</summary>
+    public CallRefusedException Explain(Refusal refusal)
     {
-        var parameters = present();
-        var next = heights.Current + 1;
-        return TimeSpan.FromMilliseconds((InclusionRules.NextWindow(next, parameters) - next) * (double)parameters.BlockIntervalMs);
+        var blocks = Math.Max(1, (long)(refusal.Metadata.RetryHeight ?? 0) - (long)heights.Current - 1);
+        var delay = TimeSpan.FromMilliseconds(Math.Min(blocks * (double)present().BlockIntervalMs, LongestDelay.TotalMilliseconds));
+        return ErrorReason.All[refusal.Code].Because(refusal.Message, refusal.Metadata, delay);
     }
 
     /// <summary>Submits at most <see cref="MaxBatch"/> transactions. A transaction that is not refused is durable.</summary>

@@ -40,7 +40,7 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             if (found.State == PoolState.Unknown && found.Height > known)
             {
                 // It may have left the pool for a block that has not come here yet.
-                if (await Passes(known, left, cancellation)) continue;
+                if (await heights.Passes(known, left, clock, cancellation)) continue;
                 throw ErrorReason.NotAnswered.Because($"this node lacks block {known + 1}, which may hold the transaction: try again");
             }
 
@@ -53,18 +53,6 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
 
             if (left <= LookPause) return new TransactionOutcome(null, null, found);
         }
-    }
-
-    /// <summary>Waits until a later block certifies a height's receipts, or until the limit.</summary>
-    public Task AwaitCertified(ulong height, TimeSpan limit, CancellationToken cancellation) => Passes(height, limit, cancellation);
-
-    /// <summary>Whether the chain passes a height within a limit. It leaves no waiter behind, since the chain may stand still.</summary>
-    private async Task<bool> Passes(ulong height, TimeSpan limit, CancellationToken cancellation)
-    {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var hasPassed = await Ends(heights.WaitAbove(height, over.Token), limit, cancellation);
-        await over.CancelAsync();
-        return hasPassed;
     }
 
     /// <summary>Whether a task ends within a limit.</summary>

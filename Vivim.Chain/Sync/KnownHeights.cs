@@ -67,16 +67,8 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
         {
             var left = Patience(height) - clock.GetElapsedTime(begun);
             if (left <= TimeSpan.Zero) return false;
-            using var pause = new CancellationTokenSource(left < SyncCore.TickInterval ? left : SyncCore.TickInterval, clock);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(pause.Token, cancellation);
-            try
-            {
-                await own.WaitAbove(current, end.Token);
-            }
-            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-            {
-                // Another node may have told more meanwhile.
-            }
+            // Another node may tell more meanwhile.
+            await own.Passes(current, left < SyncCore.TickInterval ? left : SyncCore.TickInterval, clock, cancellation);
         }
 
         return true;

@@ -90,7 +90,7 @@ internal static class ChainCommands
                     "TRANSACTION_UNKNOWN", $"the node does not know transaction {wanted}; check the id and the chain");
             var state = UpperSnakeCase.Of(answer.State.ToString());
             var receipt = answer.Receipt;
-            var dropped = answer.Dropped;
+            var (dropped, pending) = (answer.Dropped, answer.Pending);
             context.Terminal.Show(
                 new
                 {
@@ -98,10 +98,13 @@ internal static class ChainCommands
                     state,
                     receipt = receipt is null ? null : View(receipt),
                     dropped = dropped is null ? null : new { reason = dropped.Reason, message = dropped.Message },
+                    pending = pending is null ? null : new { pending.Reason, pending.EarliestHeight, pending.MissingNonce },
                 },
                 ("transaction", wanted),
                 ("state", state),
                 ("dropped", dropped is null ? null : $"{dropped.Reason}: {dropped.Message}"),
+                ("parked", pending is { Reason.Length: > 0 } ? pending.Reason : null),
+                ("earliest block", pending?.EarliestHeight),
                 ("result", receipt?.Code),
                 ("block", receipt?.Height),
                 ("index", receipt?.Index),

@@ -51,7 +51,8 @@ internal static class EventsCommand
             foreach (var who in arguments.GetValue(authors) ?? []) dids.Add(await context.ResolveAsync(who, cancellationToken));
             var isEndless = arguments.GetValue(watch);
             await context.ShowAsync(
-                reading => context.Client.EventsAsync(arguments.GetValue(from), dids, arguments.GetValue(types), isEndless, reading),
+                reading => context.Client.EventsAsync(
+                    arguments.GetValue(from), dids, arguments.GetValue(types), isEndless, cancellationToken: reading),
                 item => Show(context.Terminal, item),
                 isEndless,
                 cancellationToken);

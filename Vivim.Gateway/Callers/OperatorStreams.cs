@@ -46,7 +46,7 @@ internal sealed class OperatorStreams
     }
 
     private static CallRefusedException Refused(string message) =>
-        ErrorReason.CallsLimited.Because($"{message}, which is as many as may be: end one, or try again shortly", LimitRefusal.RetryAfter);
+        ErrorReason.CallsLimited.Because($"{message}, which is as many as may be: end one, or try again shortly");
 
     private void Close(string caller)
     {

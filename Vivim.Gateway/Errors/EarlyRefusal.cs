@@ -1,4 +1,3 @@
-using System.Globalization;
 using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Limits;
@@ -35,7 +34,7 @@ internal static class EarlyRefusal
             StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status500InternalServerError,
         };
-        if (refusal.RetryAfter is { } delay) http.Response.Headers.RetryAfter = delay.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+        refusal.WriteRetryAfterTo(http);
         http.Response.ContentType = "application/json";
         return http.Response.WriteAsync(RpcErrors.Json.Format(status), http.RequestAborted);
     }

@@ -3,8 +3,10 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Vivim.Gateway.Errors;
 
-/// <summary>The body of an answer over HTTP, which keeps back what the JSON transcoder writes of an error.</summary>
-internal sealed class ErrorBody(IHttpResponseBodyFeature server, HttpResponse response) : IHttpResponseBodyFeature, IDisposable
+/// <summary>The body of an answer, which lets the node amend the framework's errors. It keeps back the transcoder's JSON.</summary>
+/// <param name="completing">Runs before the framework ends an answer by itself, as it does at a deadline.</param>
+internal sealed class ErrorBody(IHttpResponseBodyFeature server, HttpResponse response, Action? completing = null)
+    : IHttpResponseBodyFeature, IDisposable
 {
     private MemoryStream? written;
 
@@ -22,7 +24,11 @@ internal sealed class ErrorBody(IHttpResponseBodyFeature server, HttpResponse re
     public Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken = default) =>
         server.SendFileAsync(path, offset, count, cancellationToken);
 
-    public Task CompleteAsync() => server.CompleteAsync();
+    public Task CompleteAsync()
+    {
+        completing?.Invoke();
+        return server.CompleteAsync();
+    }
 
     /// <summary>What was kept back; null where nothing was.</summary>
     public byte[]? TakeWritten() => written?.ToArray();

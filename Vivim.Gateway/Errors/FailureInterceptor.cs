@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
+using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Errors;
@@ -52,7 +53,9 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Inte
         }
         catch (Exception e)
         {
-            throw CallFailure.Explain(e, context.Method, log, context.CancellationToken).ToStatus().ToRpcException();
+            var refusal = CallFailure.Explain(e, context.Method, log, context.CancellationToken);
+            if (context.GetHttpContext() is var http && CallForm.IsJson(http)) refusal.WriteRetryAfterTo(http);
+            throw refusal.ToStatus().ToRpcException();
         }
     }
 

@@ -2,8 +2,10 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Google.Rpc;
+using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Options;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 
@@ -16,6 +18,7 @@ namespace Vivim.Gateway.Errors;
 internal static class FrameworkErrors
 {
     private const string TooLong = "the request is longer than this node takes";
+    private const string WrongJson = "the body is not JSON, has a field that the request lacks, or has a value of the wrong form";
 
     private static readonly JsonParser Json = new(
         JsonParser.Settings.Default.WithTypeRegistry(RpcErrors.ErrorDetails).WithIgnoreUnknownFields(true));
@@ -28,14 +31,30 @@ internal static class FrameworkErrors
     {
         // A method bounds its message by the announced length. The server's bound would race with that one, and gives no reason.
         if (CallForm.IsGrpc(http)) http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
-        await next(http);
+        var server = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
+        using var body = new ErrorBody(server, http.Response, completing: () => AmendStatus(http));
+        http.Features.Set<IHttpResponseBodyFeature>(body);
+        try
+        {
+            await next(http);
+        }
+        finally
+        {
+            http.Features.Set(server);
+        }
+
+        AmendStatus(http);
+    }
+
+    private static void AmendStatus(HttpContext http)
+    {
         // An answer without a message has its status in the headers.
         var headers = http.Response.HasStarted ? http.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : http.Response.Headers;
         if (headers is null or { IsReadOnly: true } || headers.ContainsKey(RpcErrors.DetailsHeader)) return;
         if (!int.TryParse(headers.GrpcStatus, CultureInfo.InvariantCulture, out var code) || code == (int)StatusCode.OK) return;
         var status = (StatusCode)code != StatusCode.Unknown
-            ? WithReason((StatusCode)code, Uri.UnescapeDataString(headers.GrpcMessage.ToString()))
-            : WithReason(StatusCode.Internal, "the node has failed at this call");
+            ? WithReason(http, (StatusCode)code, Uri.UnescapeDataString(headers.GrpcMessage.ToString()))
+            : WithReason(http, StatusCode.Internal, "the node has failed at this call");
         status.WriteStatusTo(headers);
     }
 
@@ -63,7 +82,7 @@ internal static class FrameworkErrors
             http.Response.StatusCode = StatusCodes.Status413PayloadTooLarge;
             await WriteStatus(http);
         }
-        else if (written is not null) await server.Stream.WriteAsync(WithReason(written), http.RequestAborted);
+        else if (written is not null) await server.Stream.WriteAsync(WithReason(http, written), http.RequestAborted);
         else if (http.Response is { StatusCode: >= StatusCodes.Status400BadRequest, HasStarted: false, ContentType: null })
             await WriteStatus(http);
     }
@@ -78,7 +97,7 @@ internal static class FrameworkErrors
         var route = $"{http.Request.Method} {http.Request.Path}";
         var (code, message) = http.Response.StatusCode switch
         {
-            StatusCodes.Status404NotFound => (StatusCode.NotFound, $"there is no {route}: the .proto files list the routes"),
+            StatusCodes.Status404NotFound => (StatusCode.NotFound, $"there is no {route}: docs/openapi.json lists the routes"),
             StatusCodes.Status405MethodNotAllowed =>
                 (StatusCode.Unimplemented, $"there is no {route}, but the same path with another HTTP method"),
             StatusCodes.Status413PayloadTooLarge => (StatusCode.ResourceExhausted, TooLong),
@@ -86,16 +105,17 @@ internal static class FrameworkErrors
             _ => (StatusCode.InvalidArgument, "the request is not one that HTTP allows here"),
         };
         http.Response.ContentType = "application/json";
-        return http.Response.WriteAsync(RpcErrors.Json.Format(WithReason(code, message)), http.RequestAborted);
+        return http.Response.WriteAsync(RpcErrors.Json.Format(WithReason(http, code, message)), http.RequestAborted);
     }
 
-    private static byte[] WithReason(byte[] written)
+    private static byte[] WithReason(HttpContext http, byte[] written)
     {
         try
         {
             var status = Json.Parse<Google.Rpc.Status>(Encoding.UTF8.GetString(written));
             if (status.GetDetail<ErrorInfo>() is not null) return written;
-            return Encoding.UTF8.GetBytes(RpcErrors.Json.Format(WithReason((StatusCode)status.Code, status.Message)));
+            var message = status.Message.StartsWith("Request JSON payload", StringComparison.Ordinal) ? WrongJson : status.Message;
+            return Encoding.UTF8.GetBytes(RpcErrors.Json.Format(WithReason(http, (StatusCode)status.Code, message)));
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException)
         {
@@ -104,8 +124,19 @@ internal static class FrameworkErrors
         }
     }
 
-    private static Google.Rpc.Status WithReason(StatusCode code, string message) =>
-        ReasonOf(code).Because(message.TrimEnd('.')).ToStatus();
+    private static Google.Rpc.Status WithReason(HttpContext http, StatusCode code, string message) => ReasonOf(code)
+        .Because(message.TrimEnd('.'), code == StatusCode.ResourceExhausted ? ErrorMetadata.OfLimit(LargestRequest(http), "bytes") : null)
+        .ToStatus();
+
+    /// <summary>The server bounds a body over HTTP, and each gRPC service bounds its messages.</summary>
+    private static long LargestRequest(HttpContext http)
+    {
+        if (!CallForm.IsGrpc(http)) return http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize ?? 0;
+        var service = http.GetEndpoint()!.Metadata.GetRequiredMetadata<GrpcMethodMetadata>().ServiceType;
+        var options = typeof(IOptions<>).MakeGenericType(typeof(GrpcServiceOptions<>).MakeGenericType(service));
+        return ((IOptions<GrpcServiceOptions>)http.RequestServices.GetRequiredService(options)).Value.MaxReceiveMessageSize
+            ?? LimitPipeline.SmallMessageBytes;
+    }
 
     private static ErrorReason ReasonOf(StatusCode code) => code switch
     {

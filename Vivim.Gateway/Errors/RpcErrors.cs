@@ -29,7 +29,7 @@ internal static class RpcErrors
     /// <param name="chainId">For the ErrorInfo's metadata; null for none.</param>
     public static Google.Rpc.Status ToStatus(this CallRefusedException refusal, string? chainId = null)
     {
-        var info = new ErrorInfo { Domain = Domain, Reason = refusal.Reason.Name };
+        var info = new ErrorInfo { Domain = Domain, Reason = refusal.Reason.Name, Metadata = { refusal.Metadata.ToMap() } };
         if (chainId is not null) info.Metadata["chainId"] = chainId;
         var status = new Google.Rpc.Status
         {
@@ -40,6 +40,13 @@ internal static class RpcErrors
         if (refusal.RetryAfter is { } delay) status.Details.Add(Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }));
         status.Details.Add(Any.Pack(new RequestInfo { RequestId = Correlation.Id }));
         return status;
+    }
+
+    /// <summary>Tells a caller over HTTP how long to wait, in whole seconds (RFC 9110 §10.2.3).</summary>
+    public static void WriteRetryAfterTo(this CallRefusedException refusal, HttpContext http)
+    {
+        if (refusal.RetryAfter is { } delay && !http.Response.HasStarted)
+            http.Response.Headers.RetryAfter = $"{Math.Ceiling(delay.TotalSeconds)}";
     }
 
     /// <summary>Writes a status as the gRPC protocol has it in trailers, or in the headers of an answer without a message.</summary>

@@ -31,6 +31,7 @@ internal sealed class SocialService(
     public override async Task<ListPostsResponse> ListPosts(ListPostsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
+        await Reach(request.MinHeight, context);
         var feed = await FeedOf(request.Feed, request.Subject, viewer, context.CancellationToken);
         await context.TakeBytes(size * PostBytes);
         var page = await feeds.Value.Posts(viewer, feed, at, size, context.CancellationToken);
@@ -46,6 +47,7 @@ internal sealed class SocialService(
     public override async Task<ExplainPostResponse> ExplainPost(ExplainPostRequest request, ServerCallContext context)
     {
         var (id, cancellation) = (RequestValues.Hash(request.Id), context.CancellationToken);
+        await Reach(request.MinHeight, context);
         if (await feeds.Value.Explain(await ViewerOf(context), id, cancellation) is { } known) return known.ToMessage();
         var (values, height, _) = await chain.Value.State.Get(context.Caller().Origin, [SocialKey.Post(id)], cancellation);
         var why = values[0] is null ? NotExecuted(height, await chain.Value.Status.Read(cancellation)) : feeds.Value.NotProjected();
@@ -55,6 +57,7 @@ internal sealed class SocialService(
     public override async Task<ListNotificationsResponse> ListNotifications(ListNotificationsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
+        await Reach(request.MinHeight, context);
         var (items, next, _) = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
         return new ListNotificationsResponse { Notifications = { items.Select(one => one.ToMessage(viewer)) }, NextPageToken = $"{next}" };
     }
@@ -76,6 +79,7 @@ internal sealed class SocialService(
     {
         if (request.Keys.Count is 0 or > MaxFacts || !request.Keys.All(key => SocialKey.IsSocial(key.Span)))
             throw ErrorReason.InvalidArgument.Because($"name 1 to {MaxFacts} state keys of docs/spec/social.md");
+        await chain.Value.Reach(request.MinHeight, prove: true, context);
         await context.TakeBytes(AnswerBytes.ProofBytes + AnswerBytes.PageBytes);
         var proof = await chain.Value.State.Prove(
             context.Caller().Origin, [.. request.Keys.Select(key => key.ToByteArray())], context.CancellationToken);
@@ -115,7 +119,7 @@ internal sealed class SocialService(
             if (next is not null) continue;
             yield return new FeedEvent { Progress = $"{from}" };
             if (!request.Watch) yield break;
-            await feeds.Value.WaitFor(from, cancellation);
+            await feeds.Value.WaitFor(from, EventQuery.KeepAlive, cancellation);
         }
     }
 
@@ -128,6 +132,12 @@ internal sealed class SocialService(
         FeedKind.Search => FeedQueries.Search(subject),
         _ => throw ErrorReason.InvalidArgument.Because("name a feed: home, public, profile, thread or search"),
     };
+
+    private async Task Reach(ulong minHeight, ServerCallContext context)
+    {
+        await chain.Value.Reach(minHeight, prove: false, context);
+        await feeds.Value.Require(minHeight, context.CancellationToken);
+    }
 
     private Task<Viewer> ViewerOf(ServerCallContext context) =>
         preferences.Value.ViewerOf(PersonOf(context), context.Caller().Origin, context.CancellationToken);

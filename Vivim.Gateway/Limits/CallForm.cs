@@ -1,4 +1,5 @@
 using Grpc.AspNetCore.Server;
+using Grpc.Core;
 
 namespace Vivim.Gateway.Limits;
 
@@ -10,6 +11,10 @@ internal static class CallForm
 
     /// <summary>Whether a call is served as gRPC, by a method that exists.</summary>
     public static bool IsGrpc(HttpContext http) => HasMethodsOwnPath(http) == true;
+
+    /// <summary>Whether a call's method streams its requests or its answers.</summary>
+    public static bool IsStream(HttpContext http) =>
+        http.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is { Method.Type: not MethodType.Unary };
 
     /// <returns>Null where the endpoint has no gRPC method.</returns>
     private static bool? HasMethodsOwnPath(HttpContext http) =>

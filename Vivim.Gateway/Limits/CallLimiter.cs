@@ -46,12 +46,16 @@ internal sealed class CallLimiter(
             return;
         }
 
+        var isStream = CallForm.IsStream(http);
         try
         {
-            await ServeBegun(http, place.Address, next, refuse, isOperators);
+            if (isStream && place.BeginStream() > settings.MaxStreamsPerConnection)
+                await Refuse(LimitRefusal.Streams(settings.MaxStreamsPerConnection), refuse);
+            else await ServeBegun(http, place.Address, next, refuse, isOperators);
         }
         finally
         {
+            if (isStream) place.EndStream();
             connections.End(place);
         }
     }

@@ -21,6 +21,7 @@ internal enum PlaceKind
 internal sealed class ConnectionPlace(CallerAddress address, TimeSpan opened, Action close)
 {
     private int calls;
+    private int streams;
     private TimeSpan? lastCallEnded;
 
     /// <summary>Where the connection comes from.</summary>
@@ -43,6 +44,13 @@ internal sealed class ConnectionPlace(CallerAddress address, TimeSpan opened, Ac
 
     /// <summary>When the connection came.</summary>
     public TimeSpan Opened => opened;
+
+    /// <summary>Counts one more of its calls as a stream. Thread-safe.</summary>
+    /// <returns>The connection's streams, with this one.</returns>
+    public int BeginStream() => Interlocked.Increment(ref streams);
+
+    /// <summary>A stream is over. Thread-safe.</summary>
+    public void EndStream() => Interlocked.Decrement(ref streams);
 
     /// <summary>A call of the connection begins. A connection that is still on trial is an operator's by it.</summary>
     public void Begin()

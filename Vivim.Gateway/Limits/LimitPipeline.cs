@@ -22,6 +22,12 @@ internal static class LimitPipeline
     private const int MaxHeaderBytes = 8 * 1024;
 
     /// <summary>
+    /// A client silently queues its calls beyond the limit that HTTP/2 announces, and a stream may never end to make room.
+    /// So the node announces more than it allows. Single calls then still get through, and a stream too many gets an error.
+    /// </summary>
+    private const int SpareStreams = 16;
+
+    /// <summary>
     /// The size limit for requests to services that accept neither transactions nor tasks. Some services, such as the framework's health
     /// checks, hold the request for the whole call. A call is charged little more than this size.
     /// </summary>
@@ -73,7 +79,7 @@ internal static class LimitPipeline
         kestrel.DisableStringReuse = true;
         limits.RequestHeadersTimeout = settings.FirstCallWithin;
         limits.KeepAliveTimeout = IdleLimit;
-        limits.Http2.MaxStreamsPerConnection = settings.MaxStreamsPerConnection;
+        limits.Http2.MaxStreamsPerConnection = settings.MaxStreamsPerConnection + SpareStreams;
         limits.Http2.InitialConnectionWindowSize = RequestWindowBytes;
         limits.Http2.InitialStreamWindowSize = RequestWindowBytes;
         limits.Http2.KeepAlivePingDelay = PingDelay;

@@ -2,13 +2,10 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Limits;
 
-/// <summary>Why a call is not served now; it is worth another try after a while.</summary>
+/// <summary>Why a call is not served now.</summary>
 /// <param name="Message">A sentence for a person.</param>
-internal sealed record LimitRefusal(ErrorReason Reason, string Message)
+internal sealed record LimitRefusal(ErrorReason Reason, string Message, ErrorMetadata? Metadata = null)
 {
-    /// <summary>After how long another try is worth it.</summary>
-    public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
-
     /// <summary>All places for connections are taken.</summary>
     public static LimitRefusal Connections { get; } = new(
         ErrorReason.ConnectionsLimited, "there are too many connections, from this address or in all: use fewer, or try again shortly");
@@ -24,6 +21,12 @@ internal sealed record LimitRefusal(ErrorReason Reason, string Message)
     /// <summary>The caller has made as many calls as it may for now.</summary>
     public static LimitRefusal Rate { get; } = new(ErrorReason.RateLimited, "this caller makes too many calls: try again shortly");
 
+    /// <summary>The connection has as many streams as it may.</summary>
+    public static LimitRefusal Streams(int limit) => new(
+        ErrorReason.StreamsLimited,
+        $"a connection has at most {limit} streams: end one, or open another connection",
+        ErrorMetadata.OfLimit(limit, "streams"));
+
     /// <summary>To be thrown.</summary>
-    public CallRefusedException ToException() => Reason.Because(Message, RetryAfter);
+    public CallRefusedException ToException() => Reason.Because(Message, Metadata);
 }

@@ -16,6 +16,9 @@ internal static class AnswerBytes
     /// </summary>
     public const long ProofBytes = 128 * 1024;
 
+    /// <summary>About what one key occupies in a proof.</summary>
+    public const long ProvenKeyBytes = 4_096;
+
     /// <summary>About what a page of supervision events or log records occupies.</summary>
     public const long PageBytes = 256 * 1024;
 

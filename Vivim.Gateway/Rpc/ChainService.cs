@@ -4,8 +4,14 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
+using Vivim.Gateway.Json;
 using Vivim.Gateway.Limits;
+using Vivim.Ledger.Events;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
@@ -17,14 +23,16 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     /// <summary>What a subscription keeps of events that its reader has not taken.</summary>
     private const long EventPageBytes = 64 * 1024;
 
-    /// <summary>A wait ends after this time, or halfway to the call's deadline, so that the answer still arrives.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(60);
+    private const int LargestHistoryPage = 500;
 
-    /// <summary>The gRPC server computes deadlines by the system's clock, whatever clock the node has.</summary>
-    private static readonly TimeProvider CallClock = TimeProvider.System;
+    /// <summary>About what an event occupies in an answer.</summary>
+    private const long EventBytes = 1_024;
 
-    public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
-        status.Status(context.CancellationToken);
+    public override async Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context)
+    {
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        return await status.Status(context.CancellationToken);
+    }
 
     public override Task<GetGenesisResponse> GetGenesis(GetGenesisRequest request, ServerCallContext context) =>
         Task.FromResult(status.Genesis);
@@ -38,24 +46,54 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         ServerCallContext context) =>
         new Submission(chain.Value, context.Caller().Origin).SubmitMany(requestStream, responseStream, streams.Value, context);
 
+    public override async Task<SimulateResponse> Simulate(SimulateRequest request, ServerCallContext context)
+    {
+        if (request.Signer.Length != PublicKey.Size) throw ErrorReason.InvalidArgument.Because($"a signer has {PublicKey.Size} bytes");
+        var envelope = new TransactionEnvelope(request.Body.Memory, new PublicKey(request.Signer.Span), default);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        var (id, submissions) = (envelope.IdOn(chain.Value.Genesis.ChainId).ToString(), chain.Value.Submissions);
+        if (!Transaction.TryDecode(envelope, out var transaction, out var malformed))
+            return new() { TransactionId = id, Refused = submissions.Explain(malformed).ToMessage(id), Height = chain.Value.State.Height };
+        var (outcome, receipt, events, height) =
+            await chain.Value.Sending.Simulate(context.Caller().Origin, transaction, context.CancellationToken);
+        return new SimulateResponse
+        {
+            TransactionId = id,
+            Refused = outcome.Refusal is { } refusal ? submissions.Explain(refusal).ToMessage(id) : null,
+            Code = receipt?.CodeName ?? "",
+            Events = { events.Select(e => e.ToMessage(timeMs: null)) },
+            Pending = outcome.Pending?.ToMessage(),
+            Height = height,
+        };
+    }
+
+    public override async Task<GetNonceResponse> GetNonce(GetNonceRequest request, ServerCallContext context)
+    {
+        var sender = RequestValues.Did(request.Did);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        var (next, free, pending, height) = await chain.Value.Sending.Nonces(context.Caller().Origin, sender, context.CancellationToken);
+        return new() { NextNonce = next, NextFreeNonce = free, Pending = (uint)pending, Height = height };
+    }
+
     public override async Task<GetTransactionResponse> GetTransaction(GetTransactionRequest request, ServerCallContext context)
     {
-        var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
-        var (id, transactions, until) = (RequestValues.Hash(request.Id), chain.Value.Transactions, EndOfWait(context));
-        var outcome = await transactions.Find(id, request.Wait, until - CallClock.GetUtcNow(), cancellation);
+        var (id, blocks, cancellation) = (RequestValues.Hash(request.Id), chain.Value.Blocks, context.CancellationToken);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        var outcome = await chain.Value.Transactions.Find(id, request.Wait, context.WaitLeft(), cancellation);
         if (outcome.Position is not { } position) return InPool(id, outcome.Pool);
-        if (outcome.Receipt is { } told && !request.Prove) return new() { State = TransactionState.Committed, Receipt = told.ToMessage() };
-        if (request.Prove && request.Wait) await transactions.AwaitCertified(position.Height, until - CallClock.GetUtcNow(), cancellation);
+        if (outcome.Receipt is { } told && !request.Prove) return Committed(told, null);
+        if (request.Prove && request.Wait) await blocks.AwaitCertified(position.Height, context.WaitLeft(), cancellation);
         // The records that are read for it are larger than the answer.
         var forProof = request.Prove ? AnswerBytes.ProofBytes + blocks.SizeOf(position.Height + 1) : 0;
         using var held = await context.TakeBytes(blocks.SizeOf(position.Height) + forProof);
         var (receipt, proof) = await blocks.ReadReceipt(context.Caller().Origin, position, request.Prove, cancellation);
-        return new() { State = TransactionState.Committed, Receipt = receipt.ToMessage(), Proof = proof.ToMessage() };
+        return Committed(receipt, proof);
     }
 
     public override async Task<GetBlockResponse> GetBlock(GetBlockRequest request, ServerCallContext context)
     {
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
         var height = await blocks.Reach(request.Height, cancellation);
         await context.TakeBytes(blocks.SizeOf(height) + (request.Prove ? AnswerBytes.ProofBytes : 0));
         var (block, proof) = await blocks.Read(context.Caller().Origin, height, request.Prove, cancellation);
@@ -75,27 +113,58 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         }
     }
 
-    public override Task<ListValidatorsResponse> ListValidators(ListValidatorsRequest request, ServerCallContext context) =>
-        status.Validators(context.CancellationToken);
+    public override async Task<ListValidatorsResponse> ListValidators(ListValidatorsRequest request, ServerCallContext context)
+    {
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        return await status.Validators(context.CancellationToken);
+    }
 
     public override async Task SubscribeEvents(
         SubscribeEventsRequest request, IServerStreamWriter<SubscribeEventsResponse> responseStream, ServerCallContext context)
     {
-        var events = chain.Value.Events;
-        var subscription = new EventSubscription(request);
+        var (events, cancellation) = (chain.Value.Events, context.CancellationToken);
+        var (filter, from) = (EventRequests.TakeFilter(request), RequestValues.Cursor(request.From));
         await context.TakeBytes(EventPageBytes);
-        await foreach (var item in subscription.Read(events, context.Caller().Origin, context.CancellationToken))
-            await responseStream.WriteAsync(item, context.CancellationToken);
+        try
+        {
+            await foreach (var (e, progress, timeMs) in events.Read(context.Caller().Origin, filter, from, request.Watch, cancellation))
+            {
+                SubscribeEventsResponse item = e is null ? new() { Progress = $"{progress}" } : new() { Event = e.ToMessage(timeMs) };
+                await responseStream.WriteAsync(item, cancellation);
+            }
+        }
+        catch (Exception e) when (EventRequests.RefusalOf(e) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
-    private static DateTimeOffset EndOfWait(ServerCallContext context)
+    public override async Task<ListHistoryResponse> ListHistory(ListHistoryRequest request, ServerCallContext context)
     {
-        var now = CallClock.GetUtcNow();
-        var half = (context.Deadline - now.UtcDateTime) / 2;
-        return now + (half < LongestWait ? half : LongestWait);
+        var filter = EventFilter.Involving(RequestValues.Did(request.Did), EventRequests.TypesOf(request.Types_));
+        var (from, size) = (RequestValues.Cursor(request.From), RequestValues.PageSize(request.PageSize, LargestHistoryPage));
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        await context.TakeBytes(size * EventBytes);
+        try
+        {
+            var page = await chain.Value.Events.Page(context.Caller().Origin, filter, from, size, context.CancellationToken);
+            var events = page.Events.Select(item => item.Event?.ToMessage(item.TimeMs));
+            return new ListHistoryResponse { Events = { events }, NextCursor = $"{page.Next}", HasMore = page.HasMore };
+        }
+        catch (Exception e) when (EventRequests.RefusalOf(e) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
-    private static GetTransactionResponse InPool(Hash256 id, PoolTransactionState? known) => new()
+    private GetTransactionResponse Committed(Receipt receipt, ProofFile? proof) => new()
+    {
+        State = TransactionState.Committed,
+        Receipt = receipt.ToMessage(chain.Value.Blocks.TimeOf(receipt.Height)),
+        Proof = proof.ToMessage(),
+    };
+
+    private GetTransactionResponse InPool(Hash256 id, PoolTransactionState? known) => new()
     {
         State = known?.State switch
         {
@@ -104,6 +173,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
             PoolState.Dropped => TransactionState.Dropped,
             _ => TransactionState.Unknown,
         },
-        Dropped = known?.Dropped?.ToMessage(id.ToString()),
+        Dropped = known?.Dropped is { } why ? chain.Value.Submissions.Explain(why).ToMessage(id.ToString()) : null,
+        Pending = known?.Pending?.ToMessage(),
     };
 }

@@ -1,5 +1,8 @@
 using Google.Protobuf;
+using Vivim.Chain.Pool;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -11,8 +14,10 @@ namespace Vivim.Gateway.Rpc;
 /// <summary>The chain's own types as API messages.</summary>
 internal static class Messages
 {
-    public static Protocol.V1.TransactionReceipt ToMessage(this Receipt receipt) => new()
+    /// <param name="timeMs">Of the receipt's block.</param>
+    public static Protocol.V1.TransactionReceipt ToMessage(this Receipt receipt, long timeMs) => new()
     {
+        TimeMs = timeMs,
         TransactionId = receipt.TransactionId.ToString(),
         Height = receipt.Height,
         Index = receipt.Index,
@@ -20,9 +25,12 @@ internal static class Messages
         EventCount = receipt.EventCount,
     };
 
-    public static Protocol.V1.Event ToMessage(this LedgerEvent e) => new()
+    /// <param name="timeMs">Of the event's block, or null for an event that no block has.</param>
+    public static Protocol.V1.Event ToMessage(this LedgerEvent e, long? timeMs) => new()
     {
-        Cursor = e.Cursor.ToString(),
+        Cursor = timeMs is null ? "" : e.Cursor.ToString(),
+        NextCursor = timeMs is null ? "" : e.Cursor.Next().ToString(),
+        TimeMs = timeMs ?? 0,
         Type = e.TypeName,
         Actor = e.Actor.ToString(),
         Subject = e.Subject.ToString(),
@@ -36,6 +44,7 @@ internal static class Messages
     public static Protocol.V1.GetBlockResponse ToMessage(this BlockRecord record, ProofFile? proof = null) => new()
     {
         Height = record.Height,
+        TimeMs = BlockHeader.OfBlock(record.Block).TimeMs,
         BlockId = CommitCertificate.FromBytes(record.Certificate).BlockId.ToString(),
         Block = UnsafeByteOperations.UnsafeWrap(record.Block),
         Certificate = UnsafeByteOperations.UnsafeWrap(record.Certificate),
@@ -47,11 +56,23 @@ internal static class Messages
     /// <summary>The proof file's bytes; empty for no proof.</summary>
     public static ByteString ToMessage(this ProofFile? proof) => UnsafeByteOperations.UnsafeWrap(proof?.ToBytes());
 
-    public static Protocol.V1.Refused ToMessage(this Refusal refusal, string id) =>
-        ErrorReason.All[refusal.Code].ToMessage(id, refusal.Message);
+    /// <param name="id">Of the refused transaction, or empty if it has none.</param>
+    public static Protocol.V1.Refused ToMessage(this CallRefusedException refusal, string id) => new()
+    {
+        TransactionId = id,
+        Code = (int)refusal.Reason.Code,
+        Reason = refusal.Reason.Name,
+        Message = PrintableText.Of(refusal.Message, PrintableText.MaxFieldLength),
+        Metadata = { refusal.Metadata.ToMap() },
+        RetryDelayMs = (ulong)(refusal.RetryAfter?.TotalMilliseconds ?? 0),
+    };
 
-    public static Protocol.V1.Refused ToMessage(this ErrorReason reason, string id, string message) =>
-        new() { TransactionId = id, Code = (int)reason.Code, Reason = reason.Name, Message = message };
+    public static Protocol.V1.Pending ToMessage(this PendingState pending) => new()
+    {
+        Reason = pending.ParkedFor is { } reason ? Refusal.CodeOf(reason) : "",
+        EarliestHeight = pending.EarliestHeight,
+        MissingNonce = pending.MissingNonce,
+    };
 
     public static string DidOf(PublicKey key) => Did.OfKey(key).ToString();
 }

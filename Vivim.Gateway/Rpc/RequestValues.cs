@@ -11,6 +11,9 @@ internal static class RequestValues
     /// <summary>Digits of the id of a W3C trace.</summary>
     private const int CorrelationIdLength = 32;
 
+    private const int MaxBatch = 50;
+    private const int DefaultPageSize = 100;
+
     public static Did Did(string text) => Protocol.Keys.Did.TryParse(text, out var did)
         ? did
         : throw ErrorReason.InvalidArgument.Because("a DID is did:vivim:b… or did:key:z6Mk… (Ed25519)");
@@ -18,6 +21,16 @@ internal static class RequestValues
     public static Did RegisteredDid(string text) => Did(text) is { Method: DidMethod.Vivim } did
         ? did
         : throw ErrorReason.InvalidArgument.Because("a did:vivim is needed here, not a did:key");
+
+    /// <summary>The DIDs of a batch read.</summary>
+    public static List<Did> Batch(IReadOnlyCollection<string> texts, Func<string, Did> parse) => texts.Count is 0 or > MaxBatch
+        ? throw ErrorReason.InvalidArgument.Because($"a batch has 1 to {MaxBatch} DIDs, not {texts.Count}")
+        : [.. texts.Select(parse)];
+
+    /// <summary>The size of a page; 100 unless the caller says otherwise.</summary>
+    public static int PageSize(uint wanted, int largest) => wanted > largest
+        ? throw ErrorReason.InvalidArgument.Because($"this page has at most {largest} items")
+        : wanted == 0 ? DefaultPageSize : (int)wanted;
 
     public static Hash256 Hash(string text) => new(Hex(text, "an id", Hash256.Size));
 

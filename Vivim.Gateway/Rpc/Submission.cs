@@ -18,13 +18,6 @@ internal sealed class Submission(IChain chain, string origin)
     /// <summary>Batches of one stream under way at once; the client is read no faster.</summary>
     private const int BatchesUnderWay = 8;
 
-    /// <summary>Refusals that end with the window.</summary>
-    private static readonly HashSet<string> WindowReasons =
-    [
-        Refusal.CodeOf(RefusalReason.QuotaExceeded),
-        Refusal.CodeOf(RefusalReason.RegistrationsExceeded), Refusal.CodeOf(RefusalReason.RegistrationsLimited),
-    ];
-
     // Taken in the call itself: what a stream does runs elsewhere.
     private readonly string trace = Correlation.TraceParent;
 
@@ -37,8 +30,8 @@ internal sealed class Submission(IChain chain, string origin)
         var response = (await SubmitBatch([SubmittedMessage.Of(message)], cancellation))[0];
         if (response.ResultCase == SubmitManyResponse.ResultOneofCase.Accepted) return response.Accepted;
         var refused = response.Refused;
-        TimeSpan? retryAfter = WindowReasons.Contains(refused.Reason) ? chain.Submissions.UntilNextWindow() : null;
-        throw ErrorReason.All[refused.Reason].Because(refused.Message, retryAfter);
+        throw ErrorReason.All[refused.Reason].Because(
+            refused.Message, ErrorMetadata.FromMap(refused.Metadata), TimeSpan.FromMilliseconds(refused.RetryDelayMs));
     }
 
     /// <summary>Submits a stream with back-pressure.</summary>
@@ -92,16 +85,20 @@ internal sealed class Submission(IChain chain, string origin)
         var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
         var outcomes = await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
         var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, ToResponse));
-        return [.. messages.Select(message => message.Refusal is { } early ? new() { Refused = early.ToMessage("") } : answers.Dequeue())];
+        return [.. messages.Select(message => message.Refusal is { } early ? Refuse(early, "") : answers.Dequeue())];
     }
 
     private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome)
     {
         const string unknown = "the pool did not answer in time, the transaction may or may not be taken: send the same bytes again";
         var id = (outcome?.TransactionId ?? envelope.IdOn(chain.Genesis.ChainId)).ToString();
-        if (outcome is null) return new() { Refused = ErrorReason.OutcomeUnknown.ToMessage(id, unknown) };
-        if (outcome.Refusal is { } refusal) return new() { Refused = refusal.ToMessage(id) };
-        var state = outcome.Receipt is null ? TransactionState.Pending : TransactionState.Committed;
-        return new() { Accepted = new SubmitResponse { TransactionId = id, State = state, Receipt = outcome.Receipt?.ToMessage() } };
+        if (outcome is null) return new() { Refused = ErrorReason.OutcomeUnknown.Because(unknown).ToMessage(id) };
+        if (outcome.Refusal is { } refusal) return Refuse(refusal, id);
+        var accepted = new SubmitResponse { TransactionId = id, State = TransactionState.Pending, Pending = outcome.Pending?.ToMessage() };
+        if (outcome.Receipt is { } receipt)
+            (accepted.State, accepted.Receipt) = (TransactionState.Committed, receipt.ToMessage(chain.Blocks.TimeOf(receipt.Height)));
+        return new() { Accepted = accepted };
     }
+
+    private SubmitManyResponse Refuse(Refusal refusal, string id) => new() { Refused = chain.Submissions.Explain(refusal).ToMessage(id) };
 }

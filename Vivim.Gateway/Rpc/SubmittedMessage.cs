@@ -20,7 +20,7 @@ internal readonly record struct SubmittedMessage(TransactionEnvelope? Envelope, 
         const int max = TransactionEnvelope.MaxBodySize;
         if (transaction is not null && TransactionEnvelope.FromMessage(transaction) is { } envelope) return new(envelope, null, null);
         var refusal = transaction?.Body.Length is > max and var length
-            ? new Refusal(RefusalReason.TooLarge, $"the body has {length} bytes, at most {max} are allowed")
+            ? Refusal.TooLarge(length, max)
             : new Refusal(RefusalReason.Malformed, "a signed transaction has a body, a signer of 32 bytes and a signature of 64");
         return new SubmittedMessage(null, refusal, null);
     }

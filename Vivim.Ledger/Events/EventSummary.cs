@@ -9,7 +9,8 @@ namespace Vivim.Ledger.Events;
 /// Shows that a filter matches no event of a block or section, without reading the events. A summary starts with 8 bytes that hold one bit
 /// for each type that occurs. Then comes one 5-byte entry for each distinct pair of actor and type, in ascending order. An entry holds 34
 /// bits of the actor's hash and 6 bits for the type, so two actors may share an entry. A summary can therefore give false positives, but
-/// never false negatives (docs/decisions/0017).
+/// never false negatives (docs/decisions/0017). Each subject has an entry with the type 0, which no event has. The bit of that type
+/// says that all subjects are listed. Older programs wrote summaries without them.
 /// </summary>
 public static class EventSummary
 {
@@ -26,17 +27,21 @@ public static class EventSummary
 
     private const int TypeBits = 6;
 
+    private const LedgerEventType AsSubject = 0;
+    private const ulong SubjectsBit = 1;
+
     /// <summary>The summary of one block.</summary>
     /// <param name="storedEvents">The block's events as kept, see <see cref="StoredEvents"/>.</param>
     public static byte[] Of(ReadOnlySpan<byte> storedEvents)
     {
-        var types = 0UL;
+        var types = SubjectsBit;
         var entries = new HashSet<ulong>();
         for (var i = 0; i < StoredEvents.Count(storedEvents); i++)
         {
-            var (type, actor) = StoredEvents.KindAt(storedEvents, i);
+            var (type, actor, subject) = StoredEvents.KindAt(storedEvents, i);
             types |= TypeBit(type);
-            entries.Add(Entry(ActorHash(actor), type));
+            entries.Add(Entry(HashOf(actor), type));
+            entries.Add(Entry(HashOf(subject), AsSubject));
         }
 
         return Encode(types, entries);
@@ -45,11 +50,12 @@ public static class EventSummary
     /// <summary>The summary of all the events that these are summaries of.</summary>
     public static byte[] Merge(IEnumerable<byte[]> summaries)
     {
-        var types = 0UL;
+        var types = SubjectsBit;
         var entries = new HashSet<ulong>();
         foreach (var summary in summaries)
         {
             types |= TypesOf(summary);
+            if (!ListsSubjects(summary)) types &= ~SubjectsBit;
             var kept = summary.AsSpan(HeadBytes);
             for (var i = 0; i < kept.Length / EntryBytes; i++) entries.Add(ReadEntry(kept, i));
         }
@@ -57,23 +63,28 @@ public static class EventSummary
         return Encode(types, entries);
     }
 
-    /// <summary>The hash by which a summary knows an actor: the upper 34 bits of an entry.</summary>
-    internal static ulong ActorHash(in Did actor)
+    /// <summary>The hash by which a summary knows a DID: the upper 34 bits of an entry.</summary>
+    internal static ulong HashOf(in Did did)
     {
-        var identifier = actor.Identifier.Bytes;
+        var identifier = did.Identifier.Bytes;
         var mixed = BinaryPrimitives.ReadUInt64LittleEndian(identifier) ^ BitOperations.RotateLeft(
-            BinaryPrimitives.ReadUInt64LittleEndian(identifier[sizeof(ulong)..]), (int)actor.Method);
+            BinaryPrimitives.ReadUInt64LittleEndian(identifier[sizeof(ulong)..]), (int)did.Method);
         // The finalizer of MurmurHash3: keys of a did:key are not hashes.
         mixed = (mixed ^ (mixed >> 33)) * 0xff51afd7ed558ccd;
         mixed = (mixed ^ (mixed >> 33)) * 0xc4ceb9fe1a85ec53;
         return (mixed ^ (mixed >> 33)) >> 30;
     }
 
-    /// <summary>The bit of a type in the head of a summary. Types that are 64 apart share one.</summary>
+    /// <summary>The bit of a type in the head of a summary. The types 1 to 63 have one.</summary>
     internal static ulong TypeBit(LedgerEventType type) => 1UL << TypeNumber(type);
 
     /// <summary>The bits of the types that occur.</summary>
-    internal static ulong TypesOf(ReadOnlySpan<byte> summary) => BinaryPrimitives.ReadUInt64BigEndian(summary);
+    internal static ulong TypesOf(ReadOnlySpan<byte> summary) => BinaryPrimitives.ReadUInt64BigEndian(summary) & ~SubjectsBit;
+
+    /// <summary>Whether one of some DIDs may be the subject of an event.</summary>
+    /// <param name="hashes">Ascending.</param>
+    internal static bool MayHaveSubject(ReadOnlySpan<byte> summary, ReadOnlySpan<ulong> hashes) =>
+        !ListsSubjects(summary) || MayHave(summary, hashes, SubjectsBit);
 
     /// <summary>Whether one of some actors may have made an event of one of some types.</summary>
     /// <param name="actorHashes">Ascending.</param>
@@ -94,6 +105,8 @@ public static class EventSummary
 
         return false;
     }
+
+    private static bool ListsSubjects(ReadOnlySpan<byte> summary) => (BinaryPrimitives.ReadUInt64BigEndian(summary) & SubjectsBit) != 0;
 
     private static int TypeNumber(LedgerEventType type) => (int)type & ((1 << TypeBits) - 1);
 

@@ -37,9 +37,9 @@ public static class StoredEvents
         return LedgerEvent.Decode(ref reader);
     }
 
-    /// <summary>Type and actor of the one at an index, without making an event.</summary>
+    /// <summary>Type, actor and subject of the one at an index, without making an event.</summary>
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
-    public static (LedgerEventType Type, Did Actor) KindAt(ReadOnlySpan<byte> stored, int index)
+    public static (LedgerEventType Type, Did Actor, Did Subject) KindAt(ReadOnlySpan<byte> stored, int index)
     {
         var reader = new CanonicalReader(stored[(index * LedgerEvent.SizeAt(stored))..]);
         return LedgerEvent.DecodeKind(ref reader);

@@ -1,4 +1,5 @@
 using Vivim.Ledger.State;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -36,14 +37,15 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     public static Refusal? CheckAlone(Transaction transaction, SenderState sender, string chainId, BlockTerms terms)
     {
         var (nextHeight, rules, _, _) = terms;
-        if (transaction.ChainId != chainId)
-            return new Refusal(RefusalReason.WrongChain, $"the transaction is for '{transaction.ChainId}', this chain is '{chainId}'");
+        if (transaction.ChainId != chainId) return Refusal.WrongChain(transaction.ChainId, chainId);
         if (CheckLimits(transaction, terms) is { } excess) return excess;
         if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, $"rules-version {rules.Version} takes no fee: set it to 0");
         if (transaction.ExpiryHeight < nextHeight)
-            return new Refusal(
-                RefusalReason.Expired,
-                $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign it again with a later expiry");
+        {
+            var late = $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign again with a later expiry";
+            return new Refusal(RefusalReason.Expired, late) { Metadata = new() { Height = nextHeight - 1 } };
+        }
+
         if (rules.RuleOf(transaction.Action) is not { } rule)
             return new Refusal(
                 RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
@@ -55,11 +57,12 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     {
         var (nextHeight, _, parameters, _) = terms;
         var (bytes, latest) = (transaction.Envelope.Body.Length, nextHeight + parameters.MaxExpiryAhead);
-        if (bytes > parameters.MaxTransactionBytes)
-            return new Refusal(RefusalReason.TooLarge, $"the body has {bytes} bytes, at most {parameters.MaxTransactionBytes} are allowed");
-        return transaction.ExpiryHeight > latest
-            ? new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {latest} is allowed")
-            : null;
+        if (bytes > parameters.MaxTransactionBytes) return Refusal.TooLarge(bytes, parameters.MaxTransactionBytes);
+        if (transaction.ExpiryHeight <= latest) return null;
+        return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {latest} is allowed")
+        {
+            Metadata = ErrorMetadata.OfLimit(parameters.MaxExpiryAhead, "heights") with { Height = nextHeight - 1 },
+        };
     }
 
     /// <summary>Takes the next transaction of the block, or says why it cannot be there; then nothing has changed.</summary>
@@ -91,14 +94,21 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         new(
             RefusalReason.QuotaExceeded,
             $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: "
-            + $"send again from height {NextWindow(height, parameters)}");
+            + $"send again from height {NextWindow(height, parameters)}")
+        {
+            Metadata = ErrorMetadata.OfLimit(parameters.QuotaActions, "actions") with { RetryHeight = NextWindow(height, parameters) },
+        };
 
     /// <summary>The refusal of a registration too many, naming the height at which there are some again.</summary>
     public static Refusal RegistrationsExceeded(ulong height, ChainParameters parameters) =>
         new(
             RefusalReason.RegistrationsExceeded,
             $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: "
-            + $"send again from height {NextWindow(height, parameters)}");
+            + $"send again from height {NextWindow(height, parameters)}")
+        {
+            Metadata =
+                ErrorMetadata.OfLimit(parameters.MaxRegistrations, "registrations") with { RetryHeight = NextWindow(height, parameters) },
+        };
 
     /// <summary>The first height of the next quota window.</summary>
     public static ulong NextWindow(ulong height, ChainParameters parameters) =>

@@ -52,8 +52,8 @@ public sealed class EventScan(IChainReader chain, EventFilter filter, EventCurso
         var index = (long)Next.Index;
         for (; index < count && found.Count < MaxEvents; index++)
         {
-            var (type, actor) = StoredEvents.KindAt(stored, (int)index);
-            if (filter.Matches(type, actor)) found.Add(StoredEvents.At(stored, (int)index));
+            var (type, actor, subject) = StoredEvents.KindAt(stored, (int)index);
+            if (filter.Matches(type, actor, subject)) found.Add(StoredEvents.At(stored, (int)index));
         }
 
         Next = index < count ? new EventCursor(Next.Height, (uint)index) : new EventCursor(Next.Height + 1, 0);

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Events;
 using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 
@@ -31,6 +32,9 @@ public interface IChainReader
 
     /// <summary>The bytes of the whole record of a block, which are not read for it; null where the block is not held.</summary>
     long? SizeOf(ulong height);
+
+    /// <summary>A block's time in milliseconds since 1970 (UTC), or null. A file-based reader reads only the header.</summary>
+    long? TimeOf(ulong height) => Read(height) is { } record ? BlockHeader.OfBlock(record.Block).TimeMs : null;
 
     /// <summary>The events of a block alone, or null.</summary>
     byte[]? ReadEvents(ulong height);

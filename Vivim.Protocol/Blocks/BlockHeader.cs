@@ -94,4 +94,12 @@ public sealed record BlockHeader
             EventRoot = reader.Hash(),
         };
     }
+
+    /// <summary>Decodes the header that an encoded block begins with, and ignores the rest.</summary>
+    /// <exception cref="MalformedException">The bytes begin with no header.</exception>
+    public static BlockHeader OfBlock(ReadOnlySpan<byte> block)
+    {
+        var reader = new CanonicalReader(block);
+        return Decode(ref reader);
+    }
 }

@@ -14,14 +14,15 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     // Transactions
     public static readonly ErrorReason Malformed =
         Row(StatusCode.InvalidArgument, "build the transaction with a client library, or compare with encoding.md");
-    public static readonly ErrorReason TooLarge = Row(StatusCode.InvalidArgument, "a body has at most 4,096 bytes");
-    public static readonly ErrorReason WrongChain = Row(StatusCode.InvalidArgument, "ask GetStatus for the chain id and sign again");
+    public static readonly ErrorReason TooLarge = Row(StatusCode.InvalidArgument, "sign a smaller body", "limit unit");
+    public static readonly ErrorReason WrongChain = Row(StatusCode.InvalidArgument, "sign again for chainId", "chainId");
     public static readonly ErrorReason UnknownAction =
         Row(StatusCode.Unimplemented, "this node's rules do not know the action: use another node or an older client");
     public static readonly ErrorReason BadSignature = Row(StatusCode.InvalidArgument, "sign again; keys of small order never verify");
     public static readonly ErrorReason FeeNotZero = Row(StatusCode.InvalidArgument, "set the fee to 0");
-    public static readonly ErrorReason ExpiryTooFar = Row(StatusCode.InvalidArgument, "at most 10,000 heights ahead");
-    public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height");
+    public static readonly ErrorReason ExpiryTooFar =
+        Row(StatusCode.InvalidArgument, "sign again with an expiry of at most height + limit", "height limit unit");
+    public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height", "height");
     public static readonly ErrorReason SenderUnknown =
         Row(StatusCode.FailedPrecondition, "register, wait for the receipt, then send as the did:vivim");
     public static readonly ErrorReason SignerNotAuthorized =
@@ -37,49 +38,63 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason KeyInUse = Row(StatusCode.AlreadyExists, "make a new key");
     public static readonly ErrorReason NotAnAuthority =
         Row(StatusCode.PermissionDenied, "only the did:key of a current validator proposes and approves validator changes");
-    public static readonly ErrorReason NonceStale =
-        Row(StatusCode.FailedPrecondition, "the nonce is used by another transaction: ask GetAccount for the next one");
-    public static readonly ErrorReason NonceConflict =
-        Row(StatusCode.AlreadyExists, "another transaction with this nonce is waiting: take the next free one, or wait");
-    public static readonly ErrorReason NonceTooFar =
-        Row(StatusCode.ResourceExhausted, "at most 1,024 beyond the committed nonce: wait for commits");
-    public static readonly ErrorReason QuotaExceeded =
-        Row(StatusCode.ResourceExhausted, "wait until the height that the message names; GetAccount shows what is left");
-    public static readonly ErrorReason RegistrationsExceeded =
-        Row(StatusCode.ResourceExhausted, "wait until the height that the message names");
-    public static readonly ErrorReason RegistrationsLimited = Row(
+    public static readonly ErrorReason NonceStale = Row(
+        StatusCode.FailedPrecondition,
+        "another transaction has used the nonce: sign again with nextFreeNonce",
+        "nextNonce nextFreeNonce");
+    public static readonly ErrorReason NonceConflict = Row(
+        StatusCode.AlreadyExists,
+        "another transaction with this nonce is waiting: sign again with nextFreeNonce",
+        "nextNonce nextFreeNonce");
+    public static readonly ErrorReason NonceTooFar = Temporary(
         StatusCode.ResourceExhausted,
-        "your network address has had its share of the window: wait until the height that the message names");
+        "the nonce must be below nextNonce + limit: wait for commits",
+        "nextNonce nextFreeNonce limit unit");
+    public static readonly ErrorReason QuotaExceeded =
+        Temporary(StatusCode.ResourceExhausted, "wait for retryHeight; GetAccount shows what is left", "retryHeight limit unit");
+    public static readonly ErrorReason RegistrationsExceeded =
+        Temporary(StatusCode.ResourceExhausted, "wait for retryHeight", "retryHeight limit unit");
+    public static readonly ErrorReason RegistrationsLimited = Temporary(
+        StatusCode.ResourceExhausted,
+        "your network address has had its share of the window: wait for retryHeight",
+        "retryHeight");
     public static readonly ErrorReason RegistrationUnpaid =
         Row(StatusCode.FailedPrecondition, "get an invitation, or do the work that GetStatus asks for now");
     public static readonly ErrorReason NonceGap = Row(
         StatusCode.FailedPrecondition,
-        "an earlier nonce is missing, and only few transactions wait for one: send the missing nonce first, then the same bytes again");
-    public static readonly ErrorReason PoolFull = Row(
+        "an earlier nonce is missing, and only few transactions wait for one: send nextFreeNonce first, then the same bytes again",
+        "nextNonce nextFreeNonce");
+    public static readonly ErrorReason PoolFull = Temporary(
         StatusCode.ResourceExhausted,
         "send again after the next block; where the message says that signatures are being verified, a moment later");
     public static readonly ErrorReason DroppedByOperator = Row(StatusCode.Aborted, "use another node, or ask the operator");
-    public static readonly ErrorReason OutcomeUnknown = Row(StatusCode.Unavailable, "send the same bytes again: submitting is idempotent");
+    public static readonly ErrorReason OutcomeUnknown =
+        Temporary(StatusCode.Unavailable, "send the same bytes again: submitting is idempotent");
 
     // Reads
     public static readonly ErrorReason InvalidArgument = Row(StatusCode.InvalidArgument, "the message says which value is wrong");
-    public static readonly ErrorReason NotReady = Row(StatusCode.Unavailable, "the node is starting or stopping: try again shortly");
+    public static readonly ErrorReason NotReady = Temporary(StatusCode.Unavailable, "the node is starting or stopping: try again shortly");
     public static readonly ErrorReason PoolSilent =
-        Row(StatusCode.Unavailable, "a partition of the pool did not answer in time: try again shortly");
+        Temporary(StatusCode.Unavailable, "a partition of the pool did not answer in time: try again shortly");
     public static readonly ErrorReason NotYetCertified =
-        Row(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
-    public static readonly ErrorReason HeightInFuture = Row(StatusCode.NotFound, "there is no such block yet");
-    public static readonly ErrorReason BlockPruned = Row(StatusCode.OutOfRange, "ask a node that keeps all blocks");
-    public static readonly ErrorReason CursorInFuture = Row(StatusCode.OutOfRange, "start at or before the end");
+        Temporary(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
+    public static readonly ErrorReason NodeBehind =
+        Temporary(StatusCode.Unavailable, "the node has not reached min_height: try again shortly, or ask another node", "height");
+    public static readonly ErrorReason DidUnknown = Row(StatusCode.NotFound, "the DID is not registered on this chain");
+    public static readonly ErrorReason HeightInFuture = Temporary(StatusCode.NotFound, "there is no such block yet", "height");
+    public static readonly ErrorReason BlockPruned = Row(StatusCode.OutOfRange, "ask a node that keeps all blocks", "oldestHeight");
+    public static readonly ErrorReason CursorInFuture = Temporary(StatusCode.OutOfRange, "start at or before the end", "height");
     public static readonly ErrorReason DataDamaged = Row(
         StatusCode.DataLoss,
         "a file of the node is damaged, and the answer would have been wrong: ask another node, and tell its operator");
-    public static readonly ErrorReason CursorTooOld =
-        Row(StatusCode.OutOfRange, "events before the height named are not kept here: there would be a gap");
+    public static readonly ErrorReason CursorTooOld = Row(
+        StatusCode.OutOfRange,
+        "events before oldestHeight are not kept here: start there with a gap, or ask another node",
+        "oldestHeight");
 
     // Content
     public static readonly ErrorReason StorageQuotaExceeded =
-        Row(StatusCode.ResourceExhausted, "remove pins, abort uploads, or end downloads: ListPins shows what is used");
+        Row(StatusCode.ResourceExhausted, "remove pins, abort uploads, or end downloads: ListPins shows what is used", "limit unit");
     public static readonly ErrorReason UploadsLimited =
         Row(StatusCode.ResourceExhausted, "too many uploads are open: complete or abort one; see: vivim content uploads");
     public static readonly ErrorReason SessionUnknown =
@@ -92,35 +107,33 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ContentUnknown =
         Row(StatusCode.NotFound, "no node that answers holds the file: check the CID, or upload the file");
     public static readonly ErrorReason ContentUnavailable =
-        Row(StatusCode.Unavailable, "no node sent the right bytes: try again later, and tell the operator");
+        Temporary(StatusCode.Unavailable, "no node sent the right bytes: try again later, and tell the operator");
 
     // Feeds
     public static readonly ErrorReason FeedBehind =
-        Row(StatusCode.Unavailable, "this node's feeds are catching up or being rebuilt: try again shortly, or use another node");
+        Temporary(StatusCode.Unavailable, "this node's feeds are catching up or being rebuilt: try again shortly, or use another node");
     public static readonly ErrorReason FeedTooCostly =
         Row(StatusCode.ResourceExhausted, "the query has to skip too much: search for rarer words, or ask for a smaller page");
-    public static readonly ErrorReason PostNotFound =
-        Row(StatusCode.NotFound, "check the post's id, or ask why it is missing");
-    public static readonly ErrorReason PreferencesLimited =
-        Row(StatusCode.ResourceExhausted, "a person has at most 2,000 preferences: remove one");
+    public static readonly ErrorReason PostNotFound = Row(StatusCode.NotFound, "check the post's id, or ask why it is missing");
+    public static readonly ErrorReason PreferencesLimited = Row(StatusCode.ResourceExhausted, "remove a preference", "limit unit");
 
     // Any call
     public static readonly ErrorReason RequestMalformed =
         Row(StatusCode.InvalidArgument, "the request is no JSON, or no message of the method: compare it with the .proto files");
     public static readonly ErrorReason MessageTooLarge =
-        Row(StatusCode.ResourceExhausted, "a request has at most limits.max-message-bytes, 128 KiB: send less in one");
+        Row(StatusCode.ResourceExhausted, "send less in one request; api.md lists the sizes", "limit unit");
     public static readonly ErrorReason MethodUnknown = Row(
         StatusCode.Unimplemented,
         "there is no such method, or not with this HTTP method: compare with the .proto files, or use a newer node");
     public static readonly ErrorReason RouteUnknown = Row(StatusCode.NotFound, "there is no such path: the .proto files have all");
     public static readonly ErrorReason NotAnswered =
-        Row(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
+        Temporary(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
     public static readonly ErrorReason DatabaseUnavailable =
-        Row(StatusCode.Unavailable, "the node cannot use its database: try again shortly, or ask another node");
+        Temporary(StatusCode.Unavailable, "the node cannot use its database: try again shortly, or ask another node");
     public static readonly ErrorReason DiskFull =
         Row(StatusCode.ResourceExhausted, "ask another node; the operator of this one must make room");
     public static readonly ErrorReason OutOfMemory =
-        Row(StatusCode.ResourceExhausted, "ask for less, try again shortly, or ask another node");
+        Temporary(StatusCode.ResourceExhausted, "ask for less, try again shortly, or ask another node");
     public static readonly ErrorReason CallCancelled = Row(StatusCode.Cancelled, "the caller has ended the call");
     public static readonly ErrorReason DeadlineExceeded =
         Row(StatusCode.DeadlineExceeded, "the deadline that the caller set has passed: set a later one");
@@ -128,15 +141,19 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.Internal, "the node has failed at the call; its log says why under the id of the call: tell the operator");
 
     // Limits
-    public static readonly ErrorReason ConnectionsLimited = Row(
+    public static readonly ErrorReason ConnectionsLimited = Temporary(
         StatusCode.ResourceExhausted,
         "the address, or all together, have as many busy connections as they may: share one, or try again");
-    public static readonly ErrorReason CallsLimited = Row(
+    public static readonly ErrorReason CallsLimited = Temporary(
         StatusCode.ResourceExhausted,
         "the address, or all together, have as many calls and streams under way as they may: end some, or try again");
+    public static readonly ErrorReason StreamsLimited = Row(
+        StatusCode.ResourceExhausted,
+        "the connection has as many streams as it may: end one, or open another connection",
+        "limit unit");
     public static readonly ErrorReason RateLimited =
-        Row(StatusCode.ResourceExhausted, "call less often: the header vivim-calls-left of each answer tells what is left");
-    public static readonly ErrorReason AnswersLimited = Row(
+        Temporary(StatusCode.ResourceExhausted, "call less often: the header vivim-calls-left of each answer tells what is left");
+    public static readonly ErrorReason AnswersLimited = Temporary(
         StatusCode.ResourceExhausted,
         "calls under way, unfinished requests and answers that nobody has read occupy what the address may hold: "
         + "end or read them, or try again");
@@ -148,7 +165,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason TokenWrongNode = Row(
         StatusCode.Unauthenticated,
         "sign one for the name by which the node is called; if that name is the node's, add it to its setting names");
-    public static readonly ErrorReason TokenWrongChain = Row(StatusCode.Unauthenticated, "ask GetStatus for the chain id and sign again");
+    public static readonly ErrorReason TokenWrongChain = Row(StatusCode.Unauthenticated, "sign again for chainId", "chainId");
     public static readonly ErrorReason TokenBadSignature = Row(StatusCode.Unauthenticated, "sign with the key that the token names");
     public static readonly ErrorReason TokenNotYetValid = Row(StatusCode.Unauthenticated, "the clocks differ by more than 30 s: set them");
     public static readonly ErrorReason TokenExpired = Row(StatusCode.Unauthenticated, "sign another");
@@ -163,11 +180,11 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "let it leave; set force to declare a living member dead");
     public static readonly ErrorReason WorkerUnknown = Row(StatusCode.NotFound, "take a worker that List has; the message has them");
     public static readonly ErrorReason WorkerAway =
-        Row(StatusCode.Unavailable, "it does not answer, or its node is not there: try again shortly");
+        Temporary(StatusCode.Unavailable, "it does not answer, or its node is not there: try again shortly");
     public static readonly ErrorReason WorkersNotScalable =
         Row(StatusCode.FailedPrecondition, "the number of its workers is fixed; the message has the types whose number is not");
     public static readonly ErrorReason WorkerBusy =
-        Row(StatusCode.ResourceExhausted, "too many messages wait for it, or too many requests of the node: ask again later");
+        Temporary(StatusCode.ResourceExhausted, "too many messages wait for it, or too many requests of the node: ask again later");
     public static readonly ErrorReason TaskIdTaken =
         Row(StatusCode.AlreadyExists, "the worker has another task of this id: choose another id");
     public static readonly ErrorReason TaskUnknown =
@@ -178,14 +195,30 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     /// <summary>All reasons, by name.</summary>
     public static IReadOnlyDictionary<string, ErrorReason> All => Rows;
 
+    /// <summary>The keys of the <see cref="ErrorMetadata"/> that a call's refusal has for this reason.</summary>
+    public IReadOnlyList<string> MetadataKeys { get; private init; } = [];
+
+    /// <summary>Whether the same request can succeed later, without anybody's help. Such a refusal says how long to wait.</summary>
+    public bool IsTemporary { get; private init; }
+
     /// <summary>Creates the exception that refuses a call for this reason.</summary>
     /// <param name="message">A message for the caller, or null to use the remedy.</param>
-    /// <param name="retryAfter">How long the caller should wait before retrying, or null if unknown.</param>
-    public CallRefusedException Because(string? message = null, TimeSpan? retryAfter = null) => new(this, message ?? Remedy, retryAfter);
+    /// <param name="metadata">The values of <see cref="MetadataKeys"/>.</param>
+    /// <param name="retryAfter">How long the caller should wait. A temporary reason says one second unless this is given.</param>
+    public CallRefusedException Because(string? message = null, ErrorMetadata? metadata = null, TimeSpan? retryAfter = null) =>
+        new(this, message ?? Remedy, metadata ?? ErrorMetadata.None, IsTemporary ? retryAfter ?? TimeSpan.FromSeconds(1) : null);
 
-    private static ErrorReason Row(StatusCode code, string remedy, [CallerMemberName] string field = "")
+    private static ErrorReason Temporary(StatusCode code, string remedy, string keys = "", [CallerMemberName] string field = "") =>
+        Row(code, remedy, keys, isTemporary: true, field);
+
+    private static ErrorReason Row(
+        StatusCode code, string remedy, string keys = "", bool isTemporary = false, [CallerMemberName] string field = "")
     {
         var name = UpperSnakeCase.Of(field);
-        return Rows[name] = new ErrorReason(name, code, remedy);
+        return Rows[name] = new ErrorReason(name, code, remedy)
+        {
+            MetadataKeys = keys.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            IsTemporary = isTemporary,
+        };
     }
 }

@@ -178,12 +178,12 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
         };
     }
 
-    /// <summary>Reads only the type and the actor, which are the fields that filters use. The reader stops after the actor.</summary>
+    /// <summary>Reads only the fields that filters use. The reader stops after the subject.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an unknown type.</exception>
-    public static (LedgerEventType Type, Did Actor) DecodeKind(ref CanonicalReader reader)
+    public static (LedgerEventType Type, Did Actor, Did Subject) DecodeKind(ref CanonicalReader reader)
     {
         reader.Raw(TypeOffset);
-        return (TypeOf(reader.U16()), Did.Decode(ref reader));
+        return (TypeOf(reader.U16()), Did.Decode(ref reader), Did.Decode(ref reader));
     }
 
     private static LedgerEventType TypeOf(ushort encoded)
@@ -198,6 +198,9 @@ public readonly record struct EventCursor(ulong Height, uint Index) : IComparabl
 {
     /// <summary>The maximum length of a cursor's text, in characters.</summary>
     private const int MaxLength = 31;
+
+    /// <summary>The cursor at which to resume after the event at this one. It is legal also if that event was its block's last.</summary>
+    public EventCursor Next() => this with { Index = Index + 1 };
 
     public int CompareTo(EventCursor other) => Height != other.Height ? Height.CompareTo(other.Height) : Index.CompareTo(other.Index);
 

@@ -1,3 +1,5 @@
+using Vivim.Protocol.Errors;
+
 namespace Vivim.Protocol.Transactions;
 
 /// <summary>Why a transaction cannot be included. The names, in upper snake case, are the reasons a gRPC client sees.</summary>
@@ -12,7 +14,7 @@ public enum RefusalReason
     /// <summary>Made for another chain id.</summary>
     WrongChain,
 
-    /// <summary>The body names no action that these rules know. Upgrade the node, or use an older client.</summary>
+    /// <summary>The body names an action that these rules do not know. Upgrade the node, or use an older client.</summary>
     UnknownAction,
 
     /// <summary>The signature does not verify, or the key is of small order.</summary>
@@ -94,11 +96,28 @@ public sealed record Refusal(RefusalReason Reason, string Message)
     /// </summary>
     public const string OutcomeUnknown = "OUTCOME_UNKNOWN";
 
+    /// <summary>The values that the sender needs to act on the refusal.</summary>
+    public ErrorMetadata Metadata { get; init; } = ErrorMetadata.None;
+
     /// <summary>The reason as clients see it: upper snake case.</summary>
     public string Code => CodeOf(Reason);
 
     /// <summary>Upper snake case, e.g. NONCE_STALE.</summary>
     public static string CodeOf(RefusalReason reason) => UpperSnakeCase.Of(reason.ToString());
+
+    /// <summary>The refusal of a body above a limit. Both numbers count bytes.</summary>
+    public static Refusal TooLarge(int bytes, long limit) =>
+        new(RefusalReason.TooLarge, $"the body has {bytes} bytes, at most {limit} are allowed")
+        {
+            Metadata = ErrorMetadata.OfLimit(limit, "bytes"),
+        };
+
+    /// <summary>The refusal of a transaction that is signed for another chain.</summary>
+    public static Refusal WrongChain(string signedFor, string chainId) =>
+        new(RefusalReason.WrongChain, $"the transaction is for '{signedFor}', this chain is '{chainId}'")
+        {
+            Metadata = new() { ChainId = chainId },
+        };
 
     internal static Refusal Malformed(string message) => new(RefusalReason.Malformed, message);
 }

@@ -33,9 +33,7 @@ public sealed record Transaction(
         refusal = null;
         if (envelope.Body.Length > TransactionEnvelope.MaxBodySize)
         {
-            refusal = new Refusal(
-                RefusalReason.TooLarge,
-                $"the body has {envelope.Body.Length} bytes, at most {TransactionEnvelope.MaxBodySize} are allowed");
+            refusal = Refusal.TooLarge(envelope.Body.Length, TransactionEnvelope.MaxBodySize);
             return false;
         }
 
@@ -108,7 +106,7 @@ public sealed record Transaction(
             { Unlabel: { } message } => Unlabel.Decode(message, out action),
             { Report: { } message } => Report.Decode(message, out action),
             { Appeal: { } message } => Appeal.Decode(message, out action),
-            _ => new Refusal(RefusalReason.UnknownAction, "the body names no action"),
+            _ => Refusal.Malformed("the body names no action: set one"),
         };
     }
 }

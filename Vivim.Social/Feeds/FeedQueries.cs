@@ -1,6 +1,7 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Projections;
@@ -48,6 +49,28 @@ public sealed class FeedQueries
     /// <summary>The feed of the posts that have all words of a text.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public static Feed Search(string text) => new(FeedKind.Search, Match: SearchWords.QueryOf(text));
+
+    /// <summary>Makes sure that later reads see a height that the node has committed.</summary>
+    public async Task Require(ulong height, CancellationToken cancellation)
+    {
+        if (height == 0) return;
+        await CatchUp([posts, notifications], null, cancellation);
+        if (!(posts.Height >= height && notifications.Height >= height)) throw ErrorReason.FeedBehind.Because();
+    }
+
+    /// <summary>Some of the persons that a person follows, ascending. The list is as new as the node's chain was at the call.</summary>
+    /// <param name="caller">Whose turn the read takes.</param>
+    public async Task<List<Did>> Followees(string caller, Did follower, Did? after, int limit, CancellationToken cancellation)
+    {
+        var needed = new EventCursor(chain.StoredHeight + 1, 0);
+        await CatchUp([posts], null, cancellation);
+        return await store.Read(
+            caller,
+            feeds => EndOf(feeds, posts) >= needed
+                ? PostTables.Followees(feeds, follower, after, limit)
+                : throw ErrorReason.FeedBehind.Because(),
+            cancellation);
+    }
 
     /// <summary>The feed of the thread that a post belongs to.</summary>
     /// <exception cref="CallRefusedException">POST_NOT_FOUND.</exception>
@@ -102,7 +125,7 @@ public sealed class FeedQueries
             {
                 if (feeds.PositionOf(posts.Name) is not { IsConsistent: true } || PostTables.Find(feeds, id) is not { } post) return null;
                 var reader = new FeedReader(feeds, viewer.Filter);
-                var own = new FeedRange(post.Created, post.Created with { Index = post.Created.Index + 1 }, IsOldestFirst: true, Limit: 1);
+                var own = new FeedRange(post.Created, post.Created.Next(), IsOldestFirst: true, Limit: 1);
                 var isShown = reader.Posts(new Feed(FeedKind.Public), own).Count > 0;
                 return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer);
             },
@@ -116,13 +139,11 @@ public sealed class FeedQueries
         ? $"this node's feeds are {posts.Lag} heights behind its chain, and need about {Math.Ceiling(eta.TotalSeconds)} s"
         : "this node is building its feeds from the state");
 
-    /// <summary>Completes when the feeds hold a post of a cursor's height, or of a later one.</summary>
-    public async Task WaitFor(EventCursor cursor, CancellationToken cancellation)
-    {
-        for (var written = store.NextWrite; !HasPost(); written = store.NextWrite) await written.WaitAsync(cancellation);
-
-        bool HasPost() => posts.Height >= cursor.Height && posts.NewestPostHeight >= cursor.Height;
-    }
+    /// <summary>Completes when the feeds hold a post of a cursor's height or a later one, or after a time limit.</summary>
+    public Task WaitFor(EventCursor cursor, TimeSpan limit, CancellationToken cancellation) => Until(
+        () => Task.FromResult(posts.Height >= cursor.Height && posts.NewestPostHeight >= cursor.Height),
+        new Deadline(clock, limit),
+        cancellation);
 
     private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
         feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();

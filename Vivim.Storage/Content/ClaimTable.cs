@@ -127,10 +127,12 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
                 row => (row.GetInt64(0), row.GetInt64(1)),
                 owner, name, replaced ?? name, Now)[0];
             if (claims >= quota.Claims)
-                throw ErrorReason.StorageQuotaExceeded.Because($"you have {claims} pins and sessions, the most that your quota allows");
+                throw ErrorReason.StorageQuotaExceeded.Because(
+                    $"you have {claims} pins and sessions, the most that your quota allows", ErrorMetadata.OfLimit(quota.Claims, "pins"));
             if (size > quota.Bytes - bytes)
                 throw ErrorReason.StorageQuotaExceeded.Because(
-                    $"the file has {size} bytes, but only {Math.Max(0, quota.Bytes - bytes)} bytes of your quota are left");
+                    $"the file has {size} bytes, but only {Math.Max(0, quota.Bytes - bytes)} bytes of your quota are left",
+                    ErrorMetadata.OfLimit(quota.Bytes, "bytes"));
         }
 
         sql.Execute(

@@ -38,7 +38,8 @@ public sealed class PreferenceTable(SqlDatabase database)
             sql.Execute($"DELETE FROM preference WHERE {IsNamed}", owner, (int)kind, name);
             if ((value = change(present.SingleOrDefault(""))).Length == 0) return;
             if (sql.Number("SELECT count(*) FROM preference WHERE owner = @p0", owner) >= MaxCount)
-                throw ErrorReason.PreferencesLimited.Because();
+                throw ErrorReason.PreferencesLimited.Because(
+                    $"a person has at most {MaxCount} preferences: remove one", ErrorMetadata.OfLimit(MaxCount, "preferences"));
             sql.Execute("INSERT INTO preference VALUES (@p0, @p1, @p2, @p3)", owner, (int)kind, name, value);
         });
         return value;

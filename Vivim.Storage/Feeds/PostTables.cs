@@ -70,6 +70,13 @@ public static class PostTables
     public static PostRecord? Find(FeedConnection feeds, in Hash256 id) =>
         feeds.Query("SELECT record FROM post WHERE id = $0", row => PostRecord.FromBytes((byte[])row[0]), feeds.Find(id)).SingleOrDefault();
 
+    /// <summary>Some of the persons that a person follows, ascending by their identifiers.</summary>
+    /// <param name="after">Exclusive, or null to begin with the first.</param>
+    public static List<Did> Followees(FeedConnection feeds, in Did follower, Did? after, int limit) => feeds.Query(
+        "SELECT hash FROM follow CROSS JOIN name ON id = followee WHERE follower = $0 AND hash > $1 ORDER BY hash LIMIT $2",
+        row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
+        feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit);
+
     /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
     public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
         "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",

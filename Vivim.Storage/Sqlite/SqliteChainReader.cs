@@ -35,6 +35,9 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     /// <summary>A scan comes back for every few events of a block, and most scans are at the newest block.</summary>
     private (ulong Height, byte[]? Events) lastRead;
 
+    /// <summary>All receipts of a block ask for its time.</summary>
+    private (ulong Height, long? TimeMs) lastTime;
+
     /// <summary>Opens the file, which its writer must have created.</summary>
     public SqliteChainReader(string path)
     {
@@ -82,6 +85,15 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     public long? SizeOf(ulong height)
     {
         lock (gate) return sizeOf.With((long)height).ExecuteScalar() as long?;
+    }
+
+    public long? TimeOf(ulong height)
+    {
+        lock (gate)
+        {
+            if (lastTime.Height != height || lastTime.TimeMs is null) lastTime = (height, ReadHeader(height)?.TimeMs);
+            return lastTime.TimeMs;
+        }
     }
 
     public byte[]? ReadEvents(ulong height)
@@ -199,8 +211,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         block.ReadExactly(start);
         try
         {
-            var reader = new CanonicalReader(start);
-            return BlockHeader.Decode(ref reader);
+            return BlockHeader.OfBlock(start);
         }
         catch (MalformedException e)
         {

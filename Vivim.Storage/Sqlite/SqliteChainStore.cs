@@ -63,6 +63,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public long? SizeOf(ulong height) => reader.SizeOf(height);
 
+    public long? TimeOf(ulong height) => reader.TimeOf(height);
+
     public byte[]? ReadEvents(ulong height) => reader.ReadEvents(height);
 
     public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) => reader.SetChangesBelow(height);

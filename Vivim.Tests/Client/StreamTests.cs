@@ -138,7 +138,7 @@ public sealed class StreamTests
             }
 
             if (AskedFrom.Count == 2)
-                throw ErrorReason.CallsLimited.Because("too many calls", TimeSpan.FromSeconds(1)).ToStatus().ToRpcException();
+                throw ErrorReason.CallsLimited.Because("too many calls", retryAfter: TimeSpan.FromSeconds(1)).ToStatus().ToRpcException();
             await responseStream.WriteAsync(new V1.SubscribeEventsResponse { Event = new V1.Event { Cursor = "9:0" } });
         }
     }
@@ -166,7 +166,7 @@ public sealed class StreamTests
         public override Task<V1.GetStatusResponse> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
             Interlocked.Increment(ref asked) > refusals
                 ? Task.FromResult(new V1.GetStatusResponse { Height = 7 })
-                : throw ErrorReason.AnswersLimited.Because("too many answers", TimeSpan.FromMilliseconds(10)).ToStatus().ToRpcException();
+                : throw ErrorReason.AnswersLimited.Because("too many answers", retryAfter: TimeSpan.FromMilliseconds(10)).ToStatus().ToRpcException();
     }
 
     [Fact]

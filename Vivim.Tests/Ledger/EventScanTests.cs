@@ -58,7 +58,7 @@ public sealed class EventScanTests : IDisposable
     public void A_filter_that_never_matches_reads_the_events_of_no_block()
     {
         using var store = ChainOf(600);
-        var strangers = Enumerable.Range(0, EventFilter.MaxAuthors)
+        var strangers = Enumerable.Range(0, EventFilter.MaxDids)
             .Select(i => new Did(DidMethod.Vivim, Hash256.Of([1, (byte)i, (byte)(i >> 8)])));
         EventFilter[] filters =
         [

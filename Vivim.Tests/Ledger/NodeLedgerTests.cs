@@ -9,6 +9,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
-using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Json;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Limits;

@@ -88,8 +88,8 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
     [Fact]
     public async Task All_followers_are_proven_to_be_all()
     {
-        Assert.Equal([world.Alice.Did], (await world.Node.Client.ProveFollowersAsync(world.Bob.Did, world.Genesis)).Followers);
-        Assert.Empty((await world.Node.Client.ProveFollowersAsync(world.Carol.Did, world.Genesis)).Followers);
+        Assert.Equal([world.Alice.Did], (await world.Node.Client.ProveFollowersAsync(world.Bob.Did, world.Genesis)).Neighbors);
+        Assert.Empty((await world.Node.Client.ProveFollowersAsync(world.Carol.Did, world.Genesis)).Neighbors);
     }
 
     [Fact]

@@ -1,9 +1,8 @@
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Transactions;
 
-namespace Vivim.Ledger.Storage;
+namespace Vivim.Protocol.Transactions;
 
-/// <summary>A block's receipts as kept: encodings of equal size, one after another.</summary>
+/// <summary>A block's receipts as a node keeps and sends them: encodings of equal size, one after another.</summary>
 public static class StoredReceipts
 {
     /// <summary>As they are kept.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Gateway.Rpc;
+namespace Vivim.Gateway.Json;
 
 /// <summary>
 /// Writes a block as JSON, piece by piece. The transcoder would make the whole text in pooled buffers of many megabytes.
@@ -26,7 +26,8 @@ internal static class BlockJson
     {
         await using var json = new Utf8JsonWriter(body);
         json.WriteStartObject();
-        json.WriteNumber("height", block.Height);
+        json.WriteString("height", $"{block.Height}");
+        json.WriteString("timeMs", $"{block.TimeMs}");
         json.WriteString("blockId", block.BlockId);
         foreach (var field in GetBlockResponse.Descriptor.Fields.InFieldNumberOrder())
         {

@@ -1,11 +1,10 @@
-using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.AspNetCore.Server;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Gateway.Rpc;
+namespace Vivim.Gateway.Json;
 
 /// <summary>
 /// Refuses a JSON call whose query names a field that its request does not have.
@@ -21,7 +20,7 @@ internal static class QueryFields
     private static CallRefusedException? Check(HttpContext http)
     {
         var method = http.GetEndpoint()!.Metadata.GetRequiredMetadata<GrpcMethodMetadata>().Method;
-        var request = ((IMessage)Activator.CreateInstance(method.GetType().GenericTypeArguments[0])!).Descriptor;
+        var request = (MessageDescriptor)method.GetType().GenericTypeArguments[0].GetProperty("Descriptor")!.GetValue(null)!;
         if (http.Request.Query.Keys.FirstOrDefault(key => !Has(request, key.Split('.'))) is not { } unknown) return null;
         var known = string.Join(", ", request.Fields.InDeclarationOrder().Select(field => field.JsonName).DefaultIfEmpty("none"));
         return ErrorReason.RequestMalformed.Because($"{method.Name} has no field '{unknown}'; its fields are: {known}");

@@ -1,0 +1,90 @@
+using System.Threading.Channels;
+using Vivim.Protocol;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Client;
+
+// From an action to its receipt: nonce, expiry, signature and submission.
+public sealed partial class Person
+{
+    /// <summary>Full from the moment that an action asks for its nonce until the pool has it. So no two actions get one nonce.</summary>
+    private readonly Channel<bool> nonceInUse = Channel.CreateBounded<bool>(1);
+
+    /// <summary>Sends any action of the identity, and waits for the receipt.</summary>
+    /// <param name="action">A body with only its action set.</param>
+    /// <exception cref="VivimException">The node refused the transaction, or the reason is the code of its receipt.</exception>
+    public Task<V1.TransactionReceipt> ExecuteAsync(V1.TransactionBody action, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, action, cancellationToken);
+
+    /// <summary>Asks what an action of the identity would do now, or why the node would refuse it. Nothing is signed.</summary>
+    /// <param name="action">A body with only its action set.</param>
+    public async Task<V1.SimulateResponse> SimulateAsync(V1.TransactionBody action, CancellationToken cancellationToken = default)
+    {
+        var status = await client.GetStatusAsync(cancellationToken);
+        var nonce = (await client.GetNonceAsync(Did, cancellationToken)).NextFreeNonce;
+        return await client.SimulateAsync(Complete(action, Did, nonce, status), key.PublicKey, cancellationToken);
+    }
+
+    /// <summary>
+    /// Signs actions of the identity with its next free nonces, and sends nothing. Their ids are known from here on.
+    /// Save them if they must survive a crash, and pass them to <see cref="VivimClient.CommitAsync"/>.
+    /// The nonces are not reserved: send these transactions before you prepare or execute others.
+    /// </summary>
+    /// <param name="actions">Bodies with only their action set.</param>
+    /// <exception cref="VivimException">MALFORMED or TOO_LARGE: no node would take one of the actions.</exception>
+    public async Task<IReadOnlyList<Transaction>> PrepareAsync(
+        IEnumerable<V1.TransactionBody> actions, CancellationToken cancellationToken = default)
+    {
+        var status = await client.GetStatusAsync(cancellationToken);
+        var first = (await client.GetNonceAsync(Did, cancellationToken)).NextFreeNonce;
+        return [.. actions.Select((action, index) => Decode(Sign(Complete(action, Did, first + (ulong)index, status))))];
+
+        static Transaction Decode(TransactionEnvelope envelope) => Transaction.TryDecode(envelope, out var transaction, out var refusal)
+            ? transaction
+            : throw new VivimException(refusal.Code, refusal.Message);
+    }
+
+    /// <summary>Signs a body unchanged. The caller must set the chain id, sender, nonce and expiry.</summary>
+    public TransactionEnvelope Sign(V1.TransactionBody body) => TransactionEnvelope.Sign(body, key);
+
+    private Task<V1.TransactionReceipt> ExecuteNextAsync(Did sender, V1.TransactionBody action, CancellationToken cancellationToken) =>
+        ExecuteAsync(sender, _ => Task.FromResult(action), cancellationToken);
+
+    /// <param name="actionFor">Makes the action once its nonce is known.</param>
+    private async Task<V1.TransactionReceipt> ExecuteAsync(
+        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
+    {
+        var receipt = await client.AwaitReceiptAsync(await SubmitAsync(sender, actionFor, cancellationToken), cancellationToken);
+        return receipt.Code == Succeeded ? receipt : throw new VivimException(receipt.Code, WhyFailed(receipt));
+    }
+
+    /// <returns>The id of the acknowledged transaction.</returns>
+    private async Task<Hash256> SubmitAsync(
+        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
+    {
+        await nonceInUse.Writer.WriteAsync(true, cancellationToken);
+        try
+        {
+            var nonce = await client.NextFreeNonceAsync(sender, cancellationToken);
+            var action = await actionFor(nonce);
+            var body = Complete(action, sender, nonce, await client.GetStatusAsync(cancellationToken));
+            var envelope = Sign(body);
+            await client.SubmitAsync(envelope, cancellationToken);
+            return envelope.IdOn(body.ChainId);
+        }
+        finally
+        {
+            nonceInUse.Reader.TryRead(out _);
+        }
+    }
+
+    private V1.TransactionBody Complete(V1.TransactionBody action, Did sender, ulong nonce, V1.GetStatusResponse status) => new(action)
+    {
+        ChainId = status.ChainId,
+        Sender = sender.ToString(),
+        Nonce = nonce,
+        ExpiryHeight = Math.Min(status.Height + DefaultExpiry, lastHeight > status.Height ? lastHeight : ulong.MaxValue),
+    };
+}

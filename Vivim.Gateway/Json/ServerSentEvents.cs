@@ -1,0 +1,70 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Vivim.Gateway.Errors;
+using Vivim.Gateway.Limits;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Gateway.Json;
+
+/// <summary>
+/// Sends a JSON stream as server-sent events (WHATWG HTML §9.2) if the caller accepts them. An event's id is the cursor to resume at.
+/// So a browser's EventSource goes on without a gap after a broken connection.
+/// </summary>
+internal sealed class ServerSentEvents : Interceptor
+{
+    private const string MediaType = "text/event-stream";
+
+    private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
+
+    public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
+        TRequest request,
+        IServerStreamWriter<TResponse> responseStream,
+        ServerCallContext context,
+        ServerStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        var http = context.GetHttpContext();
+        if (!CallForm.IsJson(http) || !http.Request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == MediaType))
+        {
+            await continuation(request, responseStream, context);
+            return;
+        }
+
+        if (http.Request.Headers["Last-Event-ID"] is [{ Length: > 0 } cursor])
+            ((IMessage)request).Descriptor.FindFieldByName("from")?.Accessor.SetValue((IMessage)request, cursor);
+        try
+        {
+            await continuation(request, new Writer<TResponse>(http.Response), context);
+        }
+        catch (RpcException e) when (http.Response.HasStarted && e.GetRpcStatus() is { } status)
+        {
+            if (http.RequestAborted.IsCancellationRequested) return;
+            // The name "error" is taken: an EventSource reports a broken connection by it.
+            await http.Response.WriteAsync($"event: failure\ndata: {RpcErrors.Json.Format(status)}\n\n", CancellationToken.None);
+        }
+    }
+
+    /// <summary>Null for a stream without cursors.</summary>
+    private static string? CursorAfter(IMessage message) => message switch
+    {
+        SubscribeEventsResponse item => item.Event?.NextCursor ?? item.Progress,
+        FeedEvent item => item.Post is { } post ? $"{EventCursor.Parse(post.Cursor).Next()}" : item.Progress,
+        _ => null,
+    };
+
+    private sealed class Writer<T>(HttpResponse response) : IServerStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, response.HttpContext.RequestAborted);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (MediaType, "no-store");
+            var item = (IMessage)message!;
+            var id = CursorAfter(item) is { } cursor ? $"id: {cursor}\n" : "";
+            return response.WriteAsync($"{id}data: {Json.Format(item)}\n\n", cancellationToken);
+        }
+    }
+}

@@ -78,29 +78,40 @@ public readonly struct Hash256 : IEquatable<Hash256>, IComparable<Hash256>
         return 256;
     }
 
+    /// <summary>A copy of the 32 bytes.</summary>
     public byte[] ToArray() => Bytes.ToArray();
 
+    /// <inheritdoc/>
     public bool Equals(Hash256 other) =>
         words[0] == other.words[0] && words[1] == other.words[1] && words[2] == other.words[2] && words[3] == other.words[3];
 
+    /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is Hash256 other && Equals(other);
 
+    /// <inheritdoc/>
     public override int GetHashCode() => (int)words[1];
 
+    /// <summary>Orders hashes by their bytes, from the first on.</summary>
     public int CompareTo(Hash256 other) => Bytes.SequenceCompareTo(other.Bytes);
 
     /// <summary>Lower-case hexadecimal.</summary>
     public override string ToString() => Convert.ToHexStringLower(Bytes);
 
+    /// <summary>Whether both have the same bytes.</summary>
     public static bool operator ==(Hash256 left, Hash256 right) => left.Equals(right);
 
+    /// <summary>Whether any byte differs.</summary>
     public static bool operator !=(Hash256 left, Hash256 right) => !left.Equals(right);
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <(Hash256 left, Hash256 right) => left.CompareTo(right) < 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >(Hash256 left, Hash256 right) => left.CompareTo(right) > 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <=(Hash256 left, Hash256 right) => left.CompareTo(right) <= 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >=(Hash256 left, Hash256 right) => left.CompareTo(right) >= 0;
 }

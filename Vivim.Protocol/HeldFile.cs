@@ -17,6 +17,7 @@ public sealed class HeldFile
     // A power failure may leave a log without its header. SQLite then starts the log afresh.
     private readonly bool beganWithHole;
 
+    /// <summary>Remembers which file the path leads to now.</summary>
     /// <param name="path">The path of the file, which must exist and be open.</param>
     public HeldFile(string path)
         : this(path, log: null, isLog: false)
@@ -32,6 +33,7 @@ public sealed class HeldFile
         beganWithHole = isLog && held is not null && BeginsWithHole();
     }
 
+    /// <summary>The file's absolute path.</summary>
     public string Path { get; }
 
     /// <summary>A SQLite database with its write-ahead log, which holds the newest commits.</summary>

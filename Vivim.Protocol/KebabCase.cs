@@ -5,5 +5,6 @@ namespace Vivim.Protocol;
 /// </summary>
 public static class KebabCase
 {
+    /// <summary>Converts a name in Pascal case: <c>NonceStale</c> becomes <c>nonce-stale</c>.</summary>
     public static string Of(string pascalCase) => UpperSnakeCase.Of(pascalCase).ToLowerInvariant().Replace('_', '-');
 }

@@ -47,6 +47,7 @@ public sealed record Block(
         : Header.ParentCertificateHash != HashOf(ParentCertificate) ? "its parent's certificate is not the one its header commits to"
         : null;
 
+    /// <summary>The canonical encoding, which nodes store and send (docs/spec/encoding.md).</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter(1024 + Transactions.Sum(t => t.Size));

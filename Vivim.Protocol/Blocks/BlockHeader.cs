@@ -10,11 +10,13 @@ public sealed record BlockHeader
     /// <summary>The version of the header format. Only one exists so far.</summary>
     public const ushort CurrentVersion = 1;
 
+    /// <summary>The version of the header format. A decoder accepts only <see cref="CurrentVersion"/>.</summary>
     public required ushort Version { get; init; }
 
     /// <summary>The execution rules of this height.</summary>
     public required uint RulesVersion { get; init; }
 
+    /// <summary>The chain id of the genesis, at most 50 bytes.</summary>
     public required string ChainId { get; init; }
 
     /// <summary>1 for the first block.</summary>
@@ -32,10 +34,13 @@ public sealed record BlockHeader
     /// <summary>RFC 6962 root over the envelopes of this block.</summary>
     public required Hash256 TransactionRoot { get; init; }
 
+    /// <summary>The hash of the validator set that certifies this block.</summary>
     public required Hash256 ValidatorSetHash { get; init; }
 
+    /// <summary>The hash of the next height's validator set. A proof file follows set changes by it.</summary>
     public required Hash256 NextValidatorSetHash { get; init; }
 
+    /// <summary>The validator whose turn it was in <see cref="Round"/>.</summary>
     public required PublicKey Proposer { get; init; }
 
     /// <summary>RFC 6962 root over the evidence of this block.</summary>
@@ -64,11 +69,13 @@ public sealed record BlockHeader
         }
     }
 
+    /// <summary>Writes the canonical encoding, whose SHA-256 is <see cref="Id"/>.</summary>
     public void Encode(CanonicalWriter writer) => writer
         .U16(Version).U32(RulesVersion).Text(ChainId).U64(Height).U32(Round).I64(TimeMs)
         .Hash(Parent).Hash(TransactionRoot).Hash(ValidatorSetHash).Hash(NextValidatorSetHash).Raw(Proposer.Bytes)
         .Hash(EvidenceRoot).Hash(ParentCertificateHash).Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot);
 
+    /// <summary>Reads a header without checking it against a chain.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an unsupported version.</exception>
     public static BlockHeader Decode(ref CanonicalReader reader)
     {

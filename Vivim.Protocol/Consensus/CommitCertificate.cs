@@ -38,6 +38,7 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
             : $"the certificate of height {Height} has power {power} of {validators.TotalPower}, not more than two thirds";
     }
 
+    /// <summary>The canonical encoding, which <see cref="FromBytes"/> reads.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter();
@@ -45,12 +46,14 @@ public sealed record CommitCertificate(ulong Height, uint Round, Hash256 BlockId
         return writer.ToArray();
     }
 
+    /// <summary>Writes the canonical encoding: 48 bytes, and 66 for each signature.</summary>
     public void Encode(CanonicalWriter writer)
     {
         writer.U64(Height).U32(Round).Hash(BlockId).U32((uint)Signatures.Count);
         foreach (var (index, signature) in Signatures) writer.U16(index).Raw(signature.Bytes);
     }
 
+    /// <summary>Reads a certificate. Only <see cref="Verify"/> checks the signatures and their order.</summary>
     /// <exception cref="MalformedException">The input is truncated or has too many signatures.</exception>
     public static CommitCertificate Decode(ref CanonicalReader reader)
     {

@@ -14,8 +14,10 @@ public sealed record Evidence
     /// <summary>Takes the two votes in any order.</summary>
     public Evidence(Vote one, Vote other) => (First, Second) = InOrder(one, other) ? (one, other) : (other, one);
 
+    /// <summary>The vote for nil, or else for the lower block id.</summary>
     public Vote First { get; }
 
+    /// <summary>The vote for the higher block id.</summary>
     public Vote Second { get; }
 
     /// <summary>SHA-256 of the encoding. Events caused by this evidence carry it in place of a transaction id.</summary>
@@ -29,12 +31,14 @@ public sealed record Evidence
         }
     }
 
+    /// <summary>Writes both votes, <see cref="First"/> first.</summary>
     public void Encode(CanonicalWriter writer)
     {
         First.Encode(writer);
         Second.Encode(writer);
     }
 
+    /// <summary>Reads two votes without checking their signatures.</summary>
     /// <exception cref="MalformedException">The input is truncated, does not hold two votes, or has them in the wrong order.</exception>
     public static Evidence Decode(ref CanonicalReader reader)
     {

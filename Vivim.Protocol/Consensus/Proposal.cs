@@ -13,12 +13,15 @@ public sealed record Proposal(ulong Height, uint Round, int ValidRound, Hash256 
     public static Proposal Sign(ulong height, uint round, int validRound, in Hash256 blockId, string chainId, IConsensusKey key) =>
         new(height, round, validRound, blockId, key.PublicKey, key.Sign(SignedBytes(height, round, validRound, blockId, chainId)));
 
+    /// <summary>Whether <see cref="Proposer"/> signed this for the chain. It does not check whose turn the round is.</summary>
     public bool SignatureVerifies(string chainId, ISignatureScheme scheme) =>
         scheme.Verifies(Proposer, SignedBytes(Height, Round, ValidRound, BlockId, chainId), Signature);
 
+    /// <summary>Writes the canonical encoding of 144 bytes.</summary>
     public void Encode(CanonicalWriter writer) =>
         writer.U64(Height).U32(Round).I32(ValidRound).Hash(BlockId).Raw(Proposer.Bytes).Raw(Signature.Bytes);
 
+    /// <summary>Reads a proposal without checking its signature.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an impossible valid round.</exception>
     public static Proposal Decode(ref CanonicalReader reader)
     {

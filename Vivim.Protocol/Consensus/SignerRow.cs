@@ -31,6 +31,7 @@ public sealed record SignerRow(
         return new SignerRow(Version + 1, height, round, step, standing, proposals, votes);
     }
 
+    /// <summary>The bytes that a validator makes durable before it sends a message.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter(1024).U64(Version).U64(Height).U32(Round).U8((byte)Step);
@@ -43,6 +44,7 @@ public sealed record SignerRow(
         return writer.ToArray();
     }
 
+    /// <summary>Reads what <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The stored bytes are damaged.</exception>
     public static SignerRow FromBytes(ReadOnlySpan<byte> bytes)
     {

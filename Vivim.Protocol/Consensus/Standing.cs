@@ -3,8 +3,13 @@ namespace Vivim.Protocol.Consensus;
 /// <summary>The step of a round (arXiv 1807.04938, Algorithm 1).</summary>
 public enum Step : byte
 {
+    /// <summary>The validator waits for the round's proposal.</summary>
     Propose = 1,
+
+    /// <summary>The validator has prevoted, and waits for the prevotes of the others.</summary>
     Prevote = 2,
+
+    /// <summary>The validator has precommitted, and waits for a decision or the next round.</summary>
     Precommit = 3,
 }
 

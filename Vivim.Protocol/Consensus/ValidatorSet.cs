@@ -17,6 +17,7 @@ public sealed class ValidatorSet
 
     private readonly Validator[] validators;
 
+    /// <summary>Takes 1 to <see cref="MaxValidators"/> validators in any order.</summary>
     /// <exception cref="ArgumentException">
     /// The set is empty or too large, repeats a key, includes a power of zero, or has too much total power.
     /// </exception>
@@ -57,13 +58,16 @@ public sealed class ValidatorSet
         }
     }
 
+    /// <summary>The sum of all powers, at most <see cref="MaxTotalPower"/>.</summary>
     public ulong TotalPower { get; }
 
     /// <summary>SHA-256 of the canonical encoding; headers commit to it.</summary>
     public Hash256 Hash { get; }
 
+    /// <summary>The number of validators, 1 to <see cref="MaxValidators"/>.</summary>
     public int Count => validators.Length;
 
+    /// <summary>The validator at an index in ascending order of keys, from 0.</summary>
     public Validator this[int index] => validators[index];
 
     /// <summary>Whether the power exceeds two thirds of the total. Uses checked integer arithmetic.</summary>
@@ -86,12 +90,14 @@ public sealed class ValidatorSet
         return -1;
     }
 
+    /// <summary>Writes the canonical encoding: the count, then each key and its power.</summary>
     public void Encode(CanonicalWriter writer)
     {
         writer.U32((uint)validators.Length);
         foreach (var validator in validators) writer.Raw(validator.Key.Bytes).U64(validator.Power);
     }
 
+    /// <summary>Reads a set, whose keys must ascend.</summary>
     /// <exception cref="MalformedException">The input is truncated, out of order, or not a valid set.</exception>
     public static ValidatorSet Decode(ref CanonicalReader reader)
     {

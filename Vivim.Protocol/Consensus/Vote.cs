@@ -6,7 +6,10 @@ namespace Vivim.Protocol.Consensus;
 /// <summary>The two voting steps of a round.</summary>
 public enum VoteType : byte
 {
+    /// <summary>The first vote of a round. A quorum of prevotes lets a validator lock the block.</summary>
     Prevote = 1,
+
+    /// <summary>The second vote of a round. A quorum of precommits for a block decides it.</summary>
     Precommit = 2,
 }
 
@@ -25,9 +28,11 @@ public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? Bloc
         return SigningDomain.Vote.Frame(chainId, body.Written);
     }
 
+    /// <summary>Whether <see cref="Validator"/> signed this for the chain. It does not check that the key is in a set.</summary>
     public bool SignatureVerifies(string chainId, ISignatureScheme scheme) =>
         scheme.Verifies(Validator, SignedBytes(Type, Height, Round, BlockId, chainId), Signature);
 
+    /// <summary>Writes the canonical encoding: 110 bytes for nil, 142 for a block.</summary>
     public void Encode(CanonicalWriter writer)
     {
         writer.U8((byte)Type).U64(Height).U32(Round);
@@ -35,6 +40,7 @@ public sealed record Vote(VoteType Type, ulong Height, uint Round, Hash256? Bloc
         writer.Raw(Validator.Bytes).Raw(Signature.Bytes);
     }
 
+    /// <summary>Reads a vote without checking its signature.</summary>
     /// <exception cref="MalformedException">The input is truncated or is not a vote.</exception>
     public static Vote Decode(ref CanonicalReader reader)
     {

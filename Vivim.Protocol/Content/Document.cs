@@ -26,6 +26,7 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
 
     private static ReadOnlySpan<byte> Magic => "VIVIMDOC\u0001"u8;
 
+    /// <summary>The bytes that the author uploads, and that the post names by their CID (docs/spec/social.md).</summary>
     /// <exception cref="MalformedException">A field breaks its limit. The message says which.</exception>
     public byte[] ToBytes()
     {
@@ -36,6 +37,7 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
         return writer.ToArray();
     }
 
+    /// <summary>Reads a document. <see cref="State.Revision.Open"/> also checks that it belongs to a revision.</summary>
     /// <exception cref="MalformedException">The input is not a document.</exception>
     public static Document FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -51,6 +53,7 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
         return document;
     }
 
+    /// <summary>Checks the limits of docs/spec/social.md.</summary>
     /// <exception cref="MalformedException">A field breaks its limit. The message says which.</exception>
     public void Check()
     {

@@ -12,6 +12,7 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
     /// <summary>The reason of a pin that a client makes for a post. The node removes such a pin when no post needs it any more.</summary>
     public const string PinReason = "post";
 
+    /// <summary>Reads the CIDs of a transaction from their texts.</summary>
     /// <exception cref="MalformedException">The message breaks the limits of transaction.proto.</exception>
     public static PostFiles FromMessage(V1.PostCids? message)
     {
@@ -22,8 +23,10 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
             : throw new MalformedException($"there are at most {MaxAttachments} attachments, and none twice");
     }
 
+    /// <summary>The protobuf form, with the CIDs as text.</summary>
     public V1.PostCids ToMessage() => new() { Document = $"{Document}", Attachments = { Attachments.Select(cid => $"{cid}") } };
 
+    /// <summary>Writes the document's CID and the list of attachments, and returns the writer.</summary>
     public CanonicalWriter Encode(CanonicalWriter writer)
     {
         writer.Raw(Document.ToBytes()).U32((uint)Attachments.Count);
@@ -31,6 +34,7 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
         return writer;
     }
 
+    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is truncated, or holds no CIDs.</exception>
     public static PostFiles Decode(ref CanonicalReader reader)
     {

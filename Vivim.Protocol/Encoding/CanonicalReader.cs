@@ -32,18 +32,32 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> source)
         return bytes;
     }
 
+    /// <summary>The next byte.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public byte U8() => Raw(1)[0];
 
+    /// <summary>An unsigned big-endian integer of 2 bytes.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public ushort U16() => BinaryPrimitives.ReadUInt16BigEndian(Raw(2));
 
+    /// <summary>An unsigned big-endian integer of 4 bytes.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public uint U32() => BinaryPrimitives.ReadUInt32BigEndian(Raw(4));
 
+    /// <summary>An unsigned big-endian integer of 8 bytes.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public ulong U64() => BinaryPrimitives.ReadUInt64BigEndian(Raw(8));
 
+    /// <summary>A big-endian integer of 4 bytes, in two's complement.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public int I32() => unchecked((int)U32());
 
+    /// <summary>A big-endian integer of 8 bytes, in two's complement.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public long I64() => unchecked((long)U64());
 
+    /// <summary>The next 32 bytes, as a hash.</summary>
+    /// <exception cref="MalformedException">Too few bytes remain.</exception>
     public Hash256 Hash() => new(Raw(Hash256.Size));
 
     /// <summary>A byte string of at most <paramref name="limit"/> bytes.</summary>

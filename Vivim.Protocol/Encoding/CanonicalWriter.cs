@@ -11,14 +11,17 @@ public sealed class CanonicalWriter
 {
     private readonly ArrayBufferWriter<byte> buffer;
 
+    /// <summary>Starts with an empty buffer, which grows as needed.</summary>
     /// <param name="capacity">The expected size in bytes, to avoid growing the buffer.</param>
     public CanonicalWriter(int capacity = 256) => buffer = new ArrayBufferWriter<byte>(Math.Max(1, capacity));
 
     /// <summary>What has been written so far; valid until the next write.</summary>
     public ReadOnlySpan<byte> Written => buffer.WrittenSpan;
 
+    /// <summary>A copy of <see cref="Written"/>, which stays valid after further writes.</summary>
     public byte[] ToArray() => buffer.WrittenSpan.ToArray();
 
+    /// <summary>One byte.</summary>
     public CanonicalWriter U8(byte value)
     {
         buffer.GetSpan(1)[0] = value;
@@ -26,6 +29,7 @@ public sealed class CanonicalWriter
         return this;
     }
 
+    /// <summary>2 bytes, big-endian.</summary>
     public CanonicalWriter U16(ushort value)
     {
         BinaryPrimitives.WriteUInt16BigEndian(buffer.GetSpan(2), value);
@@ -33,6 +37,7 @@ public sealed class CanonicalWriter
         return this;
     }
 
+    /// <summary>4 bytes, big-endian.</summary>
     public CanonicalWriter U32(uint value)
     {
         BinaryPrimitives.WriteUInt32BigEndian(buffer.GetSpan(4), value);
@@ -40,6 +45,7 @@ public sealed class CanonicalWriter
         return this;
     }
 
+    /// <summary>8 bytes, big-endian.</summary>
     public CanonicalWriter U64(ulong value)
     {
         BinaryPrimitives.WriteUInt64BigEndian(buffer.GetSpan(8), value);
@@ -60,6 +66,7 @@ public sealed class CanonicalWriter
         return this;
     }
 
+    /// <summary>The 32 bytes of a hash, without a length.</summary>
     public CanonicalWriter Hash(in Hash256 hash) => Raw(hash.Bytes);
 
     /// <summary>A 32-bit length, then the bytes.</summary>

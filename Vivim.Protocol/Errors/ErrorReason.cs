@@ -11,6 +11,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     // This field must be initialised first, because each row adds itself to it.
     private static readonly Dictionary<string, ErrorReason> Rows = new(StringComparer.Ordinal);
 
+#pragma warning disable CS1591 // The remedy of each row documents it.
     // Transactions
     public static readonly ErrorReason Malformed =
         Row(StatusCode.InvalidArgument, "build the transaction with a client library, or compare with encoding.md");
@@ -174,6 +175,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.NotFound, "it never was, or is over and no longer kept: ListTasks has the others");
     public static readonly ErrorReason TaskNotInDoubt =
         Row(StatusCode.FailedPrecondition, "there is nothing to decide: its phase is in the message");
+#pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>
     public static IReadOnlyDictionary<string, ErrorReason> All => Rows;

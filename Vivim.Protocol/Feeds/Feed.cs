@@ -35,8 +35,10 @@ public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document,
     /// <summary>Whether the document is about to come.</summary>
     public bool IsPending => Document is null && Problem is null && !Record.IsDeleted;
 
+    /// <summary>The number of replies that the reader sees. The node looks at 1,000 at most.</summary>
     public int Replies { get; init; }
 
+    /// <summary>The number of quotes that the reader sees. The node looks at 1,000 at most.</summary>
     public int Quotes { get; init; }
 
     /// <summary>The most frequent first.</summary>

@@ -44,19 +44,25 @@ public sealed record GenesisFile
         AllowDuplicateProperties = false,
     };
 
+    /// <summary>The chain's name, which every signature covers. See <see cref="IsChainId"/> for its form.</summary>
     public required string ChainId { get; init; }
 
     /// <summary>Milliseconds since 1970 (UTC); the first block is later.</summary>
     public required long Time { get; init; }
 
+    /// <summary>The rules of height 1 (docs/spec/rules.md).</summary>
     public required uint RulesVersion { get; init; }
 
+    /// <summary>The consensus engine. Only <see cref="BftEngine"/> exists.</summary>
     public string Engine { get; init; } = BftEngine;
 
+    /// <summary>How validators get their power. Only <see cref="ProofOfAuthority"/> exists.</summary>
     public string VotingPower { get; init; } = ProofOfAuthority;
 
+    /// <summary>1 to 1,024 validators with different keys. Their order does not change the hash.</summary>
     public required IReadOnlyList<GenesisValidator> Validators { get; init; }
 
+    /// <summary>The chain's limits. A parameter that the JSON leaves out has its default.</summary>
     public ChainParameters Parameters { get; init; } = new();
 
     /// <summary>The validators of height 1.</summary>
@@ -76,8 +82,10 @@ public sealed record GenesisFile
         }
     }
 
+    /// <summary>Whether the text has 1 to 50 ASCII letters, digits, '-', '.' or '_'.</summary>
     public static bool IsChainId(string text) => ChosenName.IsValid(text, Transaction.MaxChainIdLength);
 
+    /// <summary>The file's content: indented JSON in UTF-8 with a final line feed (docs/spec/files.md).</summary>
     public byte[] ToJson() => [.. JsonSerializer.SerializeToUtf8Bytes(this, Json), (byte)'\n'];
 
     /// <summary>Reads and checks a genesis.</summary>

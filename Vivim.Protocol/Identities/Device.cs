@@ -56,6 +56,7 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>Whether the device may still act at a height.</summary>
     public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
 
+    /// <summary>The protobuf form, with the key as a did:key.</summary>
     public V1.DeviceEntry ToMessage() => new()
     {
         Key = Did.OfKey(Key).ToString(),

@@ -32,6 +32,7 @@ public sealed record IdentityKeys(PublicKey SigningKey, IReadOnlyList<PublicKey>
         return keys is not null;
     }
 
+    /// <summary>Writes the signing key, a count byte and the rotation keys, and returns the writer.</summary>
     public CanonicalWriter Encode(CanonicalWriter writer)
     {
         writer.Raw(SigningKey.Bytes).U8((byte)RotationKeys.Count);
@@ -39,6 +40,7 @@ public sealed record IdentityKeys(PublicKey SigningKey, IReadOnlyList<PublicKey>
         return writer;
     }
 
+    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is truncated, or has too few or too many rotation keys.</exception>
     public static IdentityKeys Decode(ref CanonicalReader reader) =>
         new(new PublicKey(reader.Raw(PublicKey.Size)), DecodeRotationKeys(ref reader));

@@ -19,6 +19,7 @@ public sealed record ServiceEndpoint(string Type, string Uri)
         : !IsUri(Uri) ? $"an endpoint is an absolute URI of at most {MaxUriLength} visible ASCII characters"
         : null;
 
+    /// <summary>The protobuf form. This method does not check the limits.</summary>
     public V1.EndpointEntry ToMessage() => new() { Type = Type, Uri = Uri };
 
     /// <summary>The state value of an identity's endpoints. Null if there is none.</summary>

@@ -48,11 +48,13 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
     public PublicKey Key =>
         Method == DidMethod.Key ? new PublicKey(Identifier.Bytes) : throw new InvalidOperationException($"{this} is not a did:key");
 
+    /// <summary>Reads a did:key or a did:vivim. Each has exactly one spelling.</summary>
     /// <exception cref="FormatException">The text is not the canonical spelling of a did:key or did:vivim.</exception>
     public static Did Parse(string text) =>
         TryParse(text, out var did) ? did : throw new FormatException(
             $"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' is not a did:key (Ed25519) or did:vivim");
 
+    /// <summary>As <see cref="Parse"/>, but returns false instead of throwing.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Did did)
     {
         did = default;
@@ -91,6 +93,7 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         return did.ToString() == text;
     }
 
+    /// <summary>The canonical spelling, which <see cref="Parse"/> reads.</summary>
     public override string ToString() => Method switch
     {
         DidMethod.Key => KeyPrefix + Base58.Bitcoin.Encode([.. Ed25519Multicodec, .. Identifier.Bytes]),
@@ -98,8 +101,10 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         _ => "did:?",
     };
 
+    /// <summary>Writes 33 bytes: the method and the identifier.</summary>
     public void Encode(CanonicalWriter writer) => writer.U8((byte)Method).Hash(Identifier);
 
+    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <exception cref="MalformedException">An unknown method.</exception>
     public static Did Decode(ref CanonicalReader reader)
     {

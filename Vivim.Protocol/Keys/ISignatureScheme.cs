@@ -16,6 +16,7 @@ public interface ISignatureScheme
 /// <summary>A key that signs proposals and votes: a <see cref="SigningKey"/>, or a simulation's stand-in for one.</summary>
 public interface IConsensusKey
 {
+    /// <summary>The key that verifies this key's signatures, and names the validator in its set.</summary>
     PublicKey PublicKey { get; }
 
     /// <summary>Signs exactly these bytes, which must already include the domain and the chain id.</summary>
@@ -25,11 +26,13 @@ public interface IConsensusKey
 /// <summary>Ed25519 as <see cref="PublicKey.Verifies"/> accepts it.</summary>
 public sealed class Ed25519Scheme : ISignatureScheme
 {
+    /// <summary>The only instance. It has no state, so threads can share it.</summary>
     public static readonly Ed25519Scheme Instance = new();
 
     private Ed25519Scheme()
     {
     }
 
+    /// <inheritdoc/>
     public bool Verifies(PublicKey key, ReadOnlySpan<byte> signed, Signature signature) => key.Verifies(signed, signature);
 }

@@ -17,6 +17,7 @@ public readonly struct PublicKey : IEquatable<PublicKey>, IComparable<PublicKey>
     /// <exception cref="ArgumentException">The input is not 32 bytes long.</exception>
     public PublicKey(ReadOnlySpan<byte> bytes) => this.bytes = new Hash256(bytes);
 
+    /// <summary>The 32 bytes of RFC 8032 §5.1.2.</summary>
     [System.Diagnostics.CodeAnalysis.UnscopedRef]
     public ReadOnlySpan<byte> Bytes => bytes.Bytes;
 
@@ -51,26 +52,36 @@ public readonly struct PublicKey : IEquatable<PublicKey>, IComparable<PublicKey>
         || y.SequenceEqual(Convert.FromHexString("c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a"))
         || (y[0] == 0xec && !y[1..^1].ContainsAnyExcept((byte)0xff) && y[^1] == 0x7f);
 
+    /// <inheritdoc/>
     public bool Equals(PublicKey other) => bytes == other.bytes;
 
+    /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is PublicKey other && Equals(other);
 
+    /// <inheritdoc/>
     public override int GetHashCode() => bytes.GetHashCode();
 
+    /// <summary>Orders keys by their bytes, as a validator set does.</summary>
     public int CompareTo(PublicKey other) => bytes.CompareTo(other.bytes);
 
     /// <summary>Lower-case hexadecimal.</summary>
     public override string ToString() => bytes.ToString();
 
+    /// <summary>Whether both have the same bytes.</summary>
     public static bool operator ==(PublicKey left, PublicKey right) => left.Equals(right);
 
+    /// <summary>Whether any byte differs.</summary>
     public static bool operator !=(PublicKey left, PublicKey right) => !left.Equals(right);
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <(PublicKey left, PublicKey right) => left.CompareTo(right) < 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >(PublicKey left, PublicKey right) => left.CompareTo(right) > 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <=(PublicKey left, PublicKey right) => left.CompareTo(right) <= 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >=(PublicKey left, PublicKey right) => left.CompareTo(right) >= 0;
 }

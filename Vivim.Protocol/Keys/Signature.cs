@@ -26,18 +26,25 @@ public readonly struct Signature : IEquatable<Signature>
         bytes.CopyTo(MemoryMarshal.AsBytes((Span<ulong>)words));
     }
 
+    /// <summary>The 64 bytes of RFC 8032 §5.1.6: R, then S.</summary>
     [UnscopedRef]
     public ReadOnlySpan<byte> Bytes => MemoryMarshal.AsBytes((ReadOnlySpan<ulong>)words);
 
+    /// <inheritdoc/>
     public bool Equals(Signature other) => Bytes.SequenceEqual(other.Bytes);
 
+    /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is Signature other && Equals(other);
 
+    /// <inheritdoc/>
     public override int GetHashCode() => (int)words[0];
 
+    /// <summary>Lower-case hexadecimal.</summary>
     public override string ToString() => Convert.ToHexStringLower(Bytes);
 
+    /// <summary>Whether both have the same bytes.</summary>
     public static bool operator ==(Signature left, Signature right) => left.Equals(right);
 
+    /// <summary>Whether any byte differs.</summary>
     public static bool operator !=(Signature left, Signature right) => !left.Equals(right);
 }

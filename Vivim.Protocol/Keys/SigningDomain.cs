@@ -8,14 +8,24 @@ namespace Vivim.Protocol.Keys;
 /// </summary>
 public sealed class SigningDomain
 {
+    /// <summary>For the protobuf body of a transaction.</summary>
     public static readonly SigningDomain Transaction = new("vivim/transaction/v1");
+
+    /// <summary>For a proposer's choice of a block in a round.</summary>
     public static readonly SigningDomain Proposal = new("vivim/proposal/v1");
+
+    /// <summary>For prevotes and precommits, and so for certificates.</summary>
     public static readonly SigningDomain Vote = new("vivim/vote/v1");
+
+    /// <summary>For the token that tells a node who calls (docs/spec/tokens.md).</summary>
     public static readonly SigningDomain CallerToken = new("vivim/caller-token/v1");
+
+    /// <summary>For a key's consent to sign for an identity (docs/spec/keys.md).</summary>
     public static readonly SigningDomain KeyConsent = new("vivim/key-consent/v1");
 
     private SigningDomain(string name) => Name = name;
 
+    /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>
     public string Name { get; }
 
     /// <summary>The exact bytes to sign or verify for <paramref name="body"/> on the chain <paramref name="chainId"/>.</summary>

@@ -11,6 +11,7 @@ public sealed class SigningKey : IConsensusKey, IDisposable
 
     private readonly Key key;
 
+    /// <summary>Derives the key from a seed. One seed always gives the same key.</summary>
     /// <exception cref="ArgumentException">Not 32 bytes.</exception>
     public SigningKey(ReadOnlySpan<byte> seed)
     {
@@ -23,6 +24,7 @@ public sealed class SigningKey : IConsensusKey, IDisposable
         PublicKey = new PublicKey(key.PublicKey.Export(KeyBlobFormat.RawPublicKey));
     }
 
+    /// <summary>The key that verifies this key's signatures. <see cref="Did.OfKey"/> gives its did:key.</summary>
     public PublicKey PublicKey { get; }
 
     /// <summary>A new key from the operating system's random source.</summary>
@@ -60,6 +62,7 @@ public sealed class SigningKey : IConsensusKey, IDisposable
         DurableFile.Create(path, text, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
+    /// <inheritdoc/>
     public Signature Sign(ReadOnlySpan<byte> signed)
     {
         Span<byte> signature = stackalloc byte[Signature.Size];
@@ -67,5 +70,6 @@ public sealed class SigningKey : IConsensusKey, IDisposable
         return new Signature(signature);
     }
 
+    /// <summary>Erases the private key from memory. The key cannot sign afterwards.</summary>
     public void Dispose() => key.Dispose();
 }

@@ -15,6 +15,7 @@ public sealed record AddressedMessage(PublicKey From, IReadOnlyList<PublicKey> T
         return [.. writer.Written, .. Message.ToBytes()];
     }
 
+    /// <summary>Reads a message between operators (docs/spec/encoding.md).</summary>
     /// <exception cref="MalformedException">The bytes are not an addressed message.</exception>
     public static AddressedMessage FromBytes(ReadOnlySpan<byte> bytes)
     {

@@ -44,6 +44,7 @@ public sealed record ContentMessage(
     /// <summary>Fits the nodes of the largest file.</summary>
     public const int MaxBodyBytes = 4 << 20;
 
+    /// <summary>Reads what <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The bytes are no such message.</exception>
     public static ContentMessage FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -55,6 +56,7 @@ public sealed record ContentMessage(
         return Enum.IsDefined(kind) ? message : throw new MalformedException($"no content message has the kind {kind}");
     }
 
+    /// <summary>The bytes on the peer channel <c>content</c> (docs/spec/content.md).</summary>
     public byte[] ToBytes()
     {
         const int fixedBytes = 19;

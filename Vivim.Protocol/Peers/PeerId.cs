@@ -17,5 +17,6 @@ public readonly record struct PeerId(string Value)
     /// <summary>Whether this id names a group of nodes.</summary>
     public bool IsGroup => this == Everybody || this == Outsiders;
 
+    /// <inheritdoc/>
     public override string ToString() => Value;
 }

@@ -14,6 +14,7 @@ public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Ce
 {
     internal const int MinSize = 256;
 
+    /// <summary>Writes the header, the certificate and the new set, in this order.</summary>
     public void Encode(CanonicalWriter writer)
     {
         Header.Encode(writer);
@@ -21,6 +22,7 @@ public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Ce
         Next.Encode(writer);
     }
 
+    /// <summary>Reads a set change without verifying it.</summary>
     /// <exception cref="MalformedException">The input is truncated or is not a set change.</exception>
     public static ValidatorSetChange Decode(ref CanonicalReader reader) =>
         new(BlockHeader.Decode(ref reader), CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
@@ -111,6 +113,7 @@ public sealed record ProofFile(
         return facts;
     }
 
+    /// <summary>The file's bytes, with the magic and the digest. This method does not check <see cref="MaxSize"/>.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter(2048).Raw(Magic);

@@ -15,6 +15,7 @@ public sealed class ProvenFacts
 {
     internal ProvenFacts(ProofFile file) => File = file;
 
+    /// <summary>The verified file. Save its bytes to show the proof to somebody else.</summary>
     public ProofFile File { get; }
 
     /// <summary>The certified header.</summary>

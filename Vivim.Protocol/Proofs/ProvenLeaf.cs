@@ -30,8 +30,10 @@ public sealed class ProvenLeaf
         (Key, Value, Siblings) = (key, value, siblings);
     }
 
+    /// <summary>The state key itself, not its hash: 1 to <see cref="MaxKeyLength"/> bytes.</summary>
     public ReadOnlyMemory<byte> Key { get; }
 
+    /// <summary>The state value itself, not its hash: 1 to <see cref="MaxValueLength"/> bytes.</summary>
     public ReadOnlyMemory<byte> Value { get; }
 
     /// <summary>The siblings from bottom to top, with <see cref="Jellyfish.Placeholder"/> for each missing one.</summary>

@@ -24,14 +24,17 @@ public abstract class StateProof
     /// <summary>The key has the leaf's value.</summary>
     public sealed class Existence(ProvenLeaf leaf) : StateProof(leaf.Key)
     {
+        /// <summary>The key, its value and its path. Trust the value only after <see cref="Verify"/>.</summary>
         public ProvenLeaf Leaf => leaf;
 
+        /// <inheritdoc/>
         public override void Encode(CanonicalWriter writer)
         {
             writer.U8(ExistenceTag);
             leaf.Encode(writer);
         }
 
+        /// <inheritdoc/>
         public override void Verify(in Hash256 stateRoot) =>
             Ics23Verifier.VerifyMembership(Jellyfish.Spec, stateRoot.Bytes, leaf.ToIcs23(), leaf.Key.Span, leaf.Value.Span);
     }
@@ -62,6 +65,7 @@ public abstract class StateProof
         /// <summary>Converts this proof to an ICS-23 proof under <see cref="Jellyfish.Spec"/>.</summary>
         public NonExistenceProof ToIcs23() => new(Left?.ToIcs23(), Right?.ToIcs23());
 
+        /// <inheritdoc/>
         public override void Encode(CanonicalWriter writer)
         {
             writer.U8(AbsenceTag).Bytes(Key.Span).U8((byte)((Left is null ? 0 : HasLeft) | (Right is null ? 0 : HasRight)));
@@ -69,6 +73,7 @@ public abstract class StateProof
             Right?.Encode(writer);
         }
 
+        /// <inheritdoc/>
         public override void Verify(in Hash256 stateRoot) =>
             Ics23Verifier.VerifyNonMembership(Jellyfish.Spec, stateRoot.Bytes, ToIcs23(), Key.Span);
     }

@@ -38,10 +38,12 @@ public sealed record KeyLogEntry(uint Number, uint Previous, byte SignerRank, Id
         return new KeyLogEntry(0, 0, 0, new IdentityKeys(signingKey, rotationKeys), height, 0);
     }
 
+    /// <summary>The state value under <see cref="StateKey.KeyLog"/>.</summary>
     public byte[] ToBytes() =>
         Keys.Encode(new CanonicalWriter().U32(Number).U32(Previous).U8(SignerRank))
             .U64(Height).I64(TimeMs).U32(Next).U32(UndoneBy).ToArray();
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not an entry.</exception>
     public static KeyLogEntry FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -55,6 +57,7 @@ public sealed record KeyLogEntry(uint Number, uint Previous, byte SignerRank, Id
         return entry;
     }
 
+    /// <summary>The protobuf form, which <see cref="FromMessage"/> reads.</summary>
     public V1.KeyOperationEntry ToMessage() => new()
     {
         Number = Number,
@@ -68,6 +71,7 @@ public sealed record KeyLogEntry(uint Number, uint Previous, byte SignerRank, Id
         UndoneBy = UndoneBy,
     };
 
+    /// <summary>Reads an entry from a node's answer. The answer alone proves nothing.</summary>
     /// <exception cref="MalformedException">The message does not hold an identity's keys.</exception>
     public static KeyLogEntry FromMessage(V1.KeyOperationEntry message) =>
         IdentityKeys.TryParse(message.SigningKey, message.RotationKeys, out var keys, out var problem)

@@ -21,8 +21,10 @@ public sealed record Revision(PostFiles Files, ulong Nonce, ulong Height)
             : throw new MalformedException("the document was made for another post");
     }
 
+    /// <summary>The state value of a profile or a replaced revision. A post's value contains it too.</summary>
     public byte[] ToBytes() => Files.Encode(new CanonicalWriter()).U64(Nonce).U64(Height).ToArray();
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not a revision.</exception>
     public static Revision FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -53,8 +55,10 @@ public sealed record PostRecord(
     /// <summary>The height of its deletion, or 0.</summary>
     public ulong DeletionHeight { get; init; }
 
+    /// <summary>Whether the author has deleted the post. Its record stays in the state.</summary>
     public bool IsDeleted => DeletionHeight > 0;
 
+    /// <summary>The state value under <see cref="SocialKey.Post"/>.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter().Person(Author).Cursor(Created).I64(TimeMs).Raw(Latest.ToBytes()).U32((uint)Mentions.Count);
@@ -66,6 +70,7 @@ public sealed record PostRecord(
         return writer.U32(Edits).U64(DeletionHeight).ToArray();
     }
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not a post.</exception>
     public static PostRecord FromBytes(ReadOnlySpan<byte> bytes)
     {

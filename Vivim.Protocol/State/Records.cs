@@ -16,18 +16,21 @@ namespace Vivim.Protocol.State;
 /// <param name="Following">The number of outgoing edges.</param>
 public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUsed, uint Followers, uint Following)
 {
+    /// <summary>The account of a DID that has no value in the state.</summary>
     public static readonly AccountRecord Empty = new(0, 0, 0, 0, 0);
 
     /// <summary>Actions left to the sender at a height.</summary>
     public uint QuotaLeft(ulong height, uint windowHeights, uint quota) =>
         QuotaWindow == height / windowHeights ? quota - Math.Min(quota, QuotaUsed) : quota;
 
+    /// <summary>The state value under <see cref="StateKey.Account"/>, 28 bytes.</summary>
     public byte[] ToBytes() => new CanonicalWriter(28).U64(Nonce).U64(QuotaWindow).U32(QuotaUsed).U32(Followers).U32(Following).ToArray();
 
     /// <summary>Decodes an account from a state value. A missing value means the empty account.</summary>
     /// <exception cref="MalformedException">The input is not an account.</exception>
     public static AccountRecord FromState(byte[]? value) => value is null ? Empty : FromBytes(value);
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not an account.</exception>
     public static AccountRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -44,6 +47,7 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
 /// <param name="RegistrationHeight">The height of its registration.</param>
 public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKey> RotationKeys, ulong RegistrationHeight)
 {
+    /// <summary>The state value under <see cref="StateKey.Identity"/>.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter(128).Raw(SigningKey.Bytes).U64(RegistrationHeight).U8((byte)RotationKeys.Count);
@@ -51,6 +55,7 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
         return writer.ToArray();
     }
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not an identity.</exception>
     public static IdentityRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -66,8 +71,10 @@ public sealed record IdentityRecord(PublicKey SigningKey, IReadOnlyList<PublicKe
 /// <summary>An active follow, with the cursor of the event that created it.</summary>
 public sealed record EdgeRecord(EventCursor Since)
 {
+    /// <summary>The state value under <see cref="StateKey.Edge"/>, 12 bytes.</summary>
     public byte[] ToBytes() => new CanonicalWriter(12).U64(Since.Height).U32(Since.Index).ToArray();
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not an edge.</exception>
     public static EdgeRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
@@ -92,6 +99,7 @@ public sealed record ValidatorProposal(
     /// <summary>Whether the proposal is too old to be approved at a height.</summary>
     public bool IsExpired(ulong height) => height - ProposalHeight > LifetimeHeights;
 
+    /// <summary>The state value under <see cref="StateKey.Proposal"/>.</summary>
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter(256).Hash(Id).Raw(Validator.Bytes).U64(Power).U64(ProposalHeight).U32((uint)Approvals.Count);
@@ -99,6 +107,7 @@ public sealed record ValidatorProposal(
         return writer.ToArray();
     }
 
+    /// <summary>Reads the state value that <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is not a proposal.</exception>
     public static ValidatorProposal FromBytes(ReadOnlySpan<byte> bytes)
     {

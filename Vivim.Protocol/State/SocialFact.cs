@@ -11,17 +11,22 @@ public abstract record SocialFact
     {
     }
 
+    /// <summary>A post with its latest revision. A deleted post keeps its row.</summary>
     public sealed record Post(Hash256 Id, PostRecord Record) : SocialFact;
 
     /// <summary>A revision that an edit has replaced.</summary>
     public sealed record OldRevision(Hash256 PostId, Revision Record) : SocialFact;
 
+    /// <summary>A follow. <paramref name="Since"/> is null if the follow is not in force.</summary>
     public sealed record Edge(Did Follower, Did Followee, EventCursor? Since) : SocialFact;
 
+    /// <summary>The reaction of a person to a post. A person has at most one for each post.</summary>
     public sealed record Reaction(Hash256 PostId, Did Person, ReactionRecord? Record) : SocialFact;
 
+    /// <summary>A friendship, or an open request for one. The record says which person asked.</summary>
     public sealed record Friendship(Did One, Did Other, FriendshipRecord? Record) : SocialFact;
 
+    /// <summary>A label on a post or a person. <see cref="SocialKey.SlotOf"/> derives the slot from the label's value.</summary>
     public sealed record Label(Hash256 Target, Did Labeler, ulong Slot, LabelRecord? Record) : SocialFact;
 
     /// <summary>Reads a row whose key has one of <see cref="SocialKey.FactPrefixes"/>.</summary>

@@ -147,6 +147,7 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     /// <summary>Null under rules-version 1.</summary>
     public EventDetail? Detail { get; init; }
 
+    /// <summary>The event's position. A subscription that starts there receives this event first.</summary>
     public EventCursor Cursor => new(Height, Index);
 
     /// <summary>Whether some key may no longer sign for the actor after this event.</summary>
@@ -155,6 +156,7 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     /// <summary>The type as clients see it, e.g. IDENTITY_REGISTERED.</summary>
     public string TypeName => UpperSnakeCase.Of(Type.ToString());
 
+    /// <summary>Writes the leaf of the event root: <see cref="Size"/> bytes, or <see cref="DetailedSize"/> with a detail.</summary>
     public void Encode(CanonicalWriter writer)
     {
         writer.U64(Height).U32(Index).U16((ushort)((ushort)Type | (Detail is null ? 0 : DetailFlag)));
@@ -168,6 +170,7 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     public static int SizeAt(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= Size && (BinaryPrimitives.ReadUInt16BigEndian(bytes[TypeOffset..]) & DetailFlag) != 0 ? DetailedSize : Size;
 
+    /// <summary>Reads an event with or without a detail.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an unknown type.</exception>
     public static LedgerEvent Decode(ref CanonicalReader reader)
     {
@@ -199,6 +202,7 @@ public readonly record struct EventCursor(ulong Height, uint Index) : IComparabl
     /// <summary>The maximum length of a cursor's text, in characters.</summary>
     private const int MaxLength = 31;
 
+    /// <summary>Orders cursors by height, then by index.</summary>
     public int CompareTo(EventCursor other) => Height != other.Height ? Height.CompareTo(other.Height) : Index.CompareTo(other.Index);
 
     /// <summary>
@@ -221,13 +225,18 @@ public readonly record struct EventCursor(ulong Height, uint Index) : IComparabl
         return true;
     }
 
+    /// <summary><c>height:index</c>, which <see cref="Parse"/> reads.</summary>
     public override string ToString() => $"{Height}:{Index}";
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <(EventCursor left, EventCursor right) => left.CompareTo(right) < 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >(EventCursor left, EventCursor right) => left.CompareTo(right) > 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator <=(EventCursor left, EventCursor right) => left.CompareTo(right) <= 0;
 
+    /// <summary>Compares in the order of <see cref="CompareTo"/>.</summary>
     public static bool operator >=(EventCursor left, EventCursor right) => left.CompareTo(right) >= 0;
 }

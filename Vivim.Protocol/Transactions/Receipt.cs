@@ -5,6 +5,7 @@ namespace Vivim.Protocol.Transactions;
 /// <summary>The outcome of an included transaction. Unless the code is <see cref="Ok"/>, only the nonce and the quota change.</summary>
 public enum ReceiptCode : ushort
 {
+    /// <summary>The action took effect.</summary>
     Ok = 0,
 
     /// <summary>The identity already exists.</summary>
@@ -113,8 +114,10 @@ public sealed record Receipt(Hash256 TransactionId, ulong Height, uint Index, Re
     /// <summary>The code as clients see it, e.g. ALREADY_FOLLOWING.</summary>
     public string CodeName => UpperSnakeCase.Of(Code.ToString());
 
+    /// <summary>Writes the leaf of the receipt root, <see cref="Size"/> bytes.</summary>
     public void Encode(CanonicalWriter writer) => writer.Hash(TransactionId).U64(Height).U32(Index).U16((ushort)Code).U16(EventCount);
 
+    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an unknown code.</exception>
     public static Receipt Decode(ref CanonicalReader reader)
     {

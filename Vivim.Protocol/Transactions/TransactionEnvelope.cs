@@ -31,6 +31,7 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
             ? new TransactionEnvelope(message.Body.Memory, new PublicKey(message.Signer.Span), new Signature(message.Signature.Span))
             : null;
 
+    /// <summary>The protobuf form that a node accepts. It shares the body's memory.</summary>
     public V1.SignedTransaction ToMessage() => new()
     {
         Body = UnsafeByteOperations.UnsafeWrap(Body),
@@ -41,16 +42,23 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
     /// <summary>The transaction's id on a chain: SHA-256 of the signed bytes; it excludes the signature.</summary>
     public Hash256 IdOn(string chainId) => Hash256.Of(SigningDomain.Transaction.Frame(chainId, Body.Span));
 
+    /// <summary>
+    /// Whether <see cref="Signer"/> signed the body for the chain. It does not check that the key may sign for the sender.
+    /// </summary>
     public bool SignatureVerifies(string chainId) => Signer.Verifies(SigningDomain.Transaction.Frame(chainId, Body.Span), Signature);
 
+    /// <summary>Writes the form that a block holds, which is also a leaf of the transaction root.</summary>
     public void Encode(CanonicalWriter writer) => writer.Bytes(Body.Span).Raw(Signer.Bytes).Raw(Signature.Bytes);
 
+    /// <summary>Reads an envelope without parsing its body or checking its signature.</summary>
     /// <exception cref="MalformedException">The input is truncated, or the body is longer than <see cref="MaxBodySize"/>.</exception>
     public static TransactionEnvelope Decode(ref CanonicalReader reader) =>
         new(reader.Bytes(MaxBodySize).ToArray(), new PublicKey(reader.Raw(PublicKey.Size)), new Signature(reader.Raw(Signature.Size)));
 
+    /// <summary>Compares the signer, the signature and the bytes of the body.</summary>
     public bool Equals(TransactionEnvelope? other) =>
         other is not null && Signer == other.Signer && Signature == other.Signature && Body.Span.SequenceEqual(other.Body.Span);
 
+    /// <inheritdoc/>
     public override int GetHashCode() => Signature.GetHashCode();
 }

@@ -7,15 +7,34 @@ namespace Vivim.Protocol.Proofs.Ics23;
 /// </summary>
 public enum HashOp
 {
+    /// <summary>NO_HASH: the data stays as it is. Only a prehash may use it.</summary>
     None = 0,
+
+    /// <summary>SHA-256 (FIPS 180-4), the function of the state tree.</summary>
     Sha256 = 1,
+
+    /// <summary>SHA-512 (FIPS 180-4).</summary>
     Sha512 = 2,
+
+    /// <summary>Keccak-256, as in Ethereum. The verifier refuses it.</summary>
     Keccak256 = 3,
+
+    /// <summary>RIPEMD-160. The verifier refuses it.</summary>
     Ripemd160 = 4,
+
+    /// <summary>RIPEMD-160 of SHA-256. The verifier refuses it.</summary>
     Bitcoin = 5,
+
+    /// <summary>SHA-512/256. The verifier refuses it.</summary>
     Sha512Truncated256 = 6,
+
+    /// <summary>BLAKE2b with 512 bits. The verifier refuses it.</summary>
     Blake2b512 = 7,
+
+    /// <summary>BLAKE2s with 256 bits. The verifier refuses it.</summary>
     Blake2s256 = 8,
+
+    /// <summary>BLAKE3. The verifier refuses it.</summary>
     Blake3 = 9,
 }
 

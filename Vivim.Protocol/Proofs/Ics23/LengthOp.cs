@@ -8,14 +8,31 @@ namespace Vivim.Protocol.Proofs.Ics23;
 /// </summary>
 public enum LengthOp
 {
+    /// <summary>The data has no length before it, as in the state tree.</summary>
     NoPrefix = 0,
+
+    /// <summary>The length is a protobuf varint.</summary>
     VarProto = 1,
+
+    /// <summary>The length is an RLP integer. The verifier refuses it.</summary>
     VarRlp = 2,
+
+    /// <summary>The length has 4 bytes, big-endian.</summary>
     Fixed32Big = 3,
+
+    /// <summary>The length has 4 bytes, little-endian.</summary>
     Fixed32Little = 4,
+
+    /// <summary>The length has 8 bytes, big-endian.</summary>
     Fixed64Big = 5,
+
+    /// <summary>The length has 8 bytes, little-endian.</summary>
     Fixed64Little = 6,
+
+    /// <summary>The data has no length before it, and must have 32 bytes.</summary>
     Require32Bytes = 7,
+
+    /// <summary>The data has no length before it, and must have 64 bytes.</summary>
     Require64Bytes = 8,
 }
 

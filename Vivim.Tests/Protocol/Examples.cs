@@ -18,7 +18,7 @@ using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Protocol;
 
-/// <summary>One of each encoded type: the examples of docs/spec/encoding.md, and what the decoders are fuzzed with.</summary>
+/// <summary>One of each encoded type: the examples of docs/spec/examples.md, and what the decoders are fuzzed with.</summary>
 internal static class Examples
 {
     public static readonly Person Alice = new("alice");

@@ -12,7 +12,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Protocol;
 
 /// <summary>
-/// The bytes of every encoding, written down: a change of one of these is another format, and needs another version. docs/spec/encoding.md
+/// The bytes of every encoding, written down: a change of one of these is another format, and needs another version. docs/spec/examples.md
 /// shows the same examples, so that other implementations can check themselves.
 /// </summary>
 public sealed class GoldenEncodingTests
@@ -275,7 +275,7 @@ public sealed class GoldenEncodingTests
     [Fact]
     public void The_specification_shows_every_example()
     {
-        var document = File.ReadAllText(Repository.PathOf("docs", "spec", "encoding.md"));
+        var document = File.ReadAllText(Repository.PathOf("docs", "spec", "examples.md"));
         Assert.All(Expected, example => Assert.Contains($"{example.Key}\n{example.Value}\n", document, StringComparison.Ordinal));
     }
 

@@ -181,7 +181,7 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
 
         var proven = await client.ProveFollowersAsync(bobsDid, await client.GetGenesisAsync());
 
-        Assert.Equal([annsDid], proven.Followers);
+        Assert.Equal([annsDid], proven.Neighbors);
     }
 
     [Fact]

@@ -166,7 +166,8 @@ public sealed class StreamTests
         public override Task<V1.GetStatusResponse> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
             Interlocked.Increment(ref asked) > refusals
                 ? Task.FromResult(new V1.GetStatusResponse { Height = 7 })
-                : throw ErrorReason.AnswersLimited.Because("too many answers", retryAfter: TimeSpan.FromMilliseconds(10)).ToStatus().ToRpcException();
+                : throw ErrorReason.AnswersLimited.Because("too many answers", retryAfter: TimeSpan.FromMilliseconds(10))
+                    .ToStatus().ToRpcException();
     }
 
     [Fact]

@@ -16,8 +16,10 @@ public sealed class FeedReader
 
     private const int MaxReactions = 8, MaxLabels = 16;
 
-    /// <summary>How many of the newest posts a home page looks at first.</summary>
-    private const int NearPosts = 3_000;
+    /// <summary>
+    /// A home page looks at so many of the newest posts for each followed person. That costs no more than reading that person's posts.
+    /// </summary>
+    private const int NearPostsPerFollowee = 32;
 
     // The first four parameters of every statement are JSON arrays.
     private const string Muted = "(SELECT value FROM json_each($0))", Blocked = "(SELECT value FROM json_each($1))";
@@ -25,6 +27,12 @@ public sealed class FeedReader
 
     private static readonly string PostIsSeen =
         $"{IsSeen("p.author")} AND p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked} AND {HasNoLabel("p.id")}";
+
+    private static readonly string NearHome = $"""
+        (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $5 AND cursor < $6
+          ORDER BY cursor DESC LIMIT (SELECT {NearPostsPerFollowee} * count(*) FROM follow WHERE follower = $4)) p
+        WHERE NOT p.is_deleted AND (p.author = $4 OR EXISTS (SELECT 1 FROM follow WHERE follower = $4 AND followee = p.author))
+        """;
 
     private static readonly string ViewStatement = $"""
         SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
@@ -97,16 +105,10 @@ public sealed class FeedReader
     /// </summary>
     private List<long> Home(long reader, FeedRange range)
     {
-        const string recent = "post p NOT INDEXED WHERE NOT p.is_deleted "
-            + "AND (p.author = $4 OR EXISTS (SELECT 1 FROM follow WHERE follower = $4 AND followee = p.author))";
         const string byAuthor =
             "post p WHERE NOT p.is_deleted AND p.author IN (SELECT followee FROM follow WHERE follower = $4 UNION ALL SELECT $4)";
         if (range.IsOldestFirst) return Select(byAuthor, reader, range);
-        var oldestNear = feeds.Query(
-            $"SELECT cursor FROM post WHERE cursor < $0 ORDER BY cursor DESC LIMIT 1 OFFSET {NearPosts}",
-            row => FeedConnection.CursorOf(row.GetInt64(0)),
-            FeedConnection.NumberOf(range.Before));
-        var near = Select(recent, reader, range with { From = oldestNear.Append(range.From).Max() });
+        var near = Select(NearHome, reader, range);
         return near.Count == range.Limit ? near : Select(byAuthor, reader, range);
     }
 

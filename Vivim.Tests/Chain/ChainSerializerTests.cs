@@ -19,6 +19,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Actors;
 
@@ -57,6 +58,9 @@ public sealed class ChainSerializerTests : SerializerTests
         ["SendersListed"] = "senders/1",
         ["DropSender"] = "drop-sender/1",
         ["SenderDropped"] = "sender-dropped/1",
+        ["FindNonce"] = "find-nonce/1",
+        ["NonceFound"] = "nonce-found/1",
+        ["SimulateAdmission"] = "simulate/1",
     };
 
     /// <summary>Records that are no messages: settings, parts of messages, what the cores work with.</summary>
@@ -65,7 +69,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(MessageForm), typeof(PoolLimits), typeof(PoolSettings), typeof(BlockMakerSettings), typeof(ValidatorSettings),
         typeof(ConsensusTimeouts),
         typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing),
-        typeof(ConsensusTimer),
+        typeof(ConsensusTimer), typeof(PendingState),
         typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
         typeof(LogFilter),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
@@ -145,10 +149,14 @@ public sealed class ChainSerializerTests : SerializerTests
             },
             new TransactionsAdmitted(List(Envelope)),
             new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
-            new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)))),
+            new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)) { Pending = Maybe(Pending) })),
+            new FindNonce(Int(), new Did(DidMethod.Vivim, Hash())),
+            new NonceFound(U64(), Int(), U64()),
+            new SimulateAdmission(Int(), Follow(), new AccountRecord(U64(), U64(), 1, 2, 3), "192.0.2.1"),
             new Reap(Int(), Int(), (long)U64()),
             new FindTransactions(Int(), List(Hash)),
-            new TransactionsFound(List(() => new PoolTransactionState(OneOf<PoolState>(), U64()) { Dropped = Maybe(Refusal) })),
+            new TransactionsFound(List(() =>
+                new PoolTransactionState(OneOf<PoolState>(), U64()) { Dropped = Maybe(Refusal), Pending = Maybe(Pending) })),
             new TransactionsDropped(List(() => new DroppedTransaction(Hash(), U64(), OneOf<RefusalReason>()))),
             new ListSenders(Int(), Int(), random.Next(2) == 0 ? null : Did(), Int()),
             new SendersListed(List(() =>
@@ -191,7 +199,17 @@ public sealed class ChainSerializerTests : SerializerTests
 
         private Did Did() => new(OneOf<DidMethod>(), Hash());
 
-        private Refusal Refusal() => new(OneOf<RefusalReason>(), $"sentence {random.Next()}");
+        private Refusal Refusal() => new(OneOf<RefusalReason>(), $"sentence {random.Next()}")
+        {
+            Metadata = new() { NextNonce = U64(), Limit = U64(), Unit = Maybe(() => "nonces") },
+        };
+
+        private PendingState Pending() => new(U64(), random.Next(2) == 0 ? null : RefusalReason.NonceGap, U64());
+
+        private Transaction Follow() =>
+            Transaction.TryDecode(new Person("alice").Follow(new Did(DidMethod.Vivim, Hash()), U64()), out var follow, out var refusal)
+                ? follow
+                : throw new InvalidOperationException(refusal.Message);
 
         private PublicKey Key() => new(Bytes(PublicKey.Size));
 

@@ -64,6 +64,8 @@ public sealed class EventScanTests : IDisposable
         [
             new([PersonOf(1_000)], []),
             new(strangers, []),
+            new([], [], subjects: strangers),
+            EventFilter.Involving(PersonOf(1_000), []),
             new([], [LedgerEventType.ValidatorJailed]),
             // Everybody follows in every block, and nobody does the other.
             new([PersonOf(1), PersonOf(2)], [LedgerEventType.Unfollowed]),
@@ -76,6 +78,19 @@ public sealed class EventScanTests : IDisposable
             // Two sections, then the blocks before and after them.
             Assert.InRange(chain.Skips, 1, 6);
         }
+    }
+
+    [Fact]
+    public void A_summary_from_before_subjects_were_listed_rules_out_no_subject_and_neither_does_its_section()
+    {
+        var present = EventSummary.Of(StoredEvents.Encode([EventOf(1, 0, LedgerEventType.Followed, 1)]));
+        byte[] older = [.. present];
+        older[7] &= 0xfe;
+        var stranger = new EventFilter([], [], [PersonOf(9)]);
+
+        Assert.False(stranger.MayMatch(EventSummary.Merge([present, present])));
+        Assert.True(stranger.MayMatch(older) && stranger.MayMatch(EventSummary.Merge([present, older, present])));
+        Assert.All(Enum.GetValues<LedgerEventType>(), type => Assert.InRange((int)type, 1, 63));
     }
 
     [Fact]
@@ -193,7 +208,8 @@ public sealed class EventScanTests : IDisposable
     private static List<LedgerEvent> Events(Random random, ulong height, int people) =>
         random.Next(3) == 0
             ? []
-            : [.. Enumerable.Range(0, random.Next(4)).Select(i => EventOf(height, (uint)i, RandomType(random), random.Next(people)))];
+            : [.. Enumerable.Range(0, random.Next(4)).Select(i =>
+                EventOf(height, (uint)i, RandomType(random), random.Next(people)) with { Subject = PersonOf(random.Next(people)) })];
 
     private static LedgerEventType RandomType(Random random) => (LedgerEventType)random.Next(1, 9);
 
@@ -207,8 +223,17 @@ public sealed class EventScanTests : IDisposable
     {
         List<Did> authors = [.. Enumerable.Range(0, random.Next(4)).Select(_ => PersonOf(random.Next(people)))];
         List<LedgerEventType> types = [.. Enumerable.Range(0, random.Next(3)).Select(_ => RandomType(random))];
-        wanted = e => (authors.Count == 0 || authors.Contains(e.Actor)) && (types.Count == 0 || types.Contains(e.Type));
-        return new EventFilter(authors, types);
+        List<Did> subjects = [.. Enumerable.Range(0, random.Next(3)).Select(_ => PersonOf(random.Next(people)))];
+        if (subjects is [var one] && random.Next(2) == 0)
+        {
+            wanted = e => (e.Actor == one || e.Subject == one) && Allows(types, e.Type);
+            return EventFilter.Involving(one, types);
+        }
+
+        wanted = e => Allows(authors, e.Actor) && Allows(subjects, e.Subject) && Allows(types, e.Type);
+        return new EventFilter(authors, types, subjects);
+
+        static bool Allows<T>(List<T> list, T value) => list.Count == 0 || list.Contains(value);
     }
 
     /// <summary>Counts what a scan reads.</summary>

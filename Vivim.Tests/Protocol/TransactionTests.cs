@@ -30,7 +30,7 @@ public sealed class TransactionTests
         { "text that is not UTF-8", [0x0a, 0x01, 0xff, .. Head[12..], .. Action], RefusalReason.Malformed },
         { "a field of the wrong type", [.. Head, 0x58, 0x01], RefusalReason.UnknownAction },
         { "nothing but an action of the future", [.. Head, 0xfa, 0x7f, 0x02, 0x0a, 0x00], RefusalReason.UnknownAction },
-        { "no action", Head, RefusalReason.UnknownAction },
+        { "no action", Head, RefusalReason.Malformed },
         { "an action cut short", [.. Head, .. Action[..^1]], RefusalReason.Malformed },
         { "an endless group", [.. Head, .. Enumerable.Repeat((byte)0x7b, 1000)], RefusalReason.Malformed },
         { "4,097 bytes", new byte[4097], RefusalReason.TooLarge },

@@ -233,6 +233,8 @@ internal sealed class PoolModel
             if (!isOver) Assert.Equal(naive.Find(transaction.Id), found.State);
             if (isOver) Assert.Equal(naive.Find(transaction.Id) == PoolState.Pending, found.State == PoolState.Pending);
             Assert.Equal(found.State == PoolState.Dropped, found.Dropped is not null);
+            Assert.Equal(found.State == PoolState.Pending, found.Pending is not null);
+            if (found.Pending?.ParkedFor is not null) Assert.DoesNotContain(transaction.Envelope, core.Reap(int.MaxValue, long.MaxValue));
             var isUsed = transaction.Nonce < AccountOf(transaction.Sender).Nonce;
             if (acknowledged.Contains(transaction.Id) && !isUsed && !isOver) Assert.NotEqual(PoolState.Unknown, found.State);
         }

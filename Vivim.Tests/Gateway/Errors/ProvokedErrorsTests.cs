@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Gateway.Errors;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Gateway.Rpc;
@@ -38,8 +39,15 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["NONCE_TOO_FAR"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
         ["QUOTA_EXCEEDED"] = nameof(BadInputTests.More_actions_than_the_quota),
         ["REGISTRATIONS_EXCEEDED"] = nameof(BadInputTests.More_registrations_than_the_chain_takes),
-        ["REGISTRATIONS_LIMITED"] = nameof(BadInputTests.More_registrations_than_the_chain_takes),
-        ["NONCE_GAP"] = "PoolFloodTests",
+        ["REGISTRATIONS_LIMITED"] = "PendingTests",
+        ["NONCE_GAP"] = nameof(StandingChainTests),
+        ["OUTCOME_UNKNOWN"] = nameof(StandingChainTests),
+        ["POOL_SILENT"] = nameof(StandingChainTests),
+        ["NOT_YET_CERTIFIED"] = nameof(StandingChainTests),
+        ["DEADLINE_EXCEEDED"] = nameof(StandingChainTests),
+        ["STREAMS_LIMITED"] = nameof(StandingChainTests),
+        ["WORKER_AWAY"] = nameof(StandingChainTests),
+        ["WORKER_BUSY"] = nameof(StandingChainTests),
         ["POOL_FULL"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
         ["BLOCK_PRUNED"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
         ["CURSOR_TOO_OLD"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
@@ -72,14 +80,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["TASK_NOT_IN_DOUBT"] = "WorkersTests",
     };
 
-    /// <summary>
-    /// Reasons of moments that no test can bring about on a whole node. <see cref="Faults"/> has those of the node's own faults.
-    /// </summary>
-    private static readonly HashSet<string> OfAMoment =
-    [
-        "OUTCOME_UNKNOWN", "POOL_SILENT", "NOT_YET_CERTIFIED", "WORKER_AWAY", "WORKER_BUSY", "CALL_CANCELLED", "DEADLINE_EXCEEDED",
-    ];
-
+    /// <summary>The node's own faults, as the exceptions that stand for them.</summary>
     private static readonly Dictionary<string, Exception> Faults = new()
     {
         ["DATA_DAMAGED"] = new SqliteException("database disk image is malformed", 11),
@@ -87,6 +88,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["DATABASE_UNAVAILABLE"] = new AggregateException(new Npgsql.NpgsqlException("connection refused")),
         ["OUT_OF_MEMORY"] = new InsufficientMemoryException(),
         ["NOT_ANSWERED"] = new TimeoutException(),
+        ["CALL_CANCELLED"] = new IOException(),
         ["INTERNAL"] = new InvalidOperationException(),
     };
 
@@ -103,10 +105,10 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
             }
             else if (Faults.TryGetValue(row.Name, out var fault))
             {
-                var failure = CallFailure.Of(fault);
-                Assert.True(failure.Reason == row, $"{fault.GetType().Name} is {failure}");
+                var failure = CallFailure.Explain(fault, "a call", NullLogger.Instance, new(canceled: row == ErrorReason.CallCancelled));
+                Assert.True(SeenRefusal.ReasonOf(failure) == row, $"{fault.GetType().Name} is {failure}");
             }
-            else if (!OfAMoment.Contains(row.Name))
+            else
             {
                 Assert.True(Elsewhere.TryGetValue(row.Name, out var test) && IsTest(test), $"no test provokes {row.Name}");
             }
@@ -118,6 +120,8 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     [InlineData("POST", "healthz", "", 405, "METHOD_UNKNOWN", 12)]
     [InlineData("POST", "v1/transactions", "{", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("POST", "v1/transactions", "{\"body\":7}", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("POST", "v1/transactions", "{\"boddy\":\"\"}", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("POST", "v1/transactions", "{\"body\":\"no base64!\"}", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/many", "", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/0?Prove=true", "", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/0?prove.really=true", "", 400, "REQUEST_MALFORMED", 3)]
@@ -127,11 +131,8 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     {
         var (answered, error) = await AskAsync(method, path, body);
 
-        Assert.Equal(status, answered);
-        Assert.Equal(code, error.GetProperty("code").GetInt32());
-        Assert.Contains(' ', error.GetProperty("message").GetString()!);
-        Assert.Equal(reason, error.GetProperty("details")[0].GetProperty("reason").GetString());
-        Assert.Equal("vivim", error.GetProperty("details")[0].GetProperty("domain").GetString());
+        var seen = Seen((answered, error));
+        Assert.Equal((status, code, reason), (answered, (int)seen.Code, seen.Reason));
     }
 
     [Fact]
@@ -154,7 +155,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     {
         var seen = await SeenRefusal.OfAsync(() => RawAsync("/vivim.v1.Chain/GetBlock", new byte[bytes]));
 
-        Assert.Equal(reason, seen.Reason);
+        Assert.Equal((reason, reason == "MESSAGE_TOO_LARGE" ? 131_072UL : (ulong?)null), (seen.Reason, seen.Metadata.Limit));
     }
 
     [Fact]
@@ -191,6 +192,9 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
                 SeenRefusal.OfAsync(async () => await chain.GetTransactionAsync(new V1.GetTransactionRequest { Id = "x" })),
             ["HEIGHT_IN_FUTURE"] = () =>
                 SeenRefusal.OfAsync(async () => await chain.GetBlockAsync(new V1.GetBlockRequest { Height = ulong.MaxValue })),
+            ["NODE_BEHIND"] = () => SeenRefusal.OfAsync(async () => await chain.GetStatusAsync(new() { MinHeight = ulong.MaxValue })),
+            ["DID_UNKNOWN"] = async () =>
+                Seen(await AskAsync("GET", $"v1/identities/{Person.Generate(fixture.ChainId).Did}/document", "")),
             ["CURSOR_IN_FUTURE"] = () =>
                 SeenRefusal.OfAsync(() =>
                     chain.SubscribeEvents(new V1.SubscribeEventsRequest { From = "1000000:0" }).ResponseStream.MoveNext(
@@ -248,11 +252,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         return ((int)answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
     }
 
-    private static SeenRefusal Seen((int Status, JsonElement Error) answer) =>
-        new(
-            (StatusCode)answer.Error.GetProperty("code").GetInt32(),
-            answer.Error.GetProperty("details")[0].GetProperty("reason").GetString()!,
-            answer.Error.GetProperty("message").GetString()!);
+    private static SeenRefusal Seen((int Status, JsonElement Error) answer) => SeenRefusal.OfJson(answer.Error.GetRawText());
 
     private static bool IsTest(string name) => typeof(ProvokedErrorsTests).Assembly.GetTypes()
         .Any(type => type.Name == name

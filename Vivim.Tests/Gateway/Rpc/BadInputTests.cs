@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Google.Rpc;
 using Grpc.Core;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -163,7 +162,7 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
         // Field 2047 of the oneof to come, with an empty message.
         byte[] unknown = [.. none.ToByteArray(), 0xfa, 0x7f, 0];
 
-        await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", none);
+        await RefusesAsync(StatusCode.InvalidArgument, "MALFORMED", none);
         await RefusesAsync(StatusCode.Unimplemented, "UNKNOWN_ACTION", new V1.SignedTransaction
         {
             Body = ByteString.CopyFrom(unknown),
@@ -206,18 +205,12 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
         for (var i = 0; i < 1_000 && !reasons.Contains("REGISTRATIONS_EXCEEDED"); i++)
         {
             var person = Person.Generate(nodes.FastChain);
-            try
-            {
-                await Chain.SubmitAsync(new V1.SubmitRequest { Transaction = person.Sign(person.Registration()).ToMessage() });
-            }
-            catch (RpcException e)
-            {
-                var status = e.GetRpcStatus()!;
-                reasons.Add(status.GetDetail<ErrorInfo>()!.Reason);
-                Assert.Equal(StatusCode.ResourceExhausted, e.StatusCode);
-                Assert.True(status.GetDetail<RetryInfo>()!.RetryDelay.ToTimeSpan() >= TimeSpan.Zero);
-                Assert.Contains("send again from height", status.Message, StringComparison.Ordinal);
-            }
+            var call = Chain.SubmitAsync(new V1.SubmitRequest { Transaction = person.Sign(person.Registration()).ToMessage() });
+            if (await Record.ExceptionAsync(() => call.ResponseAsync) is null) continue;
+            var refusal = await SeenRefusal.OfAsync(() => call.ResponseAsync);
+            reasons.Add(refusal.Reason);
+            Assert.Equal(StatusCode.ResourceExhausted, refusal.Code);
+            Assert.EndsWith($"send again from height {refusal.Metadata.RetryHeight}", refusal.Message, StringComparison.Ordinal);
         }
 
         Assert.Contains("REGISTRATIONS_EXCEEDED", reasons);

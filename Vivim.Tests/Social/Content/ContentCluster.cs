@@ -37,7 +37,7 @@ internal sealed class ContentCluster : IDisposable
     public Node this[int number] => Nodes[number - 1];
 
     public static async Task Refused(ErrorReason reason, Func<Task> call) =>
-        Assert.Equal(reason, (await Assert.ThrowsAsync<CallRefusedException>(call)).Reason);
+        Assert.Equal(reason, SeenRefusal.ReasonOf(await Assert.ThrowsAsync<CallRefusedException>(call)));
 
     /// <summary>Ends a node without telling anybody, and starts it on the same files.</summary>
     public Node Restart(int number)

@@ -7,6 +7,7 @@ using Vivim.Social.Feeds;
 using Vivim.Storage.Content;
 using Vivim.Storage.Feeds;
 using Vivim.Storage.Sqlite;
+using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Social.Feeds;
 
@@ -211,7 +212,8 @@ public sealed class ProjectionTests : IDisposable
         var table = new PreferenceTable(database);
         for (var i = 0; i < PreferenceTable.MaxCount; i++) table.Change("ann", PreferenceKind.Label, $"{i}", _ => "show");
 
-        Assert.Throws<CallRefusedException>(() => table.Change("ann", PreferenceKind.Label, "more", _ => "show"));
+        var refusal = Assert.Throws<CallRefusedException>(() => table.Change("ann", PreferenceKind.Label, "more", _ => "show"));
+        Assert.Equal(ErrorReason.PreferencesLimited, SeenRefusal.ReasonOf(refusal));
         table.Change("ann", PreferenceKind.Label, "0", _ => "warn");
         table.Change("bob", PreferenceKind.Label, "more", _ => "show");
     }

@@ -1,0 +1,47 @@
+using System.IO.Compression;
+using PublicApiGenerator;
+using Vivim.Client;
+using Vivim.Faults.Processes;
+using Vivim.Protocol;
+
+namespace Vivim.Tests.Client;
+
+/// <summary>The library as its users get it.</summary>
+[Slow]
+public sealed class PackageTests
+{
+    [Fact]
+    public async Task The_public_API_changes_only_on_purpose()
+    {
+        var actual = $"{typeof(VivimClient).Assembly.GeneratePublicApi(new() { IncludeAssemblyAttributes = false }).TrimEnd()}\n";
+        var (approved, received) = (Repository.PathOf("Vivim.Client", "PublicApi.txt"), Repository.PathOf("artifacts", "PublicApi.txt"));
+        await File.WriteAllTextAsync(received, actual);
+
+        Assert.True(actual == await File.ReadAllTextAsync(approved), $"if the change is meant, run: cp {received} {approved}");
+    }
+
+    /// <summary>No signature of the library has an action's own type, so no program needs to import those.</summary>
+    [Fact]
+    public void A_program_can_import_all_its_namespaces_at_once() => Assert.Empty(
+        new[] { typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
+            .Where(type => !type.IsNested && type.Namespace != "Vivim.Protocol.Transactions.Actions")
+            .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
+
+    [Fact]
+    public async Task The_solution_packs_the_library_and_the_protocol_with_their_docstrings()
+    {
+        using var folder = new TemporaryFolder();
+        var (solution, configuration) = (Repository.PathOf("Vivim.sln"), new DirectoryInfo(AppContext.BaseDirectory).Name);
+
+        await SystemProgram.RunAsync(
+            ["dotnet", "pack", solution, "--no-build", "-c", configuration, "-o", folder.PathOf(""), "-nodeReuse:false"]);
+
+        Assert.Equal(["Vivim.Client.xml", "Vivim.Protocol.xml"], Directory.GetFiles(folder.PathOf("")).Order().Select(DocstringsOf));
+
+        static string DocstringsOf(string package)
+        {
+            using var archive = ZipFile.OpenRead(package);
+            return archive.Entries.Select(entry => entry.Name).Single(name => name is ['V', .., 'x', 'm', 'l']);
+        }
+    }
+}

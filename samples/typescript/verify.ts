@@ -1,0 +1,49 @@
+// The two commands that need no node.
+import { readFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import { ensure } from "./encoding.ts";
+import { type Facts, provesFollow, verifyProof } from "./proof.ts";
+import { parseGenesis } from "./validators.ts";
+
+type Vector = { name: string; file: string; valid: boolean; facts?: unknown };
+
+export function verify(genesisFile: string, proofFile: string, follows?: { follower: string; followee: string }): void {
+  const genesis = parseGenesis(readFileSync(genesisFile, "utf8"));
+  const facts = verifyProof(genesis, readFileSync(proofFile));
+  const claim = follows && `${follows.follower} follows ${follows.followee}`;
+  ensure(!follows || provesFollow(facts, follows.follower, follows.followee), `the file is valid, but does not prove that ${claim}`);
+
+  const { height, state, receipts } = toJson(facts);
+  console.log(`proven at height ${height} of ${genesis.chainId}`);
+  for (const { key, value } of state) console.log(`key ${key} ${value === null ? "is absent" : `has the value ${value}`}`);
+  for (const { transactionId, code } of receipts) console.log(`transaction ${transactionId} has the code ${code}`);
+  if (claim) console.log(claim);
+}
+
+/** Compares the verifier with docs/spec/vectors/proofs.json. */
+export function vectors(path: string): void {
+  const json = JSON.parse(readFileSync(path, "utf8")) as { genesis: unknown; cases: Vector[] };
+  const genesis = parseGenesis(JSON.stringify(json.genesis));
+  const wrong = json.cases.filter(({ name, file, valid, facts }) => {
+    const [agrees, outcome] = judge(() => verifyProof(genesis, Buffer.from(file, "hex")), valid, facts);
+    console.log(`${agrees ? "ok   " : "WRONG"} ${name}: ${outcome}`);
+    return !agrees;
+  });
+  ensure(wrong.length === 0, `${wrong.length} of ${json.cases.length} cases disagree`);
+  console.log(`all ${json.cases.length} cases agree`);
+}
+
+function judge(run: () => Facts, valid: boolean, expected: unknown): [agrees: boolean, outcome: string] {
+  try {
+    const facts = toJson(run());
+    return [valid && isDeepStrictEqual(facts, expected), "accepted"];
+  } catch (error) {
+    return [!valid, String(error)];
+  }
+}
+
+const toJson = ({ height, state, receipts }: Facts) => ({
+  height: Number(height),
+  state: state.map(({ key, value }) => ({ key: key.toString("hex"), value: value?.toString("hex") ?? null })),
+  receipts: receipts.map(({ transactionId, code }) => ({ transactionId: transactionId.toString("hex"), code })),
+});

@@ -44,6 +44,9 @@ install_programs() {
   command -v chromium > /dev/null || command -v chromium-browser > /dev/null || command -v google-chrome > /dev/null || missing+=(chromium)
   # libprotobuf-dev has the .proto files that belong to protoc itself.
   command -v protoc > /dev/null && [ -d /usr/include/google/protobuf ] || missing+=(protobuf-compiler libprotobuf-dev)
+  # The Python sample runs with the system's interpreter and its libraries.
+  command -v grpc_python_plugin > /dev/null || missing+=(protobuf-compiler-grpc)
+  /usr/bin/python3 -c 'import base58, google.protobuf, grpc, nacl' 2> /dev/null || missing+=(python3-{base58,protobuf,grpcio,nacl})
   [ ${#missing[@]} -eq 0 ] && return
   if [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; then
     # libc6-dev: gcc alone lacks the C library's headers.
@@ -70,6 +73,16 @@ durability_tools() {
   command -v gcc > /dev/null && command -v strace > /dev/null && command -v python3 > /dev/null || return 77
   tests/tools/selftest.sh
 }
+
+# with_node COMMAND...: runs a command with the Node.js that tests/interop/install.sh has chosen.
+with_node() {
+  [ -x tests/interop/node_modules/.bin/node ] && command -v protoc > /dev/null || return 77
+  PATH=$PWD/tests/interop/node_modules/.bin:$PATH "$@"
+}
+
+typescript_sample() (
+  cd samples/typescript && npm ci --no-audit --no-fund --loglevel error && npm run --silent generate && npm run --silent check
+)
 
 # filter_for NAME: prints the test filter for the script's argument.
 filter_for() {
@@ -123,6 +136,7 @@ elif [ $# -eq 1 ]; then
 fi
 install_programs
 step "packages for the interop tests" tests/interop/install.sh
+step "TypeScript sample compiles" with_node typescript_sample
 # The build fails on every style and analyzer rule that `dotnet format` would apply. SourceTests checks the order of imports.
 step "build without warnings" dotnet build Vivim.sln -c Release --nologo -v quiet
 [ "$failed" -eq 0 ] || finish
@@ -137,6 +151,9 @@ step "durability tools" outcome_of tools
 step "format" outcome_of format
 echo "== tests (at $SECONDS s)"
 run_tests
+gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
+record samples tests/samples.py $gateway &
+step "Python and TypeScript samples over kill -9" outcome_of samples
 step "docker compose" tests/compose.sh
 echo "== done (at $SECONDS s)"
 finish

@@ -61,7 +61,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     /// <exception cref="StartException">A partition has not answered.</exception>
     public async Task HostPool(CancellationToken cancellation)
     {
-        node.Health.WaitingFor = "the node has caught up and starts its part of the pool";
+        node.Health.WaitingFor = "the node is still starting its part of the pool";
         var pool = new PoolSettings(needs.Ledger, needs.Verifiers, needs.Reader, settings.PartitionLimits, settings.BatchDelay);
         var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
         var region = await Sharding.StartAsync(

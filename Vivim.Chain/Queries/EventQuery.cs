@@ -68,7 +68,7 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
         {
             while (scan.Next.Height <= newest)
             {
-                IReadOnlyList<EventItem> found;
+                List<EventItem> found;
                 using (await turns.Next(caller, cancellation)) found = Work(scan, newest);
                 foreach (var item in found) yield return item;
                 if (found.Count > 0) told = scan.Next;

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Akka.Actor;
 using Akka.Streams;
 using Microsoft.Data.Sqlite;
+using Vivim.Chain.Queries;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Sqlite;
@@ -22,7 +23,7 @@ internal static class CallFailure
     /// <param name="gone">Cancelled when the caller has gone.</param>
     public static CallRefusedException Explain(Exception exception, string method, ILogger log, CancellationToken gone)
     {
-        if (exception.GetBaseException() is CallRefusedException refusal) return refusal;
+        if (RefusalOf(exception.GetBaseException()) is { } refusal) return refusal;
         if (gone.IsCancellationRequested) return ErrorReason.CallCancelled.Because("the caller has ended the call, or its time was over");
         var failure = Of(exception);
         log.LogError(exception, "{Method} has failed: {Reason}", method, failure.Reason.Name);
@@ -43,5 +44,17 @@ internal static class CallFailure
         OperationCanceledException or AbruptTerminationException => ErrorReason.NotReady.Because(),
         AskTimeoutException or TimeoutException => ErrorReason.NotAnswered.Because(),
         _ => ErrorReason.Internal.Because(),
+    };
+
+    /// <summary>The refusal that an exception stands for if the request has caused it. Null for a fault.</summary>
+    private static CallRefusedException? RefusalOf(Exception exception) => exception switch
+    {
+        CallRefusedException refusal => refusal,
+        EventsPrunedException { Oldest: var oldest } => ErrorReason.CursorTooOld.Because(
+            $"events before height {oldest} are no longer kept here: "
+            + $"start from {oldest}:0 and know that there is a gap, or ask a node that keeps all",
+            new() { OldestHeight = oldest }),
+        CursorInFutureException early => ErrorReason.CursorInFuture.Because(early.Message, new() { Height = early.Newest }),
+        _ => null,
     };
 }

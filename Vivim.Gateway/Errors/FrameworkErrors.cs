@@ -7,6 +7,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
 using Vivim.Gateway.Limits;
+using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Errors;
@@ -124,9 +125,10 @@ internal static class FrameworkErrors
         }
     }
 
+    /// <summary>A deadline passes on a timer's thread, outside the call. So the id comes from the call's own header.</summary>
     private static Google.Rpc.Status WithReason(HttpContext http, StatusCode code, string message) => ReasonOf(code)
         .Because(message.TrimEnd('.'), code == StatusCode.ResourceExhausted ? ErrorMetadata.OfLimit(LargestRequest(http), "bytes") : null)
-        .ToStatus();
+        .ToStatus(requestId: http.Response.Headers[Correlation.Header]);
 
     /// <summary>The server bounds a body over HTTP, and each gRPC service bounds its messages.</summary>
     private static long LargestRequest(HttpContext http)

@@ -22,12 +22,14 @@ internal static class RpcErrors
     public static TypeRegistry ErrorDetails { get; } =
         TypeRegistry.FromMessages(ErrorInfo.Descriptor, RetryInfo.Descriptor, RequestInfo.Descriptor);
 
-    /// <summary>Writes errors as JSON.</summary>
-    public static JsonFormatter Json { get; } = new(JsonFormatter.Settings.Default.WithTypeRegistry(ErrorDetails));
+    /// <summary>Writes messages as the transcoder does: with their default values, and with the details of errors.</summary>
+    public static JsonFormatter Json { get; } =
+        new(JsonFormatter.Settings.Default.WithTypeRegistry(ErrorDetails).WithFormatDefaultValues(true));
 
     /// <summary>A refusal as callers get it. What it quotes of the request is made printable, and cut.</summary>
     /// <param name="chainId">For the ErrorInfo's metadata; null for none.</param>
-    public static Google.Rpc.Status ToStatus(this CallRefusedException refusal, string? chainId = null)
+    /// <param name="requestId">Null for the id of the call under way.</param>
+    public static Google.Rpc.Status ToStatus(this CallRefusedException refusal, string? chainId = null, string? requestId = null)
     {
         var info = new ErrorInfo { Domain = Domain, Reason = refusal.Reason.Name, Metadata = { refusal.Metadata.ToMap() } };
         if (chainId is not null) info.Metadata["chainId"] = chainId;
@@ -38,7 +40,7 @@ internal static class RpcErrors
             Details = { Any.Pack(info) },
         };
         if (refusal.RetryAfter is { } delay) status.Details.Add(Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }));
-        status.Details.Add(Any.Pack(new RequestInfo { RequestId = Correlation.Id }));
+        status.Details.Add(Any.Pack(new RequestInfo { RequestId = requestId ?? Correlation.Id }));
         return status;
     }
 

@@ -16,8 +16,6 @@ internal sealed class ServerSentEvents : Interceptor
 {
     private const string MediaType = "text/event-stream";
 
-    private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
-
     public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
@@ -64,7 +62,7 @@ internal sealed class ServerSentEvents : Interceptor
             if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (MediaType, "no-store");
             var item = (IMessage)message!;
             var id = CursorAfter(item) is { } cursor ? $"id: {cursor}\n" : "";
-            return response.WriteAsync($"{id}data: {Json.Format(item)}\n\n", cancellationToken);
+            return response.WriteAsync($"{id}data: {RpcErrors.Json.Format(item)}\n\n", cancellationToken);
         }
     }
 }

@@ -125,17 +125,10 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         var (events, cancellation) = (chain.Value.Events, context.CancellationToken);
         var (filter, from) = (EventRequests.TakeFilter(request), RequestValues.Cursor(request.From));
         await context.TakeBytes(EventPageBytes);
-        try
+        await foreach (var (e, progress, timeMs) in events.Read(context.Caller().Origin, filter, from, request.Watch, cancellation))
         {
-            await foreach (var (e, progress, timeMs) in events.Read(context.Caller().Origin, filter, from, request.Watch, cancellation))
-            {
-                SubscribeEventsResponse item = e is null ? new() { Progress = $"{progress}" } : new() { Event = e.ToMessage(timeMs) };
-                await responseStream.WriteAsync(item, cancellation);
-            }
-        }
-        catch (Exception e) when (EventRequests.RefusalOf(e) is { } refusal)
-        {
-            throw refusal;
+            SubscribeEventsResponse item = e is null ? new() { Progress = $"{progress}" } : new() { Event = e.ToMessage(timeMs) };
+            await responseStream.WriteAsync(item, cancellation);
         }
     }
 
@@ -145,16 +138,9 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         var (from, size) = (RequestValues.Cursor(request.From), RequestValues.PageSize(request.PageSize, LargestHistoryPage));
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         await context.TakeBytes(size * EventBytes);
-        try
-        {
-            var page = await chain.Value.Events.Page(context.Caller().Origin, filter, from, size, context.CancellationToken);
-            var events = page.Events.Select(item => item.Event?.ToMessage(item.TimeMs));
-            return new ListHistoryResponse { Events = { events }, NextCursor = $"{page.Next}", HasMore = page.HasMore };
-        }
-        catch (Exception e) when (EventRequests.RefusalOf(e) is { } refusal)
-        {
-            throw refusal;
-        }
+        var page = await chain.Value.Events.Page(context.Caller().Origin, filter, from, size, context.CancellationToken);
+        var events = page.Events.Select(item => item.Event?.ToMessage(item.TimeMs));
+        return new ListHistoryResponse { Events = { events }, NextCursor = $"{page.Next}", HasMore = page.HasMore };
     }
 
     private GetTransactionResponse Committed(Receipt receipt, ProofFile? proof) => new()

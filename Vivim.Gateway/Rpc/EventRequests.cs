@@ -1,7 +1,5 @@
 using System.Collections.Frozen;
-using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
-using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
@@ -9,7 +7,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Rpc;
 
-/// <summary>Translates between requests for events and <see cref="EventQuery"/>.</summary>
+/// <summary>Reads the filters of requests for events.</summary>
 internal static class EventRequests
 {
     private static readonly FrozenDictionary<string, LedgerEventType> Types =
@@ -32,17 +30,6 @@ internal static class EventRequests
     public static List<LedgerEventType> TypesOf(IReadOnlyCollection<string> names) => names.Count > Types.Count
         ? throw ErrorReason.InvalidArgument.Because($"{names.Count} event types, and there are {Types.Count}")
         : [.. names.Select(TypeOf)];
-
-    /// <summary>The refusal that a scan's exception stands for, or null.</summary>
-    public static CallRefusedException? RefusalOf(Exception exception) => exception switch
-    {
-        EventsPrunedException { Oldest: var oldest } => ErrorReason.CursorTooOld.Because(
-            $"events before height {oldest} are no longer kept here: "
-            + $"start from {oldest}:0 and know that there is a gap, or ask a node that keeps all",
-            new() { OldestHeight = oldest }),
-        CursorInFutureException early => ErrorReason.CursorInFuture.Because(early.Message, new() { Height = early.Newest }),
-        _ => null,
-    };
 
     private static LedgerEventType TypeOf(string name) => Types.TryGetValue(name, out var type)
         ? type

@@ -27,7 +27,6 @@ public static class EventSummary
 
     private const int TypeBits = 6;
 
-    private const LedgerEventType AsSubject = 0;
     private const ulong SubjectsBit = 1;
 
     /// <summary>The summary of one block.</summary>
@@ -41,7 +40,7 @@ public static class EventSummary
             var (type, actor, subject) = StoredEvents.KindAt(storedEvents, i);
             types |= TypeBit(type);
             entries.Add(Entry(HashOf(actor), type));
-            entries.Add(Entry(HashOf(subject), AsSubject));
+            entries.Add(HashOf(subject) << TypeBits);
         }
 
         return Encode(types, entries);

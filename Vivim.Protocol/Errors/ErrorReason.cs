@@ -81,10 +81,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Temporary(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
     public static readonly ErrorReason NodeBehind =
         Temporary(StatusCode.Unavailable, "the node has not reached min_height: try again shortly, or ask another node", "height");
-    public static readonly ErrorReason DidUnknown = Row(StatusCode.NotFound, "the DID is not registered on this chain");
+    public static readonly ErrorReason DidUnknown =
+        Row(StatusCode.NotFound, "ResolveDid needs a registered DID; other reads answer an unknown DID with found = false");
     public static readonly ErrorReason HeightInFuture = Temporary(StatusCode.NotFound, "there is no such block yet", "height");
     public static readonly ErrorReason BlockPruned = Row(StatusCode.OutOfRange, "ask a node that keeps all blocks", "oldestHeight");
-    public static readonly ErrorReason CursorInFuture = Temporary(StatusCode.OutOfRange, "start at or before the end", "height");
+    public static readonly ErrorReason CursorInFuture = Row(
+        StatusCode.OutOfRange, "this node is behind, or the cursor is from another chain: compare genesis_hash and height", "height");
     public static readonly ErrorReason DataDamaged = Row(
         StatusCode.DataLoss,
         "a file of the node is damaged, and the answer would have been wrong: ask another node, and tell its operator");

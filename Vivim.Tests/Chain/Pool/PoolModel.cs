@@ -234,7 +234,8 @@ internal sealed class PoolModel
             if (isOver) Assert.Equal(naive.Find(transaction.Id) == PoolState.Pending, found.State == PoolState.Pending);
             Assert.Equal(found.State == PoolState.Dropped, found.Dropped is not null);
             Assert.Equal(found.State == PoolState.Pending, found.Pending is not null);
-            if (found.Pending?.ParkedFor is not null) Assert.DoesNotContain(transaction.Envelope, core.Reap(int.MaxValue, long.MaxValue));
+            if (found.Pending?.ParkedFor is not null)
+                Assert.DoesNotContain(core.Reap(int.MaxValue, long.MaxValue), offered => ReferenceEquals(offered, transaction.Envelope));
             var isUsed = transaction.Nonce < AccountOf(transaction.Sender).Nonce;
             if (acknowledged.Contains(transaction.Id) && !isUsed && !isOver) Assert.NotEqual(PoolState.Unknown, found.State);
         }

@@ -24,7 +24,7 @@ public sealed class BusyNode : IAsyncLifetime, IDisposable
             folder.PathOf("data"),
             [],
             ("genesis.block-interval", "250ms"), ("genesis.empty-block-interval", "250ms"), ("genesis.quota-actions", $"{Quota}"),
-            ("genesis.quota-window-heights", "8"), ("feeds.patience", "60s"));
+            ("genesis.quota-window-heights", "8"), ("feeds.patience", "10s"));
         Client = VivimClient.Connect(Gateway.Grpc, patience: TimeSpan.FromMinutes(2));
         Genesis = await Client.GetGenesisAsync();
     }

@@ -126,7 +126,7 @@ public sealed class StandingChainTests(StandingNode node) : IClassFixture<Standi
         var (ann, queries) = (Person.Generate(node.ChainId), node.Gateway.Node.Offers.Require<IChain>().Sending);
         var route = queries.GetType().GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
             .Select(field => field.GetValue(queries)).OfType<PoolRoute>().Single();
-        (var region, route.Region) = (route.Region, ActorRefs.Nobody);
+        (var region, route.Region) = (route.Region, node.Gateway.Node.ActorSystem().ActorOf(Props.Empty));
         try
         {
             var nonce = chain.GetNonceAsync(new() { Did = $"{ann.Did}" }).ResponseAsync;

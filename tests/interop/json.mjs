@@ -58,10 +58,10 @@ async function startNode() {
   return addresses.groups;
 }
 
-// Checks an answer, and tries again while the node is unavailable. It ends the page's endless stream after the first message.
+// Checks an answer, and tries again while the node is unavailable. It ends a watched stream after the first message.
 async function send(request) {
   const response = await fetch(node.http + request.url, request);
-  const isEndless = response.ok && operationOf(request).operationId === "Supervision_Watch";
+  const isEndless = response.ok && request.url.includes("watch");
   let body = "";
   for await (const part of response.body.pipeThrough(new TextDecoderStream())) {
     body += part;

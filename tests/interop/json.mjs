@@ -60,8 +60,11 @@ async function startNode() {
 
 // Checks an answer, and tries again while the node is unavailable. It ends a watched stream after the first message.
 async function send(request) {
-  const response = await fetch(node.http + request.url, request);
-  const isEndless = response.ok && request.url.includes("watch");
+  const isEndless = request.url.includes("watch");
+  const responding = fetch(node.http + request.url, request);
+  // A node that stalls for 2 s leaves out the past messages, and the stream may then stay silent.
+  const response = await (isEndless ? Promise.race([responding, sleep(60_000)]) : responding);
+  if (!response) return send(request);
   let body = "";
   for await (const part of response.body.pipeThrough(new TextDecoderStream())) {
     body += part;

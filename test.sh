@@ -35,7 +35,7 @@ step() {
 }
 
 install_programs() {
-  local missing=() wanted=(gcc strace python3 zsh file)
+  local missing=() wanted=(gcc strace python3 zsh file curl jq openssl xxd)
   # For an engine of the tests' own, where none answers and there is the material to make one.
   if [ -d ../shared/tools/docker ] && ! docker info > /dev/null 2>&1; then wanted+=(docker.io mmdebstrap iptables); fi
   for program in "${wanted[@]}"; do command -v "${program/docker.io/dockerd}" > /dev/null || missing+=("$program"); done
@@ -83,6 +83,13 @@ with_node() {
 typescript_sample() (
   cd samples/typescript && npm ci --no-audit --no-fund --loglevel error && npm run --silent generate && npm run --silent check
 )
+
+packages() {
+  dotnet pack Vivim.sln -c Release --no-build --nologo -v quiet -nodeReuse:false -o "$outcomes/packages" || return
+  [ "$(ls "$outcomes/packages" | wc -l)" -eq 2 ] || return
+  # A zip file has the names of its entries in plain text.
+  for name in Vivim.Client Vivim.Protocol; do grep -q "lib/.*/$name.xml" "$outcomes/packages/$name".*.nupkg || return; done
+}
 
 # filter_for NAME: prints the test filter for the script's argument.
 filter_for() {
@@ -140,6 +147,8 @@ step "TypeScript sample compiles" with_node typescript_sample
 # The build fails on every style and analyzer rule that `dotnet format` would apply. SourceTests checks the order of imports.
 step "build without warnings" dotnet build Vivim.sln -c Release --nologo -v quiet
 [ "$failed" -eq 0 ] || finish
+step "NuGet packages with their docstrings" packages
+step "OpenAPI file" with_node node tests/interop/openapi.mjs
 # These compile the program twice more. Beside the tests they would save no time, and would starve nodes until their timeouts expire.
 record newcomer tests/newcomer.py &
 record image tests/compose.sh --build-only &
@@ -153,7 +162,9 @@ echo "== tests (at $SECONDS s)"
 run_tests
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 record samples tests/samples.py $gateway &
+record json with_node node tests/interop/json.mjs $gateway artifacts/bin/Vivim.Cli/release/vivim.dll &
 step "Python and TypeScript samples over kill -9" outcome_of samples
+step "docs/json.md against a node and the OpenAPI file" outcome_of json
 step "docker compose" tests/compose.sh
 echo "== done (at $SECONDS s)"
 finish

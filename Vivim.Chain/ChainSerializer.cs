@@ -232,28 +232,20 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         return evidence;
     }
 
-    private static V1.SubmitOutcomes Write(SubmitOutcomes outcomes)
+    private static V1.SubmitOutcomes Write(SubmitOutcomes outcomes) => new() { Outcomes = { outcomes.Outcomes.Select(Write) } };
+
+    internal static V1.SubmitOutcome Write(SubmitOutcome outcome) => new()
     {
-        var message = new V1.SubmitOutcomes();
-        foreach (var outcome in outcomes.Outcomes)
-        {
-            var item = new V1.SubmitOutcome { TransactionId = Bytes(outcome.TransactionId), Pending = Write(outcome.Pending) };
-            if (outcome.Receipt is { } receipt)
-            {
-                var writer = new CanonicalWriter(Receipt.Size);
-                receipt.Encode(writer);
-                item.Receipt = ByteString.CopyFrom(writer.Written);
-            }
+        TransactionId = Bytes(outcome.TransactionId),
+        Receipt = outcome.Receipt is { } receipt ? ByteString.CopyFrom(StoredReceipts.Encode([receipt])) : ByteString.Empty,
+        Refusal = Write(outcome.Refusal),
+        Pending = Write(outcome.Pending),
+    };
 
-            item.Refusal = Write(outcome.Refusal);
-            message.Outcomes.Add(item);
-        }
+    private static SubmitOutcomes Read(V1.SubmitOutcomes message) => new([.. message.Outcomes.Select(Read)]);
 
-        return message;
-    }
-
-    private static SubmitOutcomes Read(V1.SubmitOutcomes message) => new([.. message.Outcomes.Select(item =>
-        new SubmitOutcome(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)) { Pending = Read(item.Pending) })]);
+    internal static SubmitOutcome Read(V1.SubmitOutcome item) =>
+        new(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)) { Pending = Read(item.Pending) };
 
     private static V1.Refusal? Write(Refusal? refusal) => refusal is null
         ? null

@@ -32,6 +32,11 @@ internal static class PoolSenderForms
             m => new V1.NonceFound { NextFreeNonce = m.NextFreeNonce, Pending = m.Pending, Height = m.Height },
             m => new NonceFound(m.NextFreeNonce, m.Pending, m.Height)),
         ChainSerializer.Form<SimulateAdmission, V1.SimulateAdmission>("simulate/1", V1.SimulateAdmission.Parser, Write, Read),
+        ChainSerializer.Form<AdmissionSimulated, V1.AdmissionSimulated>(
+            "simulated/1",
+            V1.AdmissionSimulated.Parser,
+            m => new V1.AdmissionSimulated { Outcome = ChainSerializer.Write(m.Outcome), Height = m.Height },
+            m => new AdmissionSimulated(ChainSerializer.Read(m.Outcome ?? new()), m.Height)),
     ];
 
     private static V1.SimulateAdmission Write(SimulateAdmission simulation) => new()

@@ -53,7 +53,7 @@ public sealed class FeedClient
 
     /// <summary>Says why the person does or does not see a post at this node.</summary>
     public Task<V1.ExplainPostResponse> ExplainAsync(Hash256 post, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => social.ExplainPostAsync(new() { Id = $"{post}" }, o), cancellationToken);
+        calls.CallAsync(o => social.ExplainPostAsync(new() { Id = $"{post}", MinHeight = calls.MinHeight }, o), cancellationToken);
 
     /// <summary>One page of notifications, newest first.</summary>
     public Task<V1.ListNotificationsResponse> NotificationsAsync(

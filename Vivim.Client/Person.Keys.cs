@@ -22,6 +22,7 @@ public sealed partial class Person
 
     /// <summary>
     /// As a rotation key, undoes all that weaker keys did in the last 72 hours, gives the identity new keys, and waits for the receipt.
+    /// It believes the node's history. Check the outcome with <see cref="VivimClient.GetKeyHistoryAsync"/> and a genesis.
     /// </summary>
     /// <inheritdoc cref="ReplaceKeysAsync" path="/param"/>
     /// <exception cref="VivimException">NOTHING_TO_UNDO, or the node refused the transaction.</exception>

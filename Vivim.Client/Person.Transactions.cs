@@ -12,6 +12,9 @@ public sealed partial class Person
     /// <summary>Full from the moment that an action asks for its nonce until the pool has it. So no two actions get one nonce.</summary>
     private readonly Channel<bool> nonceInUse = Channel.CreateBounded<bool>(1);
 
+    /// <summary>For each sender, the nonce after the last transaction that this object has had acknowledged.</summary>
+    private readonly Dictionary<Did, ulong> afterOwn = [];
+
     /// <summary>Sends any action of the identity, and waits for the receipt.</summary>
     /// <param name="action">A body with only its action set.</param>
     /// <exception cref="VivimException">The node refused the transaction, or the reason is the code of its receipt.</exception>
@@ -31,6 +34,7 @@ public sealed partial class Person
     /// Signs actions of the identity with its next free nonces, and sends nothing. Their ids are known from here on.
     /// Save them if they must survive a crash, and pass them to <see cref="VivimClient.CommitAsync"/>.
     /// The nonces are not reserved: send these transactions before you prepare or execute others.
+    /// They expire after <see cref="DefaultExpiry"/> heights, which is 17 minutes or more on a chain with default parameters.
     /// </summary>
     /// <param name="actions">Bodies with only their action set.</param>
     /// <exception cref="VivimException">MALFORMED or TOO_LARGE: no node would take one of the actions.</exception>
@@ -67,11 +71,14 @@ public sealed partial class Person
         await nonceInUse.Writer.WriteAsync(true, cancellationToken);
         try
         {
-            var nonce = await client.NextFreeNonceAsync(sender, cancellationToken);
+            // A pending transaction from elsewhere may be this very action, from a run that lost its answer. The node then refuses.
+            var nonces = await client.AwaitNoncesAsync(sender, cancellationToken);
+            var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, afterOwn.GetValueOrDefault(sender)));
             var action = await actionFor(nonce);
             var body = Complete(action, sender, nonce, await client.GetStatusAsync(cancellationToken));
             var envelope = Sign(body);
             await client.SubmitAsync(envelope, cancellationToken);
+            afterOwn[sender] = nonce + 1;
             return envelope.IdOn(body.ChainId);
         }
         finally

@@ -29,7 +29,7 @@ public sealed partial class VivimClient
     /// <summary>The did:vivim of a recovery code, or null if this chain has none. The node learns nothing secret.</summary>
     public async Task<Did?> FindAsync(RecoveryCode code, CancellationToken cancellationToken = default)
     {
-        var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(code.DidPrefix) };
+        var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(code.DidPrefix), MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.CompleteDidAsync(request, o), cancellationToken);
         return Did.TryParse(answer.Did, out var did) && code.IsFor(did) ? did : null;
     }

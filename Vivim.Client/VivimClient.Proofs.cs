@@ -47,6 +47,9 @@ public sealed partial class VivimClient
     /// <summary>How often a list of followees may come incomplete. An honest node misses only follows of its very last blocks.</summary>
     private const int FollowingAttempts = 5;
 
+    /// <summary>How many pages of a list may bring nothing: the chain has moved, or the page has no new person.</summary>
+    private const int MaxWastedPages = 100;
+
     private static readonly TimeSpan CertificationPoll = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -113,7 +116,7 @@ public sealed partial class VivimClient
 
     /// <summary>
     /// Gets and verifies all followers of a person in one certified state. The account's follower count proves that the list is complete.
-    /// Starts over whenever the chain advances between pages, so choose a quiet moment if the person has many followers.
+    /// Starts over whenever the chain advances between pages, up to 100 times. So choose a quiet moment for a long list.
     /// </summary>
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
@@ -172,25 +175,23 @@ public sealed partial class VivimClient
         GenesisFile genesis)
     {
         var (persons, token, height) = (new HashSet<Did>(), "", MinHeight);
-        while (true)
+        for (var wasted = 0; wasted < MaxWastedPages;)
         {
             var (listed, next, proof) = await read(token, height);
-            var state = Verify(proof, genesis, height);
+            var (state, before) = (Verify(proof, genesis, height), persons.Count);
             var hasMoved = token.Length > 0 && state.Height != height;
             (token, height) = (hasMoved ? "" : next, state.Height);
-            if (hasMoved)
-            {
-                persons.Clear();
-                continue;
-            }
-
-            foreach (var person in listed.Select(one => Did.Parse(one.Did)))
+            if (hasMoved) persons.Clear();
+            foreach (var person in hasMoved ? [] : listed.Select(one => Did.Parse(one.Did)))
             {
                 if (state.ValueOf(edgeOf(person)) is null) throw new ProofException($"the node lists {person}, and proves no such follow");
                 persons.Add(person);
             }
 
-            if (token.Length == 0) return (persons, state);
+            if (!hasMoved && token.Length == 0) return (persons, state);
+            if (persons.Count <= before) wasted++;
         }
+
+        throw new ProofException("the node has not proven the whole list at one height: try again when the chain is quieter");
     }
 }

@@ -11,6 +11,9 @@ namespace Vivim.Client;
 // Submitting transactions, and learning what became of them.
 public sealed partial class VivimClient
 {
+    /// <summary>Keeps a loop from spinning if a node answers at once where it should wait.</summary>
+    private static readonly TimeSpan LeastPause = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Gets a sender's next nonce, and the next one that no pending transaction has.</summary>
     public Task<V1.GetNonceResponse> GetNonceAsync(Did sender, CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.GetNonceAsync(new() { Did = $"{sender}", MinHeight = MinHeight }, o), cancellationToken);
@@ -83,6 +86,7 @@ public sealed partial class VivimClient
                     new(answer.Dropped) { Message = $"the pool has dropped transaction {id}: {answer.Dropped.Message}" });
             if (answer.State == V1.TransactionState.Unknown)
                 throw new VivimException("UNKNOWN", $"the node does not know transaction {id}; submit it first");
+            await Task.Delay(LeastPause, time, cancellationToken);
         }
     }
 
@@ -90,10 +94,12 @@ public sealed partial class VivimClient
     /// Gets transactions into blocks, with many pending at once, and returns their receipts in order. A receipt's code may be a failure.
     /// It waits when the node asks for that, as for a spent quota, and resends what a full pool drops.
     /// It never signs again. So each action happens at most once, also if a program repeats the call after a crash.
+    /// An honest node ends the wait at the expiry height. Only the cancellation token bounds it with any other node.
     /// </summary>
     /// <param name="transactions">In the order of their nonces, as <see cref="Person.PrepareAsync"/> returns them.</param>
     /// <exception cref="VivimException">
     /// A transaction has expired, or the node refuses it for good. The transactions after a refused one are not sent.
+    /// Earlier ones may be committed: ask <see cref="GetTransactionAsync"/> for each before you prepare its action again.
     /// </exception>
     public async Task<IReadOnlyList<V1.TransactionReceipt>> CommitAsync(
         IReadOnlyList<Transaction> transactions, CancellationToken cancellationToken = default)
@@ -109,7 +115,7 @@ public sealed partial class VivimClient
             catch (VivimException e) when (!e.IsTransient && (e.RetryAfter is not null || e.Reason == ErrorReason.NonceGap.Name))
             {
                 // A pool drops a sender's transactions from the last one on.
-                await Task.Delay(e.RetryAfter ?? TimeSpan.Zero, time, cancellationToken);
+                await Task.Delay(e.RetryAfter ?? LeastPause, time, cancellationToken);
                 foreach (var dropped in transactions.Skip(receipts.Count)) await SubmitWhenPossibleAsync(dropped, cancellationToken);
             }
         }
@@ -118,14 +124,14 @@ public sealed partial class VivimClient
     }
 
     /// <summary>Outlasts a pool that is moving between nodes, as a submission does. It does not wait for a node that is absent.</summary>
-    internal async Task<ulong> NextFreeNonceAsync(Did sender, CancellationToken cancellationToken)
+    internal async Task<V1.GetNonceResponse> AwaitNoncesAsync(Did sender, CancellationToken cancellationToken)
     {
         var backoff = new Backoff(time);
         while (true)
         {
             try
             {
-                return (await GetNonceAsync(sender, cancellationToken)).NextFreeNonce;
+                return await GetNonceAsync(sender, cancellationToken);
             }
             catch (VivimException e) when (e.Reason == ErrorReason.PoolSilent.Name || e.Reason == ErrorReason.NodeBehind.Name)
             {

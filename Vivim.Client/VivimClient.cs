@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -10,7 +11,7 @@ namespace Vivim.Client;
 /// <summary>
 /// A connection to one node. Results that are <c>V1</c> messages are the node's unverified claims. Verified results use the types of
 /// <c>Vivim.Protocol</c>. Safe for concurrent use. Every method throws <see cref="VivimException"/> if the node refuses the call or does
-/// not answer.
+/// not answer. A client can have 200 streams open. For more, connect again.
 /// </summary>
 public sealed partial class VivimClient : IDisposable
 {
@@ -54,6 +55,7 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>
     /// Reads answer from this height or a later one, or else fail with NODE_BEHIND. Each receipt that this client awaits raises it.
     /// So a read shows the client's own actions, and a proof waits until they are certified.
+    /// It never falls. After a chain is reset or restored to an earlier height, connect again.
     /// </summary>
     public ulong MinHeight => Interlocked.Read(ref minHeight);
 
@@ -150,7 +152,9 @@ public sealed partial class VivimClient : IDisposable
                 var failure = VivimException.From(e, Node);
                 if (!failure.IsTransient) throw failure;
                 if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) continue;
-                if (!failure.IsNoRoom || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter))
+                // On an idle chain, the block that certifies MinHeight can take longer than one call may wait.
+                var isDue = failure.IsNoRoom || (failure.Reason == ErrorReason.NotYetCertified.Name && MinHeight > 0);
+                if (!isDue || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter))
                     throw failure;
             }
         }

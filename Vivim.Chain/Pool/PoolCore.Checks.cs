@@ -40,6 +40,8 @@ public sealed partial class PoolCore
         if (Check(transaction, account, queue, origin) is { } refusal) return outcome with { Refusal = refusal };
         var free = queue?.FreeNonce(account.Nonce) ?? account.Nonce;
         var hasGap = transaction.Nonce > free;
+        if (hasGap && queue?.Gapped >= PoolLimits.MaxGappedOfSender)
+            return outcome with { Refusal = NoRoom(transaction, account, queue, isParked: true) };
         return outcome with { Pending = hasGap ? new(tip.NextHeight, RefusalReason.NonceGap, free) : new(tip.NextHeight) };
     }
 

@@ -184,7 +184,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
         Command<CountPending>(_ => Sender.Tell(new PendingCount(core.Count)));
         Command<FindNonce>(find => Sender.Tell(core.FindNonce(find.Sender)));
-        Command<SimulateAdmission>(one => Sender.Tell(new SubmitOutcomes([core.Simulate(one.Transaction, one.Account, one.Origin)])));
+        Command<SimulateAdmission>(one =>
+            Sender.Tell(new AdmissionSimulated(core.Simulate(one.Transaction, one.Account, one.Origin), core.Height)));
         Command<ListSenders>(OnListSenders);
         Command<DropSender>(OnDropSender);
         Command<WakePartition>(_ => AnnounceWork());

@@ -51,8 +51,12 @@ public sealed record FindNonce(int Partition, Did Sender) : IPoolMessage;
 /// <param name="Height">The last block that the partition has heard of.</param>
 public sealed record NonceFound(ulong NextFreeNonce, int Pending, ulong Height);
 
-/// <summary>Asks what the partition would say to a transaction. The answer is <see cref="SubmitOutcomes"/> with one outcome.</summary>
+/// <summary>Asks what the partition would say to a transaction. The answer is <see cref="AdmissionSimulated"/>.</summary>
 /// <param name="Transaction">Its signature is ignored.</param>
 /// <param name="Account">The sender's, as the asking node's ledger has it.</param>
 /// <param name="Origin">See <see cref="SubmitTransactions.Origin"/>.</param>
 public sealed record SimulateAdmission(int Partition, Transaction Transaction, AccountRecord Account, string Origin) : IPoolMessage;
+
+/// <summary>Answer to <see cref="SimulateAdmission"/>.</summary>
+/// <param name="Height">The last block that the partition has heard of.</param>
+public sealed record AdmissionSimulated(SubmitOutcome Outcome, ulong Height);

@@ -4,6 +4,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Turns;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
@@ -20,6 +21,8 @@ namespace Vivim.Chain.Queries;
 public sealed class BlockQueries(
     IChainReader chain, CallerTurns reads, CallerTurns scans, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
+    private const int TimesPerTurn = 64;
+
     /// <summary>The last height of this node.</summary>
     public ulong Newest => chain.Heights().Newest;
 
@@ -32,11 +35,24 @@ public sealed class BlockQueries(
     /// <summary>The time of a block in milliseconds since 1970 (UTC); 0 if the block is not held.</summary>
     public long TimeOf(ulong height) => chain.TimeOf(height) ?? 0;
 
-    /// <summary>The <see cref="TimeOf"/> of each of some heights, read in one turn.</summary>
+    /// <summary>The <see cref="TimeOf"/> of each of some heights, read in turns with other callers.</summary>
     public async Task<Dictionary<ulong, long>> TimesOf(string caller, IEnumerable<ulong> wanted, CancellationToken cancellation)
     {
-        using var turn = await scans.Next(caller, cancellation);
-        return wanted.Distinct().ToDictionary(height => height, TimeOf);
+        var times = new Dictionary<ulong, long>();
+        foreach (var chunk in wanted.Distinct().Chunk(TimesPerTurn))
+        {
+            using var turn = await reads.Next(caller, cancellation);
+            foreach (var height in chunk) times[height] = TimeOf(height);
+        }
+
+        return times;
+    }
+
+    /// <summary>The receipt of a transaction; null if no block that is held includes it.</summary>
+    public async Task<Receipt?> FindReceipt(string caller, Hash256 id, CancellationToken cancellation)
+    {
+        using var turn = await reads.Next(caller, cancellation);
+        return chain.FindReceipt(id);
     }
 
     /// <summary>Makes sure that later reads see a height. Waits a few seconds if another node may have it.</summary>

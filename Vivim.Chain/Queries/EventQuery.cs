@@ -42,7 +42,7 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
     /// <summary>A waiting stream repeats its progress this often, so that readers and proxies see that it is alive.</summary>
     public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
-    /// <summary>After this long, a page ends at the next progress report.</summary>
+    /// <summary>After this long, a page ends at the next event or progress report.</summary>
     private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Work of one turn; the step that passes it ends the turn.</summary>
@@ -89,9 +89,10 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
         await foreach (var item in Read(caller, filter, from, watch: false, cancellation))
         {
             if (item.Event is { } extra && events.Count == size) return new EventPage(events, extra.Cursor, HasMore: true);
-            if (item.Progress is not { } progress) events.Add(item);
-            else if ((from = progress).Height <= heights.Current && clock.GetElapsedTime(begun) >= PageLimit)
-                return new EventPage(events, from, HasMore: true);
+            if (item.Event is not null) events.Add(item);
+            from = item.Event?.Cursor.Next() ?? item.Progress.GetValueOrDefault();
+            var isOverdue = clock.GetElapsedTime(begun) >= PageLimit;
+            if (isOverdue && from.Height <= heights.Current) return new EventPage(events, from, HasMore: true);
         }
 
         return new EventPage(events, from, HasMore: false);

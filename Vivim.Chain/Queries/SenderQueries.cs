@@ -16,7 +16,7 @@ public sealed record SenderNonces(ulong NextNonce, ulong NextFreeNonce, int Pend
 
 /// <summary>What a transaction would do after a height.</summary>
 /// <param name="Outcome">What a submission would answer.</param>
-/// <param name="Receipt">What its execution would give. Null if it would be refused.</param>
+/// <param name="Receipt">What its execution would give, or has given if it is committed. Null if it would be refused.</param>
 public sealed record Simulation(SubmitOutcome Outcome, Receipt? Receipt, IReadOnlyList<LedgerEvent> Events, ulong Height);
 
 /// <summary>Answers what a sender asks before it signs. Each query may be refused with POOL_SILENT.</summary>
@@ -39,13 +39,28 @@ public sealed class SenderQueries(StateReads reads, BlockQueries blocks, PoolRou
     /// <summary>Judges and executes a transaction on the latest state, and changes nothing. Its signature is ignored.</summary>
     public async Task<Simulation> Simulate(string caller, Transaction transaction, CancellationToken cancellation)
     {
+        var (simulation, poolHeight) = await SimulateOnce(caller, transaction, cancellation);
+        if (poolHeight > simulation.Height)
+        {
+            // The pool forgets a sender whose transactions are committed, and has then judged by an outdated account.
+            await blocks.Require(poolHeight, cancellation);
+            (simulation, _) = await SimulateOnce(caller, transaction, cancellation);
+        }
+
+        // A refusal would make the sender sign a committed action again.
+        return simulation.Outcome.Refusal is not null && await blocks.FindReceipt(caller, transaction.Id, cancellation) is { } receipt
+            ? simulation with { Outcome = new SubmitOutcome(transaction.Id, receipt, null), Receipt = receipt }
+            : simulation;
+    }
+
+    private async Task<(Simulation, ulong PoolHeight)> SimulateOnce(string caller, Transaction transaction, CancellationToken cancellation)
+    {
         var ((account, refusal, result), height, _) = await reads.Read(caller, prove: false, Execute, cancellation);
-        if (result is null) return new Simulation(new SubmitOutcome(transaction.Id, null, refusal), null, [], height);
+        if (result is null) return (new Simulation(new SubmitOutcome(transaction.Id, null, refusal), null, [], height), height);
         var question = new SimulateAdmission(PoolPartitions.Of(transaction.Sender), transaction, account, caller);
-        var outcome = (await Ask<SubmitOutcomes>(question, cancellation)).Outcomes[0];
-        return outcome.Refusal is null
-            ? new Simulation(outcome, result.Receipts[0], [.. result.Events.Take(result.Receipts[0].EventCount)], height)
-            : new Simulation(outcome, null, [], height);
+        var (outcome, poolHeight) = await Ask<AdmissionSimulated>(question, cancellation);
+        var receipt = outcome.Refusal is null ? result.Receipts[0] : null;
+        return (new Simulation(outcome, receipt, [.. result.Events.Take(receipt?.EventCount ?? 0)], height), poolHeight);
 
         (AccountRecord, Refusal?, ExecutionResult?) Execute(StateView state)
         {

@@ -34,6 +34,7 @@ internal static class EarlyRefusal
             StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status500InternalServerError,
         };
+        if (refusal.Reason.Code == StatusCode.Unauthenticated) http.Response.Headers.WWWAuthenticate = "Bearer";
         refusal.WriteRetryAfterTo(http);
         http.Response.ContentType = "application/json";
         return http.Response.WriteAsync(RpcErrors.Json.Format(status), http.RequestAborted);

@@ -78,7 +78,7 @@ internal static class FrameworkErrors
         }
 
         var written = body.TakeWritten();
-        if (written is not null && IsTooLong(http))
+        if (written is not null && IsTooLong(http, written))
         {
             http.Response.StatusCode = StatusCodes.Status413PayloadTooLarge;
             await WriteStatus(http);
@@ -89,8 +89,9 @@ internal static class FrameworkErrors
     }
 
     /// <summary>What reads the body takes one that is too long for a fault, or for JSON that is none.</summary>
-    private static bool IsTooLong(HttpContext http) =>
-        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize is { } most && http.Request.ContentLength > most;
+    private static bool IsTooLong(HttpContext http, byte[] written) => http.Request.ContentLength is { } length
+        ? length > http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize
+        : written.AsSpan().IndexOf("\"message\":\"Request body too large"u8) >= 0;
 
     /// <summary>The framework has said no more than a number.</summary>
     private static Task WriteStatus(HttpContext http)

@@ -1,5 +1,5 @@
 using Google.Protobuf.Reflection;
-using Grpc.AspNetCore.Server;
+using Microsoft.AspNetCore.Grpc.JsonTranscoding;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
@@ -19,15 +19,17 @@ internal static class QueryFields
 
     private static CallRefusedException? Check(HttpContext http)
     {
-        var method = http.GetEndpoint()!.Metadata.GetRequiredMetadata<GrpcMethodMetadata>().Method;
-        var request = (MessageDescriptor)method.GetType().GenericTypeArguments[0].GetProperty("Descriptor")!.GetValue(null)!;
-        var fields = request.Fields.InDeclarationOrder();
+        var route = http.GetEndpoint()!.Metadata.GetRequiredMetadata<GrpcJsonTranscodingMetadata>();
+        var (method, request) = (route.MethodDescriptor.Name, route.MethodDescriptor.InputType);
+        // A field that the path or the body gives is not read from the query.
+        var fields = request.Fields.InDeclarationOrder()
+            .Where(field => route.HttpRule.Body != "*" && route.HttpRule.Body != field.Name && !IsInPath(field)).ToList();
         foreach (var (name, values) in http.Request.Query)
         {
-            if (Find(request, name.Split('.')) is not { } field)
+            if (fields.Find(one => one.Name == name || one.JsonName == name) is not { } field)
             {
                 var known = string.Join(", ", fields.Select(one => one.JsonName).DefaultIfEmpty("none"));
-                return ErrorReason.RequestMalformed.Because($"{method.Name} has no field '{name}'; its fields are: {known}");
+                return ErrorReason.RequestMalformed.Because($"the query of {method} has no field '{name}'; its fields are: {known}");
             }
 
             if (values.Select(value => FormMissedBy(value, field.FieldType)).OfType<string>().FirstOrDefault() is { } form)
@@ -35,6 +37,8 @@ internal static class QueryFields
         }
 
         return null;
+
+        bool IsInPath(FieldDescriptor field) => http.Request.RouteValues.ContainsKey(field.Name);
     }
 
     /// <summary>The transcoder refuses these values too, but does not name their field.</summary>
@@ -45,12 +49,4 @@ internal static class QueryFields
         FieldType.UInt64 when !ulong.TryParse(value, out _) => $"a whole number from 0 to {ulong.MaxValue}",
         _ => null,
     };
-
-    private static FieldDescriptor? Find(MessageDescriptor message, string[] path) =>
-        message.Fields.InDeclarationOrder().FirstOrDefault(field => field.Name == path[0] || field.JsonName == path[0]) switch
-        {
-            var field when path.Length == 1 => field,
-            { FieldType: FieldType.Message } parent => Find(parent.MessageType, path[1..]),
-            _ => null,
-        };
 }

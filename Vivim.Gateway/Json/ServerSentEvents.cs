@@ -34,6 +34,7 @@ internal sealed class ServerSentEvents : Interceptor
         try
         {
             await continuation(request, new Writer<TResponse>(http.Response), context);
+            Announce(http.Response);
         }
         catch (RpcException e) when (http.Response.HasStarted && e.GetRpcStatus() is { } status)
         {
@@ -41,6 +42,12 @@ internal sealed class ServerSentEvents : Interceptor
             // The name "error" is taken: an EventSource reports a broken connection by it.
             await http.Response.WriteAsync($"event: failure\ndata: {RpcErrors.Json.Format(status)}\n\n", CancellationToken.None);
         }
+    }
+
+    /// <summary>It is called as late as possible, because an error before the first message is plain JSON.</summary>
+    private static void Announce(HttpResponse response)
+    {
+        if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (MediaType, "no-store");
     }
 
     /// <summary>Null for a stream without cursors.</summary>
@@ -59,7 +66,7 @@ internal sealed class ServerSentEvents : Interceptor
 
         public Task WriteAsync(T message, CancellationToken cancellationToken)
         {
-            if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (MediaType, "no-store");
+            Announce(response);
             var item = (IMessage)message!;
             var id = CursorAfter(item) is { } cursor ? $"id: {cursor}\n" : "";
             return response.WriteAsync($"{id}data: {RpcErrors.Json.Format(item)}\n\n", cancellationToken);

@@ -34,6 +34,11 @@ internal static class AnswerBytes
     public static async Task<IDisposable> TakeBytes(this ServerCallContext context, long size) =>
         await Call(context).Take(Factor(context) * size, context.CancellationToken) ?? throw LimitRefusal.Answers.ToException();
 
+    /// <summary>Takes bytes that a stream keeps beside its messages, until the call is over. JSON does not add to them.</summary>
+    /// <exception cref="CallRefusedException">ANSWERS_LIMITED: there were not enough in time.</exception>
+    public static async Task KeepBytes(this ServerCallContext context, long size) =>
+        _ = await Call(context).Take(size, context.CancellationToken) ?? throw LimitRefusal.Answers.ToException();
+
     /// <summary>
     /// Charges an operator's call with bytes of its answer, without a wait: an operator is served also where others have used the budget
     /// up. What bounds it is the number of an operator's streams (<see cref="Callers.OperatorStreams"/>).

@@ -63,6 +63,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
             Code = receipt?.CodeName ?? "",
             Events = { events.Select(e => e.ToMessage(timeMs: null)) },
             Pending = outcome.Pending?.ToMessage(),
+            Receipt = outcome.Receipt?.ToMessage(chain.Value.Blocks.TimeOf(outcome.Receipt.Height)),
             Height = height,
         };
     }
@@ -124,7 +125,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
     {
         var (events, cancellation) = (chain.Value.Events, context.CancellationToken);
         var (filter, from) = (EventRequests.TakeFilter(request), RequestValues.Cursor(request.From));
-        await context.TakeBytes(EventPageBytes);
+        await context.KeepBytes(EventPageBytes);
         await foreach (var (e, progress, timeMs) in events.Read(context.Caller().Origin, filter, from, request.Watch, cancellation))
         {
             SubscribeEventsResponse item = e is null ? new() { Progress = $"{progress}" } : new() { Event = e.ToMessage(timeMs) };

@@ -84,11 +84,13 @@ internal sealed class Submission(IChain chain, string origin)
     {
         var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
         var outcomes = await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
-        var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, ToResponse));
+        var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
+        var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
+        var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));
         return [.. messages.Select(message => message.Refusal is { } early ? Refuse(early, "") : answers.Dequeue())];
     }
 
-    private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome)
+    private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome, Dictionary<ulong, long> times)
     {
         const string unknown = "the pool did not answer in time, the transaction may or may not be taken: send the same bytes again";
         var id = (outcome?.TransactionId ?? envelope.IdOn(chain.Genesis.ChainId)).ToString();
@@ -96,7 +98,7 @@ internal sealed class Submission(IChain chain, string origin)
         if (outcome.Refusal is { } refusal) return Refuse(refusal, id);
         var accepted = new SubmitResponse { TransactionId = id, State = TransactionState.Pending, Pending = outcome.Pending?.ToMessage() };
         if (outcome.Receipt is { } receipt)
-            (accepted.State, accepted.Receipt) = (TransactionState.Committed, receipt.ToMessage(chain.Blocks.TimeOf(receipt.Height)));
+            (accepted.State, accepted.Receipt) = (TransactionState.Committed, receipt.ToMessage(times[receipt.Height]));
         return new() { Accepted = accepted };
     }
 

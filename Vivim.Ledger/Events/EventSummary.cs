@@ -9,8 +9,8 @@ namespace Vivim.Ledger.Events;
 /// Shows that a filter matches no event of a block or section, without reading the events. A summary starts with 8 bytes that hold one bit
 /// for each type that occurs. Then comes one 5-byte entry for each distinct pair of actor and type, in ascending order. An entry holds 34
 /// bits of the actor's hash and 6 bits for the type, so two actors may share an entry. A summary can therefore give false positives, but
-/// never false negatives (docs/decisions/0017). Each subject has an entry with the type 0, which no event has. The bit of that type
-/// says that all subjects are listed. Older programs wrote summaries without them.
+/// never false negatives (docs/decisions/0017). Each subject has an entry with the type 0, which no event has. One last byte says
+/// that all subjects are listed. An older program lists none, and drops that byte when it merges summaries.
 /// </summary>
 public static class EventSummary
 {
@@ -27,13 +27,14 @@ public static class EventSummary
 
     private const int TypeBits = 6;
 
+    /// <summary>The bit of the type 0.</summary>
     private const ulong SubjectsBit = 1;
 
     /// <summary>The summary of one block.</summary>
     /// <param name="storedEvents">The block's events as kept, see <see cref="StoredEvents"/>.</param>
     public static byte[] Of(ReadOnlySpan<byte> storedEvents)
     {
-        var types = SubjectsBit;
+        var types = 0UL;
         var entries = new HashSet<ulong>();
         for (var i = 0; i < StoredEvents.Count(storedEvents); i++)
         {
@@ -43,23 +44,23 @@ public static class EventSummary
             entries.Add(HashOf(subject) << TypeBits);
         }
 
-        return Encode(types, entries);
+        return Encode(types, entries, listsSubjects: true);
     }
 
     /// <summary>The summary of all the events that these are summaries of.</summary>
     public static byte[] Merge(IEnumerable<byte[]> summaries)
     {
-        var types = SubjectsBit;
+        var (types, listsSubjects) = (0UL, true);
         var entries = new HashSet<ulong>();
         foreach (var summary in summaries)
         {
             types |= TypesOf(summary);
-            if (!ListsSubjects(summary)) types &= ~SubjectsBit;
+            listsSubjects &= ListsSubjects(summary);
             var kept = summary.AsSpan(HeadBytes);
             for (var i = 0; i < kept.Length / EntryBytes; i++) entries.Add(ReadEntry(kept, i));
         }
 
-        return Encode(types, entries);
+        return Encode(types, entries, listsSubjects);
     }
 
     /// <summary>The hash by which a summary knows a DID: the upper 34 bits of an entry.</summary>
@@ -78,7 +79,7 @@ public static class EventSummary
     internal static ulong TypeBit(LedgerEventType type) => 1UL << TypeNumber(type);
 
     /// <summary>The bits of the types that occur.</summary>
-    internal static ulong TypesOf(ReadOnlySpan<byte> summary) => BinaryPrimitives.ReadUInt64BigEndian(summary) & ~SubjectsBit;
+    internal static ulong TypesOf(ReadOnlySpan<byte> summary) => BinaryPrimitives.ReadUInt64BigEndian(summary);
 
     /// <summary>Whether one of some DIDs may be the subject of an event.</summary>
     /// <param name="hashes">Ascending.</param>
@@ -105,7 +106,7 @@ public static class EventSummary
         return false;
     }
 
-    private static bool ListsSubjects(ReadOnlySpan<byte> summary) => (BinaryPrimitives.ReadUInt64BigEndian(summary) & SubjectsBit) != 0;
+    private static bool ListsSubjects(ReadOnlySpan<byte> summary) => (summary.Length - HeadBytes) % EntryBytes == 1;
 
     private static int TypeNumber(LedgerEventType type) => (int)type & ((1 << TypeBits) - 1);
 
@@ -138,11 +139,11 @@ public static class EventSummary
         return (ulong)BinaryPrimitives.ReadUInt32BigEndian(entry) << 8 | entry[EntryBytes - 1];
     }
 
-    private static byte[] Encode(ulong types, HashSet<ulong> entries)
+    private static byte[] Encode(ulong types, HashSet<ulong> entries, bool listsSubjects)
     {
         var sorted = entries.ToArray();
         Array.Sort(sorted);
-        var summary = new byte[HeadBytes + sorted.Length * EntryBytes];
+        var summary = new byte[HeadBytes + (sorted.Length * EntryBytes) + (listsSubjects ? 1 : 0)];
         BinaryPrimitives.WriteUInt64BigEndian(summary, types);
         var at = summary.AsSpan(HeadBytes);
         foreach (var entry in sorted)

@@ -1,6 +1,7 @@
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -43,7 +44,10 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
         if (Count >= OpenHalf(parameters))
         {
             var next = InclusionRules.NextWindow(height, parameters);
-            return new(RefusalReason.RegistrationsExceeded, $"the rest of this window is for invited keys: send again from height {next}");
+            return new(RefusalReason.RegistrationsExceeded, $"the rest of this window is for invited keys: send again from height {next}")
+            {
+                Metadata = ErrorMetadata.OfLimit(OpenHalf(parameters), "registrations") with { RetryHeight = next },
+            };
         }
 
         var pays = (work.Anchor == Anchor || work.Anchor == FormerAnchor)

@@ -128,7 +128,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason MethodUnknown = Row(
         StatusCode.Unimplemented,
         "there is no such method, or not with this HTTP method: compare with the .proto files, or use a newer node");
-    public static readonly ErrorReason RouteUnknown = Row(StatusCode.NotFound, "there is no such path: the .proto files have all");
+    public static readonly ErrorReason RouteUnknown =
+        Row(StatusCode.NotFound, "there is no such path with this HTTP method: openapi.json has all");
     public static readonly ErrorReason NotAnswered =
         Temporary(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
     public static readonly ErrorReason DatabaseUnavailable =

@@ -64,7 +64,8 @@ public sealed class FeedQueries
     {
         var needed = new EventCursor(chain.StoredHeight + 1, 0);
         await CatchUp([posts], null, cancellation);
-        return await store.Read(
+        // Anybody may ask, and each page sorts all followees. So it waits with the searches, and delays no feed.
+        return await store.Search(
             caller,
             feeds => EndOf(feeds, posts) >= needed
                 ? PostTables.Followees(feeds, follower, after, limit)

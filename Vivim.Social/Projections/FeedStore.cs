@@ -53,7 +53,7 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
         readTurns.Run(origin, () => readers.Run(() => database.Read(work), cancellation), cancellation);
 
-    /// <summary>As <see cref="Read"/>, for work that uses the full-text index.</summary>
+    /// <summary>As <see cref="Read"/>, for work that can be long, such as a use of the full-text index.</summary>
     public Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
         searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
 

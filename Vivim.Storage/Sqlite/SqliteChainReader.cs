@@ -205,7 +205,9 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     /// <summary>The header of a block alone; null where the block is not held.</summary>
     private BlockHeader? ReadHeader(ulong height)
     {
-        if (sizeOf.With((long)height).ExecuteScalar() is not long) return null;
+        // The open row keeps a read transaction, so the block cannot be pruned in between.
+        using var row = sizeOf.With((long)height).ExecuteReader();
+        if (!row.Read()) return null;
         using var block = new SqliteBlob(connection, "blocks", "block", (long)height, readOnly: true);
         Span<byte> start = stackalloc byte[(int)Math.Min(HeaderBytes, block.Length)];
         block.ReadExactly(start);

@@ -61,6 +61,7 @@ public sealed class ChainSerializerTests : SerializerTests
         ["FindNonce"] = "find-nonce/1",
         ["NonceFound"] = "nonce-found/1",
         ["SimulateAdmission"] = "simulate/1",
+        ["AdmissionSimulated"] = "simulated/1",
     };
 
     /// <summary>Records that are no messages: settings, parts of messages, what the cores work with.</summary>
@@ -151,6 +152,7 @@ public sealed class ChainSerializerTests : SerializerTests
             new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
             new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)) { Pending = Maybe(Pending) })),
             new FindNonce(Int(), new Did(DidMethod.Vivim, Hash())),
+            new AdmissionSimulated(new SubmitOutcome(Hash(), null, Maybe(Refusal)) { Pending = Maybe(Pending) }, U64()),
             new NonceFound(U64(), Int(), U64()),
             new SimulateAdmission(Int(), Follow(), new AccountRecord(U64(), U64(), 1, 2, 3), "192.0.2.1"),
             new Reap(Int(), Int(), (long)U64()),

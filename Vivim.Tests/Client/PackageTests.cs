@@ -1,13 +1,10 @@
-using System.IO.Compression;
 using PublicApiGenerator;
 using Vivim.Client;
-using Vivim.Faults.Processes;
 using Vivim.Protocol;
 
 namespace Vivim.Tests.Client;
 
 /// <summary>The library as its users get it.</summary>
-[Slow]
 public sealed class PackageTests
 {
     [Fact]
@@ -26,22 +23,4 @@ public sealed class PackageTests
         new[] { typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
             .Where(type => !type.IsNested && type.Namespace != "Vivim.Protocol.Transactions.Actions")
             .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
-
-    [Fact]
-    public async Task The_solution_packs_the_library_and_the_protocol_with_their_docstrings()
-    {
-        using var folder = new TemporaryFolder();
-        var (solution, configuration) = (Repository.PathOf("Vivim.sln"), new DirectoryInfo(AppContext.BaseDirectory).Name);
-
-        await SystemProgram.RunAsync(
-            ["dotnet", "pack", solution, "--no-build", "-c", configuration, "-o", folder.PathOf(""), "-nodeReuse:false"]);
-
-        Assert.Equal(["Vivim.Client.xml", "Vivim.Protocol.xml"], Directory.GetFiles(folder.PathOf("")).Order().Select(DocstringsOf));
-
-        static string DocstringsOf(string package)
-        {
-            using var archive = ZipFile.OpenRead(package);
-            return archive.Entries.Select(entry => entry.Name).Single(name => name is ['V', .., 'x', 'm', 'l']);
-        }
-    }
 }

@@ -84,8 +84,7 @@ public sealed class EventScanTests : IDisposable
     public void A_summary_from_before_subjects_were_listed_rules_out_no_subject_and_neither_does_its_section()
     {
         var present = EventSummary.Of(StoredEvents.Encode([EventOf(1, 0, LedgerEventType.Followed, 1)]));
-        byte[] older = [.. present];
-        older[7] &= 0xfe;
+        var older = present[..^1];
         var stranger = new EventFilter([], [], [PersonOf(9)]);
 
         Assert.False(stranger.MayMatch(EventSummary.Merge([present, present])));

@@ -24,6 +24,9 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperation>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
         transaction.Nonce > sender.Account.Nonce
             ? new(RefusalReason.NonceTooFar, $"a key operation must have the sender's next nonce, {sender.Account.Nonce}")
+            {
+                Metadata = new() { NextNonce = sender.Account.Nonce, NextFreeNonce = sender.Account.Nonce, Limit = 1, Unit = "nonces" },
+            }
             : null;
 
     /// <summary>Why an identity's log refuses the operation at a block time, or null.</summary>

@@ -124,6 +124,8 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     [InlineData("POST", "v1/transactions", "{\"body\":\"no base64!\"}", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/many", "", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/0?prove=1", "", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("GET", "v1/blocks/1?height=2", "", 400, "REQUEST_MALFORMED", 3)]
+    [InlineData("POST", "v1/facts?minHeight=9", "{\"keys\":[\"UA==\"]}", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/0?Prove=true", "", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/blocks/0?prove.really=true", "", 400, "REQUEST_MALFORMED", 3)]
     [InlineData("GET", "v1/followers/nobody?pageSize=1&page_token=", "", 400, "INVALID_ARGUMENT", 3)]

@@ -61,7 +61,7 @@ public sealed class LimitsTests
         await Eventually.Async(async () => await FigureAsync(node, "vivim_calls") == 3);
         await Eventually.Async(async () => await FigureAsync(node, "vivim_bytes_in_flight_bytes") < 1 << 20);
         var person = await node.RegisterPersonAsync();
-        Assert.True(await waiting.ResponseStream.MoveNext(CancellationToken.None));
+        Assert.True(await waiting.ResponseStream.ReadAllAsync().AnyAsync(item => item.Event is not null));
         await submitting.RequestStream.WriteAsync(new V1.SubmitRequest { Transaction = person.Sign(person.Registration()).ToMessage() });
         Assert.True(await submitting.ResponseStream.MoveNext(CancellationToken.None));
     }
@@ -260,10 +260,12 @@ public sealed class LimitsTests
         await using var node = await NodeProcess.StartAsync(files, Scarce);
         using var greedy = await RawCaller.ConnectAsync(node.Grpc, window: 65_535, TestCallers.Stranger(1));
         SeenRefusal? refused = null;
-        for (var i = 0; i < 100 && refused is null; i++)
+        // A probe that was served holds its bytes a moment longer than its answer takes. So one refusal proves nothing.
+        for (var (i, inARow) = (0, 0); i < 100 && inARow < 5; i++)
         {
             greedy.Call(SubmitMany, new V1.SubmitRequest(), missing: 1_000);
             refused = await RefusedOrNullAsync(node, TestCallers.Stranger(1));
+            inARow = refused is null ? 0 : inARow + 1;
         }
 
         Assert.Equal("ANSWERS_LIMITED", refused?.Reason);
@@ -373,9 +375,9 @@ public sealed class LimitsTests
             await new V1.Chain.ChainClient(channel).GetStatusAsync(new V1.GetStatusRequest());
             return null;
         }
-        catch (RpcException e) when (e.GetRpcStatus()?.GetDetail<ErrorInfo>() is { } info)
+        catch (RpcException e) when (e.GetRpcStatus()?.GetDetail<ErrorInfo>() is not null)
         {
-            return new SeenRefusal(e.StatusCode, info.Reason, e.Status.Detail);
+            return SeenRefusal.Of(e.GetRpcStatus()!);
         }
     }
 

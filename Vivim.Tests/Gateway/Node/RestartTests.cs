@@ -102,7 +102,8 @@ public sealed class RestartTests
 
         node.Terminate();
 
-        await SeenRefusal.IsAsync(StatusCode.Unavailable, "NOT_READY", () => events.ResponseStream.MoveNext(CancellationToken.None));
+        await SeenRefusal.IsAsync(
+            StatusCode.Unavailable, "NOT_READY", async () => _ = await events.ResponseStream.ReadAllAsync().ToListAsync());
         await SeenRefusal.IsAsync(
             StatusCode.Unavailable, "NOT_READY", async () => _ = await blocks.ResponseStream.ReadAllAsync().ToListAsync());
         await SeenRefusal.IsAsync(StatusCode.Unavailable, "NOT_READY", async () => await waiting);

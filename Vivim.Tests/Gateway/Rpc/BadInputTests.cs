@@ -69,7 +69,7 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
         var random = new Random(1);
         var good = Alice.Sign(Alice.Following(Alice.Did, Free)).ToMessage();
         var wrong = Enumerable.Range(0, 300).Select(_ => Noise(random)).Concat(Enumerable.Range(0, 600).Select(_ => Mutation(random, good)))
-            .ToList();
+            .Append(new V1.SignedTransaction(good) { Body = ByteString.CopyFrom(0xfa, 0x7f, 0) }).ToList();
         using var call = Chain.SubmitMany();
         var sending = Task.Run(async () =>
         {

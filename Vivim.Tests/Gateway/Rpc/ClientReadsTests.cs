@@ -106,7 +106,10 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
 
         Assert.Equal(prepared.Select(one => ($"{one.Id}", "OK")), receipts.Select(receipt => (receipt.TransactionId, receipt.Code)));
         Assert.Equal(receipts, await Client.CommitAsync(prepared));
-        var stale = people[0].Sign(new(V1.TransactionBody.Parser.ParseFrom(prepared[0].Envelope.Body.Span)) { ExpiryHeight = 9_999 });
+        var first = V1.TransactionBody.Parser.ParseFrom(prepared[0].Envelope.Body.Span);
+        var simulated = await Client.SimulateAsync(first, prepared[0].Envelope.Signer);
+        Assert.Equal((receipts[0], null), (simulated.Receipt, simulated.Refused));
+        var stale = people[0].Sign(new(first) { ExpiryHeight = 9_999 });
         var refusal = await Assert.ThrowsAsync<VivimException>(() => Client.SubmitAsync(stale));
         Assert.Equal(
             ("NONCE_STALE", prepared.Count, 32), (refusal.Reason, (int?)refusal.Metadata.NextFreeNonce, refusal.RequestId?.Length));

@@ -43,6 +43,18 @@ public sealed class StandingChainTests(StandingNode node) : IClassFixture<Standi
     }
 
     [Fact]
+    public async Task A_program_that_is_started_again_does_not_queue_its_action_behind_the_pending_one()
+    {
+        using var client = Vivim.Client.VivimClient.Connect(node.Gateway.Grpc);
+        var ann = Person.Generate(node.ChainId);
+        await SubmitAsync(ann, ann.Registration());
+
+        var refusal = await Assert.ThrowsAsync<Vivim.Client.VivimException>(() => client.As(ann.Key).RegisterAsync());
+
+        Assert.Equal("NONCE_CONFLICT", refusal.Reason);
+    }
+
+    [Fact]
     public async Task A_stream_of_submissions_gets_the_metadata_and_the_delay_of_a_single_one()
     {
         var ann = Person.Generate(node.ChainId);

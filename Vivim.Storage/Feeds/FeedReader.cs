@@ -17,9 +17,9 @@ public sealed class FeedReader
     private const int MaxReactions = 8, MaxLabels = 16;
 
     /// <summary>
-    /// A home page looks at so many of the newest posts for each followed person. That costs no more than reading that person's posts.
+    /// A home page looks at so many of the newest posts for each followed person. That costs about as much as one look by author.
     /// </summary>
-    private const int NearPostsPerFollowee = 32;
+    private const int NearPostsPerFollowee = 8;
 
     // The first four parameters of every statement are JSON arrays.
     private const string Muted = "(SELECT value FROM json_each($0))", Blocked = "(SELECT value FROM json_each($1))";

@@ -124,7 +124,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         return message;
     }
 
-    internal static ByteString Bytes(TransactionEnvelope envelope)
+    private static ByteString Bytes(TransactionEnvelope envelope)
     {
         var writer = new CanonicalWriter(envelope.Size);
         envelope.Encode(writer);
@@ -154,7 +154,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
 
     private static TransactionEnvelope[] Read(V1.Envelopes message) => [.. message.Envelopes_.Select(ReadEnvelope)];
 
-    internal static TransactionEnvelope ReadEnvelope(ByteString bytes)
+    private static TransactionEnvelope ReadEnvelope(ByteString bytes)
     {
         var reader = new CanonicalReader(bytes.Span);
         var envelope = TransactionEnvelope.Decode(ref reader);

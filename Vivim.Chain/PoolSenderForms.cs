@@ -42,15 +42,13 @@ internal static class PoolSenderForms
     private static V1.SimulateAdmission Write(SimulateAdmission simulation) => new()
     {
         Partition = simulation.Partition,
-        Envelope = ChainSerializer.Bytes(simulation.Transaction.Envelope),
+        Envelope = ByteString.CopyFrom(simulation.Transaction.ToBytes()),
         Account = ByteString.CopyFrom(simulation.Account.ToBytes()),
         Origin = simulation.Origin,
     };
 
-    private static SimulateAdmission Read(V1.SimulateAdmission message) =>
-        Transaction.TryDecode(ChainSerializer.ReadEnvelope(message.Envelope), out var transaction, out var refusal)
-            ? new SimulateAdmission(message.Partition, transaction, AccountRecord.FromBytes(message.Account.Span), message.Origin)
-            : throw new MalformedException(refusal.Message);
+    private static SimulateAdmission Read(V1.SimulateAdmission message) => new(
+        message.Partition, Transaction.FromBytes(message.Envelope.Span), AccountRecord.FromBytes(message.Account.Span), message.Origin);
 
     private static V1.DroppedTransactions Write(TransactionsDropped dropped)
     {

@@ -85,6 +85,7 @@ internal sealed record ChainSettings
         {
             BlockIntervalMs = (uint)reader.Duration("genesis.block-interval", shortest, TimeSpan.FromMinutes(10)).TotalMilliseconds,
             EmptyBlockIntervalMs = (uint)reader.Duration("genesis.empty-block-interval", shortest, TimeSpan.FromHours(1)).TotalMilliseconds,
+            QuotaWindowHeights = (uint)reader.Number("genesis.quota-window-heights", 1, uint.MaxValue),
             QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
             RegistrationWorkBits = (uint)reader.Number("genesis.registration-work-bits", 0, 32),
             MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),

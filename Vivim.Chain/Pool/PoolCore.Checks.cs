@@ -45,6 +45,12 @@ public sealed partial class PoolCore
         return outcome with { Pending = hasGap ? new(tip.NextHeight, RefusalReason.NonceGap, free) : new(tip.NextHeight) };
     }
 
+    /// <summary>The rules know only the committed nonce.</summary>
+    private Refusal WithFreeNonce(Refusal refusal, in Did sender) =>
+        refusal.Metadata.NextNonce is { } next && senders.TryGetValue(sender, out var queue)
+            ? refusal with { Metadata = refusal.Metadata with { NextFreeNonce = queue.FreeNonce(next) } }
+            : refusal;
+
     private static ErrorMetadata NoncesOf(AccountRecord account, SenderQueue? queue) =>
         new() { NextNonce = account.Nonce, NextFreeNonce = queue?.FreeNonce(account.Nonce) ?? account.Nonce };
 
@@ -55,7 +61,9 @@ public sealed partial class PoolCore
         if (leaving.ContainsKey(transaction.Id))
             return new Refusal(RefusalReason.PoolFull, "the pool is dropping this transaction to make room: send it again shortly");
         var quota = account.QuotaLeft(tip.NextHeight, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
-        if (quota <= (uint)(queue?.Count ?? 0)) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
+        // The transactions behind a gap must not use up the quota of the nonce that they wait for.
+        var counted = queue is null ? 0 : queue.HasGapBefore(nonce) ? queue.Count : queue.Run;
+        if (quota <= (uint)counted) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
         var behind = queue?.RegistrationsBehind(nonce) ?? [];
         // Waiting work may be outbid yet, and must not keep an invited key out. Invitations are scarce by themselves.
         if (transaction.Action is PaidRegistration { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
@@ -87,7 +95,7 @@ public sealed partial class PoolCore
         var nonces = NoncesOf(account, queue);
         if (nonce < next)
         {
-            var used = $"nonce {nonce} is used by another transaction, the next is {next}";
+            var used = $"nonce {nonce} is used, the next is {next}";
             return new Refusal(RefusalReason.NonceStale, used) { Metadata = nonces };
         }
 

@@ -70,7 +70,8 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     public Admission Admit(Transaction transaction, SenderState sender, string origin = "")
     {
         if (byId.ContainsKey(transaction.Id)) return Admission.Known;
-        if (InclusionRules.CheckAlone(transaction, sender, chainId, tip.Terms) is { } wrong) return Admission.Refused(wrong);
+        if (InclusionRules.CheckAlone(transaction, sender, chainId, tip.Terms) is { } wrong)
+            return Admission.Refused(WithFreeNonce(wrong, transaction.Sender));
         if (senders.TryGetValue(transaction.Sender, out var queue)) Advance(queue, sender.Account);
         queue = senders.GetValueOrDefault(transaction.Sender);
         var account = queue?.Account ?? sender.Account;

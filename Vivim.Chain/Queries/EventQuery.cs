@@ -10,7 +10,7 @@ namespace Vivim.Chain.Queries;
 
 /// <summary>A subscription asks for an event that there is not yet.</summary>
 public sealed class CursorInFutureException(EventCursor cursor, ulong newest)
-    : Exception($"there is no event at {cursor} yet; the chain is at height {newest}")
+    : Exception($"there is no event at {cursor}; the chain is at height {newest}")
 {
     /// <summary>The last height of this node.</summary>
     public ulong Newest { get; } = newest;

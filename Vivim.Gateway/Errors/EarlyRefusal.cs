@@ -23,6 +23,7 @@ internal static class EarlyRefusal
             return Task.CompletedTask;
         }
 
+        if (refusal.RetryAfter is not null && CallForm.IsEventStream(http)) return status.WriteEventTo(http);
         http.Response.StatusCode = httpStatus ?? refusal.Reason.Code switch
         {
             StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.Cancelled => StatusCodes.Status400BadRequest,

@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Google.Rpc;
+using Vivim.Gateway.Limits;
 using Vivim.Gateway.Telemetry;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -17,6 +19,9 @@ internal static class RpcErrors
 
     /// <summary>The header that carries the whole status.</summary>
     public const string DetailsHeader = "grpc-status-details-bin";
+
+    /// <summary>A message travels in two headers, at up to 4.4 times its size. Many gRPC clients take only 8 KiB of headers.</summary>
+    private const int MaxMessageBytes = 1_500;
 
     /// <summary>The messages that stand as details in errors.</summary>
     public static TypeRegistry ErrorDetails { get; } =
@@ -36,12 +41,27 @@ internal static class RpcErrors
         var status = new Google.Rpc.Status
         {
             Code = (int)refusal.Reason.Code,
-            Message = PrintableText.Of(refusal.Message, PrintableText.MaxFieldLength),
+            Message = refusal.Sentence(),
             Details = { Any.Pack(info) },
         };
         if (refusal.RetryAfter is { } delay) status.Details.Add(Any.Pack(new RetryInfo { RetryDelay = Duration.FromTimeSpan(delay) }));
         status.Details.Add(Any.Pack(new RequestInfo { RequestId = requestId ?? Correlation.Id }));
         return status;
+    }
+
+    /// <summary>A refusal's message, made printable and cut. A UTF-16 character has up to 3 bytes in UTF-8.</summary>
+    public static string Sentence(this CallRefusedException refusal) =>
+        PrintableText.Of(refusal.Message, Ascii.IsValid(refusal.Message) ? MaxMessageBytes - 2 : MaxMessageBytes / 3);
+
+    /// <summary>
+    /// Tells a refusal as a server-sent event. An EventSource gives up for good on an HTTP error, but comes back after a stream's end.
+    /// The name "error" is taken: an EventSource reports a broken connection by it.
+    /// </summary>
+    public static Task WriteEventTo(this Google.Rpc.Status status, HttpContext http)
+    {
+        if (!http.Response.HasStarted) http.Response.ContentType = CallForm.EventStream;
+        var retry = status.GetDetail<RetryInfo>() is { } info ? $"retry: {(long)info.RetryDelay.ToTimeSpan().TotalMilliseconds}\n" : "";
+        return http.Response.WriteAsync($"{retry}event: failure\ndata: {Json.Format(status)}\n\n", CancellationToken.None);
     }
 
     /// <summary>Tells a caller over HTTP how long to wait, in whole seconds (RFC 9110 §10.2.3).</summary>

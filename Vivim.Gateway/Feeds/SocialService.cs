@@ -108,6 +108,8 @@ internal sealed class SocialService(
         FeedEventsRequest request, ServerCallContext context, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var from = RequestValues.Cursor(request.From);
+        // A cursor of another chain would otherwise give an empty feed that looks healthy.
+        if (from.Height > 0) await chain.Value.Blocks.Require(from.Height - 1, cancellation);
         await context.TakeBytes(StreamPageSize * PostBytes);
         while (true)
         {
@@ -130,7 +132,7 @@ internal sealed class SocialService(
         FeedKind.Profile => new Feed(kind, RequestValues.RegisteredDid(subject).Identifier),
         FeedKind.Thread => await feeds.Value.ThreadOf(viewer, RequestValues.Hash(subject), cancellation),
         FeedKind.Search => FeedQueries.Search(subject),
-        _ => throw ErrorReason.InvalidArgument.Because("name a feed: home, public, profile, thread or search"),
+        _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
     };
 
     private async Task Reach(ulong minHeight, ServerCallContext context)

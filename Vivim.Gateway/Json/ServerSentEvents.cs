@@ -14,8 +14,6 @@ namespace Vivim.Gateway.Json;
 /// </summary>
 internal sealed class ServerSentEvents : Interceptor
 {
-    private const string MediaType = "text/event-stream";
-
     public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
@@ -23,7 +21,7 @@ internal sealed class ServerSentEvents : Interceptor
         ServerStreamingServerMethod<TRequest, TResponse> continuation)
     {
         var http = context.GetHttpContext();
-        if (!CallForm.IsJson(http) || !http.Request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == MediaType))
+        if (!CallForm.IsEventStream(http))
         {
             await continuation(request, responseStream, context);
             return;
@@ -36,18 +34,18 @@ internal sealed class ServerSentEvents : Interceptor
             await continuation(request, new Writer<TResponse>(http.Response), context);
             Announce(http.Response);
         }
-        catch (RpcException e) when (http.Response.HasStarted && e.GetRpcStatus() is { } status)
+        catch (RpcException e) when (e.GetRpcStatus() is { } status && (http.Response.HasStarted || IsTemporary(status)))
         {
-            if (http.RequestAborted.IsCancellationRequested) return;
-            // The name "error" is taken: an EventSource reports a broken connection by it.
-            await http.Response.WriteAsync($"event: failure\ndata: {RpcErrors.Json.Format(status)}\n\n", CancellationToken.None);
+            if (!http.RequestAborted.IsCancellationRequested) await status.WriteEventTo(http);
         }
     }
 
-    /// <summary>It is called as late as possible, because an error before the first message is plain JSON.</summary>
+    private static bool IsTemporary(Google.Rpc.Status status) => status.GetDetail<Google.Rpc.RetryInfo>() is not null;
+
+    /// <summary>It is called as late as possible, because a lasting error before the first message is plain JSON.</summary>
     private static void Announce(HttpResponse response)
     {
-        if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (MediaType, "no-store");
+        if (!response.HasStarted) (response.ContentType, response.Headers.CacheControl) = (CallForm.EventStream, "no-store");
     }
 
     /// <summary>Null for a stream without cursors.</summary>

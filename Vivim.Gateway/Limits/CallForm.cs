@@ -6,6 +6,9 @@ namespace Vivim.Gateway.Limits;
 /// <summary>In which form a method is called. The endpoint that serves a call decides it, whatever the caller says of itself.</summary>
 internal static class CallForm
 {
+    /// <summary>The media type of server-sent events.</summary>
+    public const string EventStream = "text/event-stream";
+
     /// <summary>Whether a call is served as JSON: its endpoint has a gRPC method, and another path than that method's own.</summary>
     public static bool IsJson(HttpContext http) => HasMethodsOwnPath(http) == false;
 
@@ -15,6 +18,10 @@ internal static class CallForm
     /// <summary>Whether a call's method streams its requests or its answers.</summary>
     public static bool IsStream(HttpContext http) =>
         http.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is { Method.Type: not MethodType.Unary };
+
+    /// <summary>Whether a call is a JSON stream whose caller asks for server-sent events.</summary>
+    public static bool IsEventStream(HttpContext http) => IsJson(http) && IsStream(http)
+        && http.Request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == EventStream && accepted.Quality is not 0);
 
     /// <returns>Null where the endpoint has no gRPC method.</returns>
     private static bool? HasMethodsOwnPath(HttpContext http) =>

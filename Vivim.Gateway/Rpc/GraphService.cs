@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
@@ -81,7 +82,10 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         };
     }
 
-    private static Did? After(string pageToken) => pageToken.Length == 0 ? null : RequestValues.RegisteredDid(pageToken);
+    private static Did? After(string pageToken) =>
+        pageToken.Length == 0 ? null
+        : Did.TryParse(pageToken, out var last) && last.Method == DidMethod.Vivim ? last
+        : throw ErrorReason.InvalidArgument.Because("page_token must be the next_page_token of the previous page");
 
     /// <summary>Waits for the height, and then for the bytes of an answer with so many edges.</summary>
     private async Task Prepare(ulong minHeight, bool prove, int edges, ServerCallContext context)

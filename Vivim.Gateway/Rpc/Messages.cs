@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Vivim.Chain.Pool;
+using Vivim.Gateway.Errors;
 using Vivim.Ledger.Storage;
-using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
@@ -62,7 +62,7 @@ internal static class Messages
         TransactionId = id,
         Code = (int)refusal.Reason.Code,
         Reason = refusal.Reason.Name,
-        Message = PrintableText.Of(refusal.Message, PrintableText.MaxFieldLength),
+        Message = refusal.Sentence(),
         Metadata = { refusal.Metadata.ToMap() },
         RetryDelayMs = (ulong)(refusal.RetryAfter?.TotalMilliseconds ?? 0),
     };

@@ -22,7 +22,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason BadSignature = Row(StatusCode.InvalidArgument, "sign again; keys of small order never verify");
     public static readonly ErrorReason FeeNotZero = Row(StatusCode.InvalidArgument, "set the fee to 0");
     public static readonly ErrorReason ExpiryTooFar =
-        Row(StatusCode.InvalidArgument, "sign again with an expiry of at most height + limit", "height limit unit");
+        Row(StatusCode.InvalidArgument, "sign again with an expiry of at most height + 1 + limit", "height limit unit");
     public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height", "height");
     public static readonly ErrorReason SenderUnknown =
         Row(StatusCode.FailedPrecondition, "register, wait for the receipt, then send as the did:vivim");
@@ -41,7 +41,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.PermissionDenied, "only the did:key of a current validator proposes and approves validator changes");
     public static readonly ErrorReason NonceStale = Row(
         StatusCode.FailedPrecondition,
-        "another transaction has used the nonce: sign again with nextFreeNonce",
+        "if you never sent these bytes before, sign again with nextFreeNonce",
         "nextNonce nextFreeNonce");
     public static readonly ErrorReason NonceConflict = Row(
         StatusCode.AlreadyExists,
@@ -127,7 +127,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.ResourceExhausted, "send less in one request; api.md lists the sizes", "limit unit");
     public static readonly ErrorReason MethodUnknown = Row(
         StatusCode.Unimplemented,
-        "there is no such method, or not with this HTTP method: compare with the .proto files, or use a newer node");
+        "the node lacks this gRPC method, or its compression: compare with the .proto files, and send uncompressed");
     public static readonly ErrorReason RouteUnknown =
         Row(StatusCode.NotFound, "there is no such path with this HTTP method: openapi.json has all");
     public static readonly ErrorReason NotAnswered =

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions.Actions;
 
@@ -63,6 +64,24 @@ public sealed record Transaction(
         transaction = new Transaction(
             envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!);
         return true;
+    }
+
+    /// <summary>The envelope's canonical encoding, which a sender can save and later send unchanged.</summary>
+    public byte[] ToBytes()
+    {
+        var writer = new CanonicalWriter(Envelope.Size);
+        Envelope.Encode(writer);
+        return writer.ToArray();
+    }
+
+    /// <summary>Reads what <see cref="ToBytes"/> wrote.</summary>
+    /// <exception cref="MalformedException">The input is not a transaction.</exception>
+    public static Transaction FromBytes(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        var envelope = TransactionEnvelope.Decode(ref reader);
+        reader.End();
+        return TryDecode(envelope, out var transaction, out var refusal) ? transaction : throw new MalformedException(refusal.Message);
     }
 
     private static bool IsCanonical(V1.TransactionBody body, ReadOnlySpan<byte> received)

@@ -49,7 +49,7 @@ internal sealed class ContentStores(
     public void RequireRoom(long bytes)
     {
         if (bytes > SpareBytes)
-            throw ErrorReason.DiskFull.Because("the node's disk has no room for more content: try again later, or use another node");
+            throw ErrorReason.DiskFull.Because("the node's disk has no room for more content: use another node, or tell the operator");
     }
 
     /// <summary>Creates a part file, or checks and syncs what an earlier process has left of it. Yields the disk after each leaf.</summary>

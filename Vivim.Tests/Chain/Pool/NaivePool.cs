@@ -80,7 +80,9 @@ internal sealed class NaivePool
         if (transaction.Nonce >= account.Nonce + PoolModel.Parameters.MaxNonceAhead) return (false, RefusalReason.NonceTooFar, []);
         if (own.Exists(e => e.Transaction.Nonce == transaction.Nonce)) return (false, RefusalReason.NonceConflict, []);
         if (leaving.Exists(e => e.Transaction.Id == transaction.Id)) return (false, RefusalReason.PoolFull, []);
-        if (own.Count >= Quota(sender)) return (false, RefusalReason.QuotaExceeded, []);
+        var run = Run(sender).Count;
+        var closesGap = transaction.Nonce == known[sender].Nonce + (ulong)run;
+        if ((closesGap ? run : own.Count) >= Quota(sender)) return (false, RefusalReason.QuotaExceeded, []);
         if (transaction.Action is RegisterIdentity)
         {
             var behind = Behind(transaction);

@@ -44,6 +44,17 @@ public sealed class PendingTests
     }
 
     [Fact]
+    public void Parked_transactions_do_not_use_up_the_quota_of_the_nonce_that_they_wait_for()
+    {
+        pool.Know(FloodedPool.PersonOf(1), new AccountRecord(0, 0, FloodedPool.Parameters.QuotaActions - 2, 0, 0));
+        Assert.All([1UL, 2UL], nonce => Assert.True(pool.Submit(FloodedPool.Follow(1, nonce)).Admit));
+
+        Assert.True(pool.Submit(FloodedPool.Follow(1, 0)).Admit);
+        Assert.Equal(RefusalReason.QuotaExceeded, pool.Core.PendingOf(FloodedPool.Follow(1, 2).Id)?.ParkedFor);
+        Assert.Equal(RefusalReason.QuotaExceeded, pool.Submit(FloodedPool.Follow(1, 3)).Refusal?.Reason);
+    }
+
+    [Fact]
     public void An_address_that_has_had_its_share_of_registrations_learns_the_next_window()
     {
         var refusal = Enumerable.Range(0, 2_000).Select(key => pool.Submit(FloodedPool.Registration(key, 0), "192.0.2.1").Refusal)

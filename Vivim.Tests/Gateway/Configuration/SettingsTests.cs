@@ -57,6 +57,7 @@ public sealed class SettingsTests : IDisposable
         ["genesis.block-interval"] = "600ms",
         ["genesis.empty-block-interval"] = "40s",
         ["genesis.quota-actions"] = "7",
+        ["genesis.quota-window-heights"] = "9",
         ["genesis.max-registrations"] = "8",
         ["genesis.registration-work-bits"] = "8",
         ["testing.missing-rules-versions"] = "1",

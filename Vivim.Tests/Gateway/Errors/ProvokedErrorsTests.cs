@@ -138,6 +138,19 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         Assert.Equal((status, code, reason), (answered, (int)seen.Code, seen.Reason));
     }
 
+    [Theory]
+    [InlineData('%')]
+    [InlineData('€')]
+    public async Task An_error_that_quotes_much_fits_the_headers_that_a_stock_client_takes(char quoted)
+    {
+        using var call = new V1.Chain.ChainClient(fixture.Node.Channel).SubscribeEvents(new() { Types_ = { new string(quoted, 9_000) } });
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => call.ResponseStream.MoveNext(CancellationToken.None));
+
+        var details = Convert.ToBase64String(failure.Trailers.GetValueBytes(RpcErrors.DetailsHeader)!);
+        Assert.InRange(Uri.EscapeDataString(failure.Status.Detail).Length + details.Length, 1, 7_000);
+    }
+
     [Fact]
     public async Task A_wait_answers_instead_of_running_into_its_deadline()
     {

@@ -101,7 +101,7 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
         var prepared = await people[0].PrepareAsync(Enumerable.Range(0, (2 * BusyNode.Quota) + 1).Select(i =>
             i % 2 == 0 ? new V1.TransactionBody { Follow = new() { Followee = bob } } : new() { Unfollow = new() { Followee = bob } }));
 
-        await Client.CommitAsync([.. prepared.Take(3)]);
+        await Client.CommitAsync([.. prepared.Take(3).Select(saved => Transaction.FromBytes(saved.ToBytes()))]);
         var receipts = await Client.CommitAsync(prepared);
 
         Assert.Equal(prepared.Select(one => ($"{one.Id}", "OK")), receipts.Select(receipt => (receipt.TransactionId, receipt.Code)));
@@ -193,6 +193,23 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
 
         Assert.Equal(2, both.Count);
         Assert.Equal([both[1]], resumed);
+    }
+
+    [Fact]
+    public async Task A_refusal_that_passes_is_an_event_so_that_an_event_source_comes_back()
+    {
+        using var key = SigningKey.Generate();
+        await Client.As(key).RegisterAsync();
+        using var request = new HttpRequestMessage(HttpMethod.Get, "v1/feed-events?feed=FEED_KIND_PUBLIC&from=999999:0")
+        {
+            Headers = { { "Accept", "text/event-stream" }, { "Authorization", node.Gateway.By(key).GetValue("authorization") } },
+        };
+
+        using var response = await node.Gateway.Http.SendAsync(request);
+
+        response.EnsureSuccessStatusCode();
+        var item = await SseParser.Create(await response.Content.ReadAsStreamAsync()).EnumerateAsync().SingleAsync();
+        Assert.Equal(("failure", "NODE_BEHIND"), (item.EventType, SeenRefusal.OfJson(item.Data).Reason));
     }
 
     [Fact]

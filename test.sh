@@ -84,7 +84,13 @@ typescript_sample() (
   cd samples/typescript && npm ci --no-audit --no-fund --loglevel error && npm run --silent generate && npm run --silent check
 )
 
+json_page() {
+  for program in curl jq openssl xxd; do command -v $program > /dev/null || return 77; done
+  with_node node tests/interop/json.mjs "$1" artifacts/bin/Vivim.Cli/release/vivim.dll
+}
+
 packages() {
+  local name
   dotnet pack Vivim.sln -c Release --no-build --nologo -v quiet -nodeReuse:false -o "$outcomes/packages" || return
   [ "$(ls "$outcomes/packages" | wc -l)" -eq 2 ] || return
   # A zip file has the names of its entries in plain text.
@@ -162,7 +168,7 @@ echo "== tests (at $SECONDS s)"
 run_tests
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 record samples tests/samples.py $gateway &
-record json with_node node tests/interop/json.mjs $gateway artifacts/bin/Vivim.Cli/release/vivim.dll &
+record json json_page $gateway &
 step "Python and TypeScript samples over kill -9" outcome_of samples
 step "docs/json.md against a node and the OpenAPI file" outcome_of json
 step "docker compose" tests/compose.sh

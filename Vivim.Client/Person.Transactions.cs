@@ -72,13 +72,15 @@ public sealed partial class Person
         try
         {
             // A pending transaction from elsewhere may be this very action, from a run that lost its answer. The node then refuses.
-            var nonces = await client.AwaitNoncesAsync(sender, cancellationToken);
-            var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, afterOwn.GetValueOrDefault(sender)));
+            var (nonces, own) = (await client.AwaitNoncesAsync(sender, cancellationToken), afterOwn.GetValueOrDefault(sender));
+            var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, own));
             var action = await actionFor(nonce);
+            // A busy device must not keep its own removal out, and a repeated removal does no harm.
+            if (action.RemoveDevice is not null) nonce = nonces.NextFreeNonce;
             var body = Complete(action, sender, nonce, await client.GetStatusAsync(cancellationToken));
             var envelope = Sign(body);
             await client.SubmitAsync(envelope, cancellationToken);
-            afterOwn[sender] = nonce + 1;
+            afterOwn[sender] = Math.Max(own, nonce + 1);
             return envelope.IdOn(body.ChainId);
         }
         finally

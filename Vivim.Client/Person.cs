@@ -11,7 +11,7 @@ namespace Vivim.Client;
 /// <summary>
 /// Acts for a key and its DID through one client. Each action builds, signs and submits a transaction, then waits for the receipt.
 /// Actions may run concurrently: they take their nonces in the order of the calls, and wait for their blocks together.
-/// If a transaction from another object or device is pending, an action fails with NONCE_CONFLICT instead of queueing behind it.
+/// An action queues only behind this object's acknowledged actions. Behind any other pending transaction it fails with NONCE_CONFLICT.
 /// So a program that is restarted does not repeat an action that still waits. Does not own the key.
 /// </summary>
 public sealed partial class Person

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the packages of package-lock.json, and links the Node.js that runs them as node_modules/.bin/node.
+# Installs the packages of package-lock.json, and links the Node.js that runs them as node_modules/.bin/node, with its npm.
 # Takes Node.js 22 or later from the PATH. Otherwise takes conda-forge's Node.js 22 if micromamba is there.
 # The last resort is Node.js 20 from the PATH. Exits with 77 if there is none, and the tests that need it are skipped.
 set -euo pipefail
@@ -21,3 +21,4 @@ fi
 npm ci --no-audit --no-fund --loglevel error
 mkdir -p node_modules/.bin
 ln -sf "$(node -p process.execPath)" node_modules/.bin/node
+ln -sf "$(readlink -f "$(command -v npm)")" node_modules/.bin/npm

@@ -66,8 +66,8 @@ public sealed partial class PoolCore
         if (quota <= (uint)counted) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
         var behind = queue?.RegistrationsBehind(nonce) ?? [];
         // Waiting work may be outbid yet, and must not keep an invited key out. Invitations are scarce by themselves.
-        if (transaction.Action is PaidRegistration { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
-        return transaction.Action is RegisterIdentity || behind.Count > 0 ? CheckShare(origin, behind) : null;
+        if (transaction.Action is PaidRegistrationAction { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
+        return transaction.Action is RegisterIdentityAction || behind.Count > 0 ? CheckShare(origin, behind) : null;
     }
 
     /// <summary>

@@ -113,7 +113,7 @@ public sealed partial class PoolCore
     [
         .. senders.Values.Where(queue => queue.Sender.Method == DidMethod.Key || revokers?.Contains(queue.Sender) != false)
             .SelectMany(queue => queue.Transactions)
-            .Where(transaction => transaction.Sender.Method == DidMethod.Vivim || transaction.Action is KeyOperation),
+            .Where(transaction => transaction.Sender.Method == DidMethod.Vivim || transaction.Action is KeyOperationAction),
     ];
 
     /// <summary>

@@ -19,7 +19,7 @@ internal sealed class WaitingTransaction(Transaction transaction, SenderQueue qu
     /// </summary>
     public string Origin { get; set; } = "";
 
-    public bool IsRegistration => Transaction.Action is RegisterIdentity;
+    public bool IsRegistration => Transaction.Action is RegisterIdentityAction;
 
     /// <summary>The journal's sequence number; 0 while the write is under way.</summary>
     public long SequenceNr { get; set; }

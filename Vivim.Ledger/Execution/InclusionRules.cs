@@ -78,7 +78,7 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (transaction.Nonce > sender.NextNonce)
             return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
         if (sender.QuotaLeft == 0) return QuotaExceeded(height, parameters);
-        if (transaction.Action is RegisterIdentity)
+        if (transaction.Action is RegisterIdentityAction)
         {
             if (registrationsLeft == 0) return RegistrationsExceeded(height, parameters);
             registrationsLeft--;

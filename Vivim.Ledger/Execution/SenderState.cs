@@ -75,7 +75,7 @@ public sealed class SenderStates(IStateReader state, ChainTip tip)
         var did = transaction.Sender;
         if (!known.TryGetValue(did, out var sender))
             known[did] = sender = did.Method == DidMethod.Key ? OfKey(did) : SenderState.OfPerson(state, did);
-        return transaction.Action is KeyOperation operation
+        return transaction.Action is KeyOperationAction operation
             ? sender with { KeyLogRefusal = KeyOperationRule.Check(operation, did.Key, state, tip.TimeMs) }
             : sender;
     }

@@ -40,7 +40,7 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
     /// <summary>Why a transaction's work does not pay now; null where it does, and where the transaction has no work.</summary>
     public Refusal? Check(Transaction transaction, ulong height, ChainParameters parameters)
     {
-        if (transaction.Action is not PaidRegistration { Work: { } work } paid) return null;
+        if (transaction.Action is not PaidRegistrationAction { Work: { } work } paid) return null;
         if (Count >= OpenHalf(parameters))
         {
             var next = InclusionRules.NextWindow(height, parameters);
@@ -59,7 +59,7 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
 
     /// <summary>The book after an included transaction, also one that fails.</summary>
     public WorkBook After(Transaction transaction) =>
-        transaction.Action is PaidRegistration { Work: not null } ? this with { Count = Count + 1 } : this;
+        transaction.Action is PaidRegistrationAction { Work: not null } ? this with { Count = Count + 1 } : this;
 
     /// <summary>Renews anchor and price for the next block, where that is due.</summary>
     internal static void Finish(BlockEffects block, in Hash256 parentId)

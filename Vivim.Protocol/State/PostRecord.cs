@@ -76,7 +76,7 @@ public sealed record PostRecord(
     {
         var reader = new CanonicalReader(bytes);
         var (author, created, timeMs, latest) = (reader.Person(), reader.Cursor(), reader.I64(), Revision.Decode(ref reader));
-        var mentions = new Did[reader.Count(Post.MaxMentions, Hash256.Size)];
+        var mentions = new Did[reader.Count(PostAction.MaxMentions, Hash256.Size)];
         for (var i = 0; i < mentions.Length; i++) mentions[i] = reader.Person();
         var replyTo = reader.Flag() ? new PostLink(reader.Hash(), reader.Person()) : null;
         var thread = replyTo is null ? (Hash256?)null : reader.Hash();

@@ -52,11 +52,11 @@ internal sealed class MemberSchedule(IReadOnlyList<Member> genesis)
     {
         switch (transaction.Action)
         {
-            case ProposeValidatorChange change when IsPossible(next, new Member(change.Validator, change.Power)):
+            case ProposeValidatorChangeAction change when IsPossible(next, new Member(change.Validator, change.Power)):
                 var proposer = transaction.Sender.Key;
                 return Settle(
                     proposer, new Proposed(transaction.Id, new Member(change.Validator, change.Power), [proposer]), authorities, next);
-            case ApproveValidatorChange approval when open.TryGetValue(
+            case ApproveValidatorChangeAction approval when open.TryGetValue(
                 approval.Proposer, out var proposed) && proposed.Id == approval.ProposalId
                     && !proposed.Approvals.Contains(transaction.Sender.Key) && IsPossible(next, proposed.Wanted):
                 proposed.Approvals.Add(transaction.Sender.Key);

@@ -20,10 +20,9 @@ public sealed class PackageTests
         Assert.True(actual == await File.ReadAllTextAsync(approved), $"if the change is meant, run: cp {received} {approved}");
     }
 
-    /// <summary>No signature of the library has an action's own type, so no program needs to import those.</summary>
     [Fact]
     public void A_program_can_import_all_its_namespaces_at_once() => Assert.Empty(
         new[] { typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
-            .Where(type => !type.IsNested && type.Namespace != "Vivim.Protocol.Transactions.Actions")
+            .Where(type => !type.IsNested)
             .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
 }

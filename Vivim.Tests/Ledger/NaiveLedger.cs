@@ -50,7 +50,7 @@ internal sealed class NaiveLedger(ChainParameters parameters)
             nonces[candidate.Sender] = candidate.Nonce + 1;
             used[(candidate.Sender, window)] = used.GetValueOrDefault((candidate.Sender, window)) + 1;
             lastWindow[candidate.Sender] = window;
-            if (candidate.Action is RegisterIdentity) registrations[window] = registrations.GetValueOrDefault(window) + 1;
+            if (candidate.Action is RegisterIdentityAction) registrations[window] = registrations.GetValueOrDefault(window) + 1;
             included.Add(candidate);
         }
 
@@ -64,13 +64,13 @@ internal sealed class NaiveLedger(ChainParameters parameters)
         return t.ChainId == TestChain.ChainId
             && t.Fee == 0
             && t.ExpiryHeight >= height && t.ExpiryHeight <= height + parameters.MaxExpiryAhead
-            && (t.Action is RegisterIdentity ? t.Sender.ToString() == signer
+            && (t.Action is RegisterIdentityAction ? t.Sender.ToString() == signer
                 : t.Action is AuthorityAction
                     ? t.Sender.ToString() == signer && validators.Sets[height].ContainsKey(t.Sender)
                     : known.Contains(t.Sender) && identities[t.Sender] == signer)
             && t.Nonce == nonces.GetValueOrDefault(t.Sender)
             && used.GetValueOrDefault((t.Sender, window)) < parameters.QuotaActions
-            && (t.Action is not RegisterIdentity || registrations.GetValueOrDefault(window) < parameters.MaxRegistrations);
+            && (t.Action is not RegisterIdentityAction || registrations.GetValueOrDefault(window) < parameters.MaxRegistrations);
     }
 
     private ReceiptCode Execute(Transaction transaction, List<(LedgerEventType Type, Did Actor, Did Subject)> events)
@@ -78,19 +78,19 @@ internal sealed class NaiveLedger(ChainParameters parameters)
         var sender = transaction.Sender;
         switch (transaction.Action)
         {
-            case RegisterIdentity registration:
+            case RegisterIdentityAction registration:
                 if (identities.ContainsKey(registration.Identity)) return ReceiptCode.IdentityExists;
                 if (!identityOfKey.TryAdd(sender.ToString(), registration.Identity)) return ReceiptCode.KeyInUse;
                 identities.Add(registration.Identity, sender.ToString());
                 events.Add((LedgerEventType.IdentityRegistered, registration.Identity, sender));
                 return ReceiptCode.Ok;
-            case Follow { Followee: var followee }:
+            case FollowAction { Followee: var followee }:
                 if (followee == sender) return ReceiptCode.SelfFollow;
                 if (!identities.ContainsKey(followee)) return ReceiptCode.FolloweeUnknown;
                 if (!edges.Add((sender, followee))) return ReceiptCode.AlreadyFollowing;
                 events.Add((LedgerEventType.Followed, sender, followee));
                 return ReceiptCode.Ok;
-            case Unfollow { Followee: var followee }:
+            case UnfollowAction { Followee: var followee }:
                 if (!edges.Remove((sender, followee))) return ReceiptCode.NotFollowing;
                 events.Add((LedgerEventType.Unfollowed, sender, followee));
                 return ReceiptCode.Ok;

@@ -45,7 +45,7 @@ internal sealed class NaiveValidators(ChainParameters parameters)
     public ReceiptCode Execute(Transaction transaction, List<(LedgerEventType Type, Did Actor, Did Subject)> events)
     {
         var sender = transaction.Sender;
-        if (transaction.Action is ProposeValidatorChange propose)
+        if (transaction.Action is ProposeValidatorChangeAction propose)
         {
             var validator = Did.OfKey(propose.Validator);
             if (!IsPossible(validator, propose.Power)) return ReceiptCode.ChangeImpossible;
@@ -55,7 +55,7 @@ internal sealed class NaiveValidators(ChainParameters parameters)
             return ReceiptCode.Ok;
         }
 
-        var approve = (ApproveValidatorChange)transaction.Action;
+        var approve = (ApproveValidatorChangeAction)transaction.Action;
         var proposer = Did.OfKey(approve.Proposer);
         if (!proposals.TryGetValue(proposer, out var proposal) || proposal.Id != approve.ProposalId) return ReceiptCode.ProposalUnknown;
         if (proposal.Approvals.Contains(sender)) return ReceiptCode.AlreadyApproved;

@@ -106,7 +106,7 @@ public sealed class RulesTests
                 var counts = Counts(effects.State.Get(account));
                 if (ExecutionRules.For(1, block.Header.Height).Execute(transaction, effects) == ReceiptCode.Ok) continue;
                 Assert.Equal((events, scheduled), (effects.Events.Count, effects.Scheduled));
-                byte[][] charged = transaction.Action is RegisterIdentity ? [account, StateKey.Registrations] : [account];
+                byte[][] charged = transaction.Action is RegisterIdentityAction ? [account, StateKey.Registrations] : [account];
                 var changed = effects.State.Changes
                     .Where(change => !before.TryGetValue(change.Key, out var value) || !ReferenceEquals(value, change.Value))
                     .Select(change => change.Key);

@@ -304,13 +304,13 @@ public sealed class DecoderTests
         };
         switch (transaction.Action)
         {
-            case Follow follow:
+            case FollowAction follow:
                 body.Follow = new() { Followee = follow.Followee.ToString() };
                 break;
-            case Unfollow unfollow:
+            case UnfollowAction unfollow:
                 body.Unfollow = new() { Followee = unfollow.Followee.ToString() };
                 break;
-            case RegisterIdentity registration:
+            case RegisterIdentityAction registration:
                 body.RegisterIdentity = new()
                 {
                     SigningKey = Did.OfKey(registration.SigningKey).ToString(),

@@ -8,7 +8,7 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>
 /// The authorities decide from which height on the next rules-version is in force. This program need not have that version.
 /// </summary>
-internal sealed class ActivateRulesRule : ActionRule<ActivateRules>
+internal sealed class ActivateRulesRule : ActionRule<ActivateRulesAction>
 {
     /// <summary>
     /// The last block of the old rules writes the new version and nothing else, so that an older program executes it alike.
@@ -20,7 +20,7 @@ internal sealed class ActivateRulesRule : ActionRule<ActivateRules>
         block.State.Set(StateKey.Activation, null);
     }
 
-    protected override ReceiptCode Execute(ActivateRules action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(ActivateRulesAction action, Transaction transaction, BlockEffects block)
     {
         if (action.Version != block.Rules.Version + 1 || action.Height < block.Height + 2) return ReceiptCode.ActivationImpossible;
         var agreed = new CanonicalWriter(12).U32(action.Version).U64(action.Height).ToArray();

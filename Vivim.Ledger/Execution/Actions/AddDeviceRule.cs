@@ -7,9 +7,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person lets another key act for them, within limits.</summary>
-internal sealed class AddDeviceRule : ActionRule<AddDevice>
+internal sealed class AddDeviceRule : ActionRule<AddDeviceAction>
 {
-    protected override ReceiptCode Execute(AddDevice action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(AddDeviceAction action, Transaction transaction, BlockEffects block)
     {
         var (state, person, device) = (block.State, transaction.Sender, action.Device);
         if (state.Get(StateKey.SigningKey(device.Key)) is not null) return ReceiptCode.KeyInUse;

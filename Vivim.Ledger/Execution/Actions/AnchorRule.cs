@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person commits to a batch of objects outside the chain.</summary>
-internal sealed class AnchorRule : ActionRule<Anchor>
+internal sealed class AnchorRule : ActionRule<AnchorAction>
 {
-    protected override ReceiptCode Execute(Anchor action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(AnchorAction action, Transaction transaction, BlockEffects block)
     {
         var (person, id) = (transaction.Sender, transaction.Id);
         block.State.Set(SocialKey.Anchor(id), new AnchorRecord(person, action.Root, action.Count, action.Kind, block.Height).ToBytes());

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person contests a label on themselves, or on their post. The label stays until its labeler negates it.</summary>
-internal sealed class AppealRule : ActionRule<Appeal>
+internal sealed class AppealRule : ActionRule<AppealAction>
 {
-    protected override ReceiptCode Execute(Appeal action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(AppealAction action, Transaction transaction, BlockEffects block)
     {
         if (block.State.OwnerOf(action.Target) is not { } owner) return ReceiptCode.TargetUnknown;
         if (owner != transaction.Sender) return ReceiptCode.NotTheAuthor;

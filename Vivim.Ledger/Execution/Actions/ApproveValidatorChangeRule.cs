@@ -6,9 +6,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>An authority approves another one's proposal.</summary>
-internal sealed class ApproveValidatorChangeRule : ActionRule<ApproveValidatorChange>
+internal sealed class ApproveValidatorChangeRule : ActionRule<ApproveValidatorChangeAction>
 {
-    protected override ReceiptCode Execute(ApproveValidatorChange action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(ApproveValidatorChangeAction action, Transaction transaction, BlockEffects block)
     {
         var authority = transaction.Sender.Key;
         if (block.State.Get(StateKey.Proposal(action.Proposer)) is not { } bytes) return ReceiptCode.ProposalUnknown;

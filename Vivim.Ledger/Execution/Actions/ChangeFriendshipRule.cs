@@ -6,9 +6,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>Two persons become friends when one accepts the request of the other. Either can end it.</summary>
-internal sealed class ChangeFriendshipRule : ActionRule<ChangeFriendship>
+internal sealed class ChangeFriendshipRule : ActionRule<ChangeFriendshipAction>
 {
-    protected override ReceiptCode Execute(ChangeFriendship action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(ChangeFriendshipAction action, Transaction transaction, BlockEffects block)
     {
         var (person, other) = (transaction.Sender, action.Person);
         if (other == person || !block.State.IsRegistered(other)) return ReceiptCode.PersonUnknown;

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>An author marks a post as deleted. The events name the reply and the quote that this takes away.</summary>
-internal sealed class DeletePostRule : ActionRule<DeletePost>
+internal sealed class DeletePostRule : ActionRule<DeletePostAction>
 {
-    protected override ReceiptCode Execute(DeletePost action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(DeletePostAction action, Transaction transaction, BlockEffects block)
     {
         var post = block.State.Post(action.Post);
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>An author replaces the files of a post. The replaced revision stays provable.</summary>
-internal sealed class EditPostRule : ActionRule<EditPost>
+internal sealed class EditPostRule : ActionRule<EditPostAction>
 {
-    protected override ReceiptCode Execute(EditPost action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(EditPostAction action, Transaction transaction, BlockEffects block)
     {
         var post = block.State.Post(action.Post);
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);

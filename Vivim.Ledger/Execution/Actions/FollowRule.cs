@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person follows another one.</summary>
-internal sealed class FollowRule : ActionRule<Follow>
+internal sealed class FollowRule : ActionRule<FollowAction>
 {
-    protected override ReceiptCode Execute(Follow action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(FollowAction action, Transaction transaction, BlockEffects block)
     {
         var state = block.State;
         var (follower, followee) = (transaction.Sender, action.Followee);

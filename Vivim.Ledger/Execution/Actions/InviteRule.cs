@@ -10,7 +10,7 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>
 /// A person or a validator lets a new key register without work (docs/decisions/0016). The state keeps who has invited whom.
 /// </summary>
-internal sealed class InviteRule : ActionRule<Invite>
+internal sealed class InviteRule : ActionRule<InviteAction>
 {
     /// <summary>A person earns one invitation in so many heights after its registration.</summary>
     private const ulong HeightsPerInvitation = 100_000;
@@ -21,7 +21,7 @@ internal sealed class InviteRule : ActionRule<Invite>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
         sender.IsAuthority ? null : base.Check(transaction, sender, terms);
 
-    protected override ReceiptCode Execute(Invite action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(InviteAction action, Transaction transaction, BlockEffects block)
     {
         var (state, sender, invited) = (block.State, transaction.Sender, Did.OfKey(action.Key));
         if ((state.Get(StateKey.Invitation(action.Key)) ?? state.Get(StateKey.Account(invited))) is not null) return ReceiptCode.KeyNotNew;

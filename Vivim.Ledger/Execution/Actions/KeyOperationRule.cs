@@ -12,7 +12,7 @@ namespace Vivim.Ledger.Execution.Actions;
 /// A rotation key replaces an identity's keys, or undoes what a weaker key did (docs/spec/keys.md).
 /// The rules are those of the did:plc specification v0.1, "Key Rotation &amp; Account Recovery".
 /// </summary>
-internal sealed class KeyOperationRule : ActionRule<KeyOperation>
+internal sealed class KeyOperationRule : ActionRule<KeyOperationAction>
 {
     /// <summary>Every new rotation key has a fresh quota. So this limit, not the quota, bounds an identity's log.</summary>
     private const int MaxPerWindow = 16;
@@ -30,7 +30,7 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperation>
             : null;
 
     /// <summary>Why an identity's log refuses the operation at a block time, or null.</summary>
-    public static Refusal? Check(KeyOperation operation, PublicKey signer, IStateReader state, long timeMs)
+    public static Refusal? Check(KeyOperationAction operation, PublicKey signer, IStateReader state, long timeMs)
     {
         var (identity, number) = (operation.Identity, operation.Previous);
         if (KeyLogEntry.Read(state.Get, identity, number) is not { } previous || previous.Keys.Hash != operation.PreviousKeys)
@@ -46,7 +46,7 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperation>
             : null;
     }
 
-    protected override ReceiptCode Execute(KeyOperation action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(KeyOperationAction action, Transaction transaction, BlockEffects block)
     {
         var (state, identity, signer) = (block.State, action.Identity, transaction.Sender.Key);
         // Inclusion has judged by the parent's state and time. Both may have moved on.
@@ -100,7 +100,7 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperation>
     }
 
     /// <summary>An identity may keep its signing key, or promote one of its devices.</summary>
-    private static bool IsInUse(KeyOperation operation, IStateReader state) =>
+    private static bool IsInUse(KeyOperationAction operation, IStateReader state) =>
         state.Get(StateKey.SigningKey(operation.Keys.SigningKey)) is { } owner && new Hash256(owner) != operation.Identity.Identifier;
 
     /// <summary>A thief may have added any device or endpoint, so none outlasts a key operation.</summary>

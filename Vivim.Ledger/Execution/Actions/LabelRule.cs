@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>Anybody may label. Each operator chooses whose labels count.</summary>
-internal sealed class LabelRule : ActionRule<Label>
+internal sealed class LabelRule : ActionRule<LabelAction>
 {
-    protected override ReceiptCode Execute(Label action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(LabelAction action, Transaction transaction, BlockEffects block)
     {
         if (block.State.OwnerOf(action.Target) is not { } owner) return ReceiptCode.TargetUnknown;
         var slot = SocialKey.SlotOf(action.Value);

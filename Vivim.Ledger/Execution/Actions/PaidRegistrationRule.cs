@@ -7,13 +7,14 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>A key makes an identity, and pays by work or by an invitation (docs/decisions/0016).</summary>
 internal sealed class PaidRegistrationRule : RegisterIdentityRule
 {
-    public override Type Action => typeof(PaidRegistration);
+    public override Type Action => typeof(PaidRegistrationAction);
 
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
     {
         if (terms.Parameters.RegistrationWorkBits == 0)
             return new(RefusalReason.Malformed, "registrations are free on this chain: send a register_identity");
-        if (transaction.Action is PaidRegistration { Work: not null }) return terms.Work.Check(transaction, terms.Height, terms.Parameters);
+        if (transaction.Action is PaidRegistrationAction { Work: not null })
+            return terms.Work.Check(transaction, terms.Height, terms.Parameters);
         // A key has one first transaction, so an invitation pays once.
         return sender.InvitedBy is not null && transaction.Nonce == 0
             ? null

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person publishes a post. The rules cannot see its files, which travel beside the chain.</summary>
-internal sealed class PostRule : ActionRule<Post>
+internal sealed class PostRule : ActionRule<PostAction>
 {
-    protected override ReceiptCode Execute(Post action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(PostAction action, Transaction transaction, BlockEffects block)
     {
         var (state, author, id) = (block.State, transaction.Sender, transaction.Id);
         var parent = action.ReplyTo is { } replyTo ? state.Post(replyTo) : null;

@@ -7,9 +7,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>An authority proposes another power for a validator, and so approves it. A change takes effect two heights later.</summary>
-internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorChange>
+internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorChangeAction>
 {
-    protected override ReceiptCode Execute(ProposeValidatorChange action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(ProposeValidatorChangeAction action, Transaction transaction, BlockEffects block)
     {
         if (block.Change(action.Validator, action.Power) is not { } changed) return ReceiptCode.ChangeImpossible;
         var authority = transaction.Sender.Key;

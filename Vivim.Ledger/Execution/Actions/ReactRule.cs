@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person reacts to a post.</summary>
-internal sealed class ReactRule : ActionRule<React>
+internal sealed class ReactRule : ActionRule<ReactAction>
 {
-    protected override ReceiptCode Execute(React action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(ReactAction action, Transaction transaction, BlockEffects block)
     {
         var (post, key) = (block.State.Post(action.Post), SocialKey.Reaction(action.Post, transaction.Sender));
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);

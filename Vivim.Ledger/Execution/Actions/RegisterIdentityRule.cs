@@ -6,7 +6,7 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A key makes an identity, on a chain that asks no price for it.</summary>
-internal class RegisterIdentityRule : ActionRule<RegisterIdentity>
+internal class RegisterIdentityRule : ActionRule<RegisterIdentityAction>
 {
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) => transaction switch
     {
@@ -23,7 +23,7 @@ internal class RegisterIdentityRule : ActionRule<RegisterIdentity>
         block.State.Set(StateKey.Registrations, new RegistrationCount(window, before.Window == window ? before.Count + 1 : 1).ToBytes());
     }
 
-    protected override ReceiptCode Execute(RegisterIdentity action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(RegisterIdentityAction action, Transaction transaction, BlockEffects block)
     {
         var state = block.State;
         var identityKey = StateKey.Identity(action.Identity);

@@ -7,9 +7,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person takes all permissions from one of their devices.</summary>
-internal sealed class RemoveDeviceRule : ActionRule<RemoveDevice>
+internal sealed class RemoveDeviceRule : ActionRule<RemoveDeviceAction>
 {
-    protected override ReceiptCode Execute(RemoveDevice action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(RemoveDeviceAction action, Transaction transaction, BlockEffects block)
     {
         var (state, person) = (block.State, transaction.Sender);
         var devices = Device.FromState(state.Get(StateKey.Devices(person))).ToList();

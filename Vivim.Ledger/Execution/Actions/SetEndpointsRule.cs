@@ -6,9 +6,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person says where their services are.</summary>
-internal sealed class SetEndpointsRule : ActionRule<SetEndpoints>
+internal sealed class SetEndpointsRule : ActionRule<SetEndpointsAction>
 {
-    protected override ReceiptCode Execute(SetEndpoints action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(SetEndpointsAction action, Transaction transaction, BlockEffects block)
     {
         var (person, count) = (transaction.Sender, (ulong)action.Endpoints.Count);
         block.State.Set(StateKey.Endpoints(person), ServiceEndpoint.ToState(action.Endpoints));

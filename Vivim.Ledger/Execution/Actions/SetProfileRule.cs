@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person replaces their profile.</summary>
-internal sealed class SetProfileRule : ActionRule<SetProfile>
+internal sealed class SetProfileRule : ActionRule<SetProfileAction>
 {
-    protected override ReceiptCode Execute(SetProfile action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(SetProfileAction action, Transaction transaction, BlockEffects block)
     {
         var person = transaction.Sender;
         block.State.Set(SocialKey.Profile(person), new Revision(action.Files, transaction.Nonce, block.Height).ToBytes());

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person ends a follow.</summary>
-internal sealed class UnfollowRule : ActionRule<Unfollow>
+internal sealed class UnfollowRule : ActionRule<UnfollowAction>
 {
-    protected override ReceiptCode Execute(Unfollow action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(UnfollowAction action, Transaction transaction, BlockEffects block)
     {
         var state = block.State;
         var edge = StateKey.Edge(transaction.Sender, action.Followee);

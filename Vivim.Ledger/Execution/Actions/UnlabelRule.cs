@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A labeler negates its own label.</summary>
-internal sealed class UnlabelRule : ActionRule<Unlabel>
+internal sealed class UnlabelRule : ActionRule<UnlabelAction>
 {
-    protected override ReceiptCode Execute(Unlabel action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(UnlabelAction action, Transaction transaction, BlockEffects block)
     {
         if (block.State.OwnerOf(action.Target) is not { } owner) return ReceiptCode.TargetUnknown;
         var slot = SocialKey.SlotOf(action.Value);

@@ -5,9 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person takes a reaction back, also from a deleted post.</summary>
-internal sealed class UnreactRule : ActionRule<Unreact>
+internal sealed class UnreactRule : ActionRule<UnreactAction>
 {
-    protected override ReceiptCode Execute(Unreact action, Transaction transaction, BlockEffects block)
+    protected override ReceiptCode Execute(UnreactAction action, Transaction transaction, BlockEffects block)
     {
         var key = SocialKey.Reaction(action.Post, transaction.Sender);
         if (block.State.Get(key) is not { } bytes) return ReceiptCode.NotReacted;

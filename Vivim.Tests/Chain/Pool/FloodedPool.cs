@@ -36,10 +36,10 @@ internal sealed class FloodedPool
     private static PublicKey KeyOf(int number) => new(Hash256.Of(BitConverter.GetBytes(~number)).Bytes);
 
     public static Transaction Follow(int sender, ulong nonce, int body = 200) =>
-        Make(PersonOf(sender), Key, nonce, body, new Follow(PersonOf(0)));
+        Make(PersonOf(sender), Key, nonce, body, new FollowAction(PersonOf(0)));
 
     public static Transaction Registration(int key, ulong nonce) =>
-        Make(Did.OfKey(KeyOf(key)), KeyOf(key), nonce, 200, new RegisterIdentity(PersonOf(key), KeyOf(key), [Key]));
+        Make(Did.OfKey(KeyOf(key)), KeyOf(key), nonce, 200, new RegisterIdentityAction(PersonOf(key), KeyOf(key), [Key]));
 
     private static Transaction Make(Did sender, PublicKey signer, ulong nonce, int body, TransactionAction action)
     {

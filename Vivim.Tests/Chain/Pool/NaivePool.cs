@@ -53,7 +53,7 @@ internal sealed class NaivePool
 
         public int Places => PoolModel.Limits.PlacesOf(Transaction);
 
-        public bool IsRegistration => Transaction.Action is RegisterIdentity;
+        public bool IsRegistration => Transaction.Action is RegisterIdentityAction;
     }
 
     public int Count => waiting.Count;
@@ -83,7 +83,7 @@ internal sealed class NaivePool
         var run = Run(sender).Count;
         var closesGap = transaction.Nonce == known[sender].Nonce + (ulong)run;
         if ((closesGap ? run : own.Count) >= Quota(sender)) return (false, RefusalReason.QuotaExceeded, []);
-        if (transaction.Action is RegisterIdentity)
+        if (transaction.Action is RegisterIdentityAction)
         {
             var behind = Behind(transaction);
             var free =
@@ -102,7 +102,7 @@ internal sealed class NaivePool
         waiting.Add(new Entry(transaction, origin) { DropSequenceNr = dropped.GetValueOrDefault(transaction.Id) });
         known[sender] = account;
         dropped.Remove(transaction.Id);
-        if (transaction.Action is RegisterIdentity && origin.Length > 0) taken[origin] = taken.GetValueOrDefault(origin) + 1;
+        if (transaction.Action is RegisterIdentityAction && origin.Length > 0) taken[origin] = taken.GetValueOrDefault(origin) + 1;
         return (true, null, gone);
     }
 

@@ -74,7 +74,8 @@ internal sealed class PoolModel
     {
         var id = Hash256.Of([(byte)sender, (byte)nonce, (byte)expiry, (byte)variant, (byte)bodySize]);
         var envelope = new TransactionEnvelope(new byte[bodySize], KeyOf(sender), default);
-        TransactionAction action = IsKey(sender) ? new RegisterIdentity(Sender(0), KeyOf(sender), [KeyOf(1)]) : new Follow(Sender(1));
+        TransactionAction action =
+            IsKey(sender) ? new RegisterIdentityAction(Sender(0), KeyOf(sender), [KeyOf(1)]) : new FollowAction(Sender(1));
         return new Transaction(envelope, id, ChainId, Sender(sender), nonce, expiry, 0, action);
     }
 

@@ -3,12 +3,12 @@ using Vivim.Protocol.Identities;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender marks its post as deleted.</summary>
-public sealed record DeletePost(Hash256 Post) : TransactionAction
+public sealed record DeletePostAction(Hash256 Post) : TransactionAction
 {
     /// <inheritdoc/>
     public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.DeletePost message, out TransactionAction? action) => Fields.Read(
-        () => new DeletePost(Fields.Hash(message.Post, "a post's id")),
+        () => new DeletePostAction(Fields.Hash(message.Post, "a post's id")),
         out action);
 }

@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender lets <paramref name="Device"/> act for it.</summary>
-public sealed record AddDevice(Device Device, Signature Consent) : TransactionAction
+public sealed record AddDeviceAction(Device Device, Signature Consent) : TransactionAction
 {
     internal static Refusal? Decode(V1.AddDevice message, out TransactionAction? action)
     {
@@ -14,7 +14,7 @@ public sealed record AddDevice(Device Device, Signature Consent) : TransactionAc
         var device = new Device(key, sent.Name, sent.Purpose, [.. sent.Permissions.Select(one => (Permission)one)], sent.LastHeight);
         if (device.Problem is { } problem) return Refusal.Malformed(problem);
         if (message.Consent.Length != Signature.Size) return Refusal.Malformed($"a consent has {Signature.Size} bytes");
-        action = new AddDevice(device, new Signature(message.Consent.Span));
+        action = new AddDeviceAction(device, new Signature(message.Consent.Span));
         return null;
     }
 }

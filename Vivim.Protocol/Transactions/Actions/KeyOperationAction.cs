@@ -10,7 +10,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 /// </summary>
 /// <param name="Previous">The number of the operation that this one follows. The registration is 0.</param>
 /// <param name="PreviousKeys">The hash of that operation's keys. It keeps a lying node from slipping a key into a rotation.</param>
-public sealed record KeyOperation(
+public sealed record KeyOperationAction(
     Did Identity, uint Previous, Hash256 PreviousKeys, IdentityKeys Keys, Signature Consent) : TransactionAction
 {
     internal static Refusal? Decode(V1.KeyOperation message, Did sender, out TransactionAction? action)
@@ -23,8 +23,8 @@ public sealed record KeyOperation(
         if (!IdentityKeys.TryParse(message.SigningKey, message.RotationKeys, out var keys, out var problem))
             return Refusal.Malformed(problem);
         if (message.Consent.Length != Signature.Size) return Refusal.Malformed($"a consent has {Signature.Size} bytes");
-        action =
-            new KeyOperation(identity, message.Previous, new Hash256(message.PreviousKeys.Span), keys, new Signature(message.Consent.Span));
+        action = new KeyOperationAction(
+            identity, message.Previous, new Hash256(message.PreviousKeys.Span), keys, new Signature(message.Consent.Span));
         return null;
     }
 }

@@ -4,12 +4,12 @@ using Vivim.Protocol.Identities;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender replaces its profile.</summary>
-public sealed record SetProfile(PostFiles Files) : TransactionAction
+public sealed record SetProfileAction(PostFiles Files) : TransactionAction
 {
     /// <inheritdoc/>
     public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.SetProfile message, out TransactionAction? action) => Fields.Read(
-        () => new SetProfile(PostFiles.FromMessage(message.Files)),
+        () => new SetProfileAction(PostFiles.FromMessage(message.Files)),
         out action);
 }

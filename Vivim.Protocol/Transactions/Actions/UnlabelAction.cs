@@ -3,12 +3,12 @@ using Vivim.Protocol.Identities;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender negates its label.</summary>
-public sealed record Unlabel(Hash256 Target, string Value) : TransactionAction
+public sealed record UnlabelAction(Hash256 Target, string Value) : TransactionAction
 {
     /// <inheritdoc/>
     public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Unlabel message, out TransactionAction? action) => Fields.Read(
-        () => new Unlabel(Fields.Hash(message.Target, "a target"), Fields.Word(message.Value, "a label")),
+        () => new UnlabelAction(Fields.Hash(message.Target, "a target"), Fields.Word(message.Value, "a label")),
         out action);
 }

@@ -4,13 +4,13 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender asks a labeler to negate a label on the sender, or on its post.</summary>
-public sealed record Appeal(Hash256 Target, Did Labeler, string Value, string Reason) : TransactionAction
+public sealed record AppealAction(Hash256 Target, Did Labeler, string Value, string Reason) : TransactionAction
 {
     /// <inheritdoc/>
     public override Permission? NeededPermission => Permission.Moderate;
 
     internal static Refusal? Decode(V1.Appeal message, out TransactionAction? action) => Fields.Read(
-        () => new Appeal(
+        () => new AppealAction(
             Fields.Hash(message.Target, "a target"),
             Fields.Person(message.Labeler, "the labeler"),
             Fields.Word(message.Value, "a label"),

@@ -3,7 +3,7 @@ using Vivim.Protocol.Identities;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender replaces its service endpoints.</summary>
-public sealed record SetEndpoints(IReadOnlyList<ServiceEndpoint> Endpoints) : TransactionAction
+public sealed record SetEndpointsAction(IReadOnlyList<ServiceEndpoint> Endpoints) : TransactionAction
 {
     internal static Refusal? Decode(V1.SetEndpoints message, out TransactionAction? action)
     {
@@ -13,7 +13,7 @@ public sealed record SetEndpoints(IReadOnlyList<ServiceEndpoint> Endpoints) : Tr
         List<ServiceEndpoint> endpoints = [.. message.Endpoints.Select(endpoint => new ServiceEndpoint(endpoint.Type, endpoint.Uri))];
         if (endpoints.Select(endpoint => endpoint.Problem).OfType<string>().FirstOrDefault() is { } problem)
             return Refusal.Malformed(problem);
-        action = new SetEndpoints(endpoints);
+        action = new SetEndpointsAction(endpoints);
         return null;
     }
 }

@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Protocol.Transactions.Actions;
 
 /// <summary>The sender publishes a post, whose id is the transaction's id.</summary>
-public sealed record Post(PostFiles Files, IReadOnlyList<Did> Mentions, Hash256? ReplyTo, Hash256? Quote) : TransactionAction
+public sealed record PostAction(PostFiles Files, IReadOnlyList<Did> Mentions, Hash256? ReplyTo, Hash256? Quote) : TransactionAction
 {
     /// <summary>The most mentions of a post.</summary>
     public const int MaxMentions = 16;
@@ -15,7 +15,7 @@ public sealed record Post(PostFiles Files, IReadOnlyList<Did> Mentions, Hash256?
     public override Permission? NeededPermission => Permission.Post;
 
     internal static Refusal? Decode(V1.Post message, out TransactionAction? action) => Fields.Read(
-        () => new Post(
+        () => new PostAction(
             PostFiles.FromMessage(message.Files),
             message.Mentions.Count <= MaxMentions && message.Mentions.Distinct().Count() == message.Mentions.Count
                 ? [.. message.Mentions.Select(mention => Fields.Person(mention, "a mention"))]

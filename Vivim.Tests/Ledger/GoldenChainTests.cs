@@ -75,7 +75,7 @@ public sealed class GoldenChainTests
 
         Assert.Superset(
             Enum.GetValues<V1.TransactionBody.ActionOneofCase>().Where(action => action >= V1.TransactionBody.ActionOneofCase.KeyOperation)
-                .Select(action => $"{action}").ToHashSet(),
+                .Select(action => $"{action}Action").ToHashSet(),
             held.ToHashSet());
     }
 

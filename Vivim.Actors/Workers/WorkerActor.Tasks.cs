@@ -120,6 +120,8 @@ public sealed partial class WorkerActor
     private void OnAttemptOver(AttemptOver over)
     {
         over.Attempt.Cancellation.Dispose();
+        // An attempt may outlive the restart of its actor. The journal then decides about its task, as after any crash.
+        if (!ReferenceEquals(over.Attempt, attempt)) return;
         attempt = null;
         processing += over.Used;
         settings.Turns.Tell(new ReturnTurn(Id, over.Used), self);

@@ -100,6 +100,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         attempt?.Cancellation.Cancel();
         launch?.Cancellation.Cancel();
         inbox?.Dispose();
+        // A restarted actor keeps its reference, so WorkerTurns would never learn that this turn is over.
+        settings.Turns.Tell(new ReturnTurn(Id, TimeSpan.Zero), self);
         // The next instance continues from the journal. This instance only releases its resources.
         LetGo();
         Context.System.EventStream.Publish(new WorkerGone(Id));

@@ -31,7 +31,7 @@ internal sealed class SocialService(
     public override async Task<ListPostsResponse> ListPosts(ListPostsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
-        await Reach(request.MinHeight, context);
+        await ReachPosts(request.MinHeight, context);
         var feed = await FeedOf(request.Feed, request.Subject, viewer, context.CancellationToken);
         await context.TakeBytes(size * PostBytes);
         var page = await feeds.Value.Posts(viewer, feed, at, size, context.CancellationToken);
@@ -47,7 +47,7 @@ internal sealed class SocialService(
     public override async Task<ExplainPostResponse> ExplainPost(ExplainPostRequest request, ServerCallContext context)
     {
         var (id, cancellation) = (RequestValues.Hash(request.Id), context.CancellationToken);
-        await Reach(request.MinHeight, context);
+        await ReachPosts(request.MinHeight, context);
         if (await feeds.Value.Explain(await ViewerOf(context), id, cancellation) is { } known) return known.ToMessage();
         var (values, height, _) = await chain.Value.State.Get(context.Caller().Origin, [SocialKey.Post(id)], cancellation);
         var why = values[0] is null ? NotExecuted(height, await chain.Value.Status.Read(cancellation)) : feeds.Value.NotProjected();
@@ -57,7 +57,8 @@ internal sealed class SocialService(
     public override async Task<ListNotificationsResponse> ListNotifications(ListNotificationsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
-        await Reach(request.MinHeight, context);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        await feeds.Value.RequireNotifications(request.MinHeight, context.CancellationToken);
         var (items, next, _) = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
         return new ListNotificationsResponse { Notifications = { items.Select(one => one.ToMessage(viewer)) }, NextPageToken = $"{next}" };
     }
@@ -135,10 +136,10 @@ internal sealed class SocialService(
         _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
     };
 
-    private async Task Reach(ulong minHeight, ServerCallContext context)
+    private async Task ReachPosts(ulong minHeight, ServerCallContext context)
     {
         await chain.Value.Reach(minHeight, prove: false, context);
-        await feeds.Value.Require(minHeight, context.CancellationToken);
+        await feeds.Value.RequirePosts(minHeight, context.CancellationToken);
     }
 
     private Task<Viewer> ViewerOf(ServerCallContext context) =>

@@ -50,13 +50,11 @@ public sealed class FeedQueries
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public static Feed Search(string text) => new(FeedKind.Search, Match: SearchWords.QueryOf(text));
 
-    /// <summary>Makes sure that later reads see a height that the node has committed.</summary>
-    public async Task Require(ulong height, CancellationToken cancellation)
-    {
-        if (height == 0) return;
-        await CatchUp([posts, notifications], null, cancellation);
-        if (!(posts.Height >= height && notifications.Height >= height)) throw ErrorReason.FeedBehind.Because();
-    }
+    /// <summary>Makes sure that later reads of posts see a height that the node has committed.</summary>
+    public Task RequirePosts(ulong height, CancellationToken cancellation) => Require([posts], height, cancellation);
+
+    /// <summary>Makes sure that later reads of notifications see a height that the node has committed.</summary>
+    public Task RequireNotifications(ulong height, CancellationToken cancellation) => Require([posts, notifications], height, cancellation);
 
     /// <summary>Some of the persons that a person follows, ascending. The list is as new as the node's chain was at the call.</summary>
     /// <param name="caller">Whose turn the read takes.</param>
@@ -188,6 +186,15 @@ public sealed class FeedQueries
             var range = rangeOf(firstEnd ??= end);
             return PageOf(new FeedReader(feeds, viewer.Filter).Posts(feed, range), post => post.Record.Created, range);
         }
+    }
+
+    private async Task Require(Projection[] needed, ulong height, CancellationToken cancellation)
+    {
+        if (height == 0) return;
+        await Until(() => Task.FromResult(HaveIt()), new Deadline(clock, patience), cancellation);
+        if (!HaveIt()) throw ErrorReason.FeedBehind.Because();
+
+        bool HaveIt() => needed.All(projection => projection.Height >= height);
     }
 
     /// <returns>The deadline, for the call's further waits.</returns>

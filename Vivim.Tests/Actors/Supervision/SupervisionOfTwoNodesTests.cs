@@ -37,7 +37,7 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
         var second = await Join("node-2");
         var (home, address) = (AddressOf(first), AddressOf(second));
         await Hear("node-1", e => e.Kind == SupervisionKind.MemberUp && e.Path == address);
-        await Hear("node-2", e => e.Kind == SupervisionKind.Started && e.Path == "/user/supervision");
+        await Hear("node-2", e => e.Kind == SupervisionKind.MemberUp && e.Path == address);
         await Host(second);
         var moved = await Hear("node-1", e => e.Kind == SupervisionKind.Rebalanced);
         Assert.Equal((Region, $"from {home} to {address}"), (moved.Region, moved.Detail));

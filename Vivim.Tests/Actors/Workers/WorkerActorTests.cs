@@ -155,6 +155,20 @@ public sealed class WorkerActorTests : ActorTests
     }
 
     [Fact]
+    public async Task A_worker_that_crashes_while_a_job_blocks_its_thread_gets_its_next_turn()
+    {
+        using var blocked = new ManualResetEventSlim();
+        effects.Job = (attempt, _) => Task.FromResult(attempt.Number > 1 || blocked.Wait(3 * Patience, CancellationToken.None) ? "ok" : "");
+        Host(1);
+        await Running("test-0");
+        await Submit("test-0", "store", "a");
+        await Eventually.Async(() => Task.FromResult(effects.CountOf("test-0/a") == 1));
+        region.Tell(new CrashWorker("test-0", "a test"), ActorRefs.Nobody);
+        await Eventually.Async(async () => (await Report("test-0")).Metrics.Done == 1);
+        blocked.Set();
+    }
+
+    [Fact]
     public async Task A_crash_shows_failed_restarting_running_on_the_event_stream()
     {
         Host(1);

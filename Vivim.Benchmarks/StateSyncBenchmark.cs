@@ -175,13 +175,28 @@ internal static class StateSyncBenchmark
             lock (gate)
             {
                 foreach (var node in nodes.Where(node => node.Key != from && (envelope.Peer.IsGroup || envelope.Peer.Value == node.Key)))
-                    node.Value.Router.Receive(envelope with { Peer = new PeerId(from) });
+                    _ = node.Value.Router.Receive(envelope with { Peer = new PeerId(from) });
             }
         }
     }
 
+    /// <summary>It keeps no scores, because the benchmark measures how state sync itself deals with the poisoner.</summary>
     private sealed class Link(Network network, string name) : IPeerLink
     {
+        public PeerId Self => new(name);
+
+        public IReadOnlyList<PeerId> Peers => [];
+
         public void Send(PeerEnvelope envelope) => network.Send(name, envelope);
+
+        public void Penalize(PeerId peer, Penalty penalty, string reason)
+        {
+        }
+
+        public void Protect(PeerId peer)
+        {
+        }
+
+        public bool IsProtected(PeerId peer) => true;
     }
 }

@@ -55,7 +55,8 @@ public sealed class ChainPart : INodePart
         await entities.ReachPool();
         ChainMetrics.Watch(node, actors, backups);
         node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
-        await new CatchUp(node.System, actors, node.Peers.HasOutsiders).Wait(missing => node.Health.WaitingFor = missing, cancellation);
+        await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
+            .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 
         yield return NodeStage.Entities;
         await entities.HostPool(cancellation);

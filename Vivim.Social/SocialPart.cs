@@ -47,7 +47,8 @@ public sealed class SocialPart : INodePart
         await stores.AdoptClaims(cancellation);
 
         yield return NodeStage.Cluster;
-        var channel = new PeerChannel<ContentMessage>(node.Peers, "content", message => message.ToBytes(), ContentMessage.FromBytes);
+        var lane = new PeerLane("content", ContentMessage.MaxBodyBytes + 1_024);
+        var channel = new PeerChannel<ContentMessage>(node.Peers, lane, message => message.ToBytes(), ContentMessage.FromBytes);
         var peers = node.Own(new ContentPeers(channel.Send, () => Members(node.System), node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.Listen(peers.Receive);

@@ -5,7 +5,7 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Actors.Peers;
 
 /// <summary>Carries envelopes to the other members of the cluster, by remoting.</summary>
-internal sealed class MemberLink(ActorSystem system) : IPeerLink
+internal sealed class MemberLink(ActorSystem system)
 {
     private readonly Cluster cluster = Cluster.Get(system);
 

@@ -9,14 +9,14 @@ namespace Vivim.Actors.Peers;
 public sealed class PeerSerializer(ExtendedActorSystem system)
     : ManifestSerializer(system, SerializerId.Peers, [MessageForm.Of<PeerEnvelope>("envelope/1", Write, Read)])
 {
-    private static byte[] Write(PeerEnvelope envelope) => new V1.PeerEnvelope
+    internal static byte[] Write(PeerEnvelope envelope) => new V1.PeerEnvelope
     {
         Peer = envelope.Peer.Value,
         Channel = envelope.Channel,
         Bytes = UnsafeByteOperations.UnsafeWrap(envelope.Bytes),
     }.ToByteArray();
 
-    private static PeerEnvelope Read(byte[] bytes)
+    internal static PeerEnvelope Read(byte[] bytes)
     {
         var message = V1.PeerEnvelope.Parser.ParseFrom(bytes);
         return new PeerEnvelope(new PeerId(message.Peer), message.Channel, message.Bytes.Memory);

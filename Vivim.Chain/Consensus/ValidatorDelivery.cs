@@ -26,7 +26,7 @@ public sealed class ValidatorDelivery : ReceiveActor
 
     /// <summary>The channel between the validators of different operators.</summary>
     public static PeerChannel<AddressedMessage> ChannelOn(PeerRouter router) =>
-        new(router, "consensus", static message => message.ToBytes(), AddressedMessage.FromBytes);
+        new(router, new PeerLane("consensus", ConsensusMessage.MaxSize), static message => message.ToBytes(), AddressedMessage.FromBytes);
 
     /// <summary>Gives a message once to each of its recipients that runs in this cluster.</summary>
     public static void Deliver(AddressedMessage addressed, IReadOnlySet<PublicKey> own, IActorRef region)

@@ -33,7 +33,7 @@ internal sealed class ChainActors
         system.ActorOf(Props.Create(() => new ClockWatch(clock)), "clock-watch");
 
         var verified = new VerifiedSignatures();
-        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers: !node.Cluster.IsAlone || node.Peers.HasOutsiders);
+        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers: !node.Cluster.IsAlone || node.Peers.Outsiders is not null);
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.EveryHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
         var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);

@@ -62,7 +62,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
 
     /// <summary>The channel of blocks and snapshots.</summary>
     public static PeerChannel<SyncMessage> ChannelOn(PeerRouter router) =>
-        new(router, "sync", static message => message.ToBytes(), SyncMessage.FromBytes);
+        new(router, new PeerLane("sync", SyncMessage.MaxSize), static message => message.ToBytes(), SyncMessage.FromBytes);
 
     protected override void PreStart()
     {

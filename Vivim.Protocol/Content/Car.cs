@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Content;
 
@@ -14,17 +15,9 @@ public static class Car
         var length = (byte)(root.Length + 1);
         byte[] link = [.. cidTag, .. length > longestShort ? (byte[])[longBytes, length] : [(byte)(bytes | length)], 0, .. root];
         byte[] header = [map | 2, text | 5, .. "roots"u8, array | 1, .. link, text | 7, .. "version"u8, 1];
-        return [.. Varint(header.Length), .. header];
+        return [.. Varint.Of(header.Length), .. header];
     }
 
     /// <summary>What precedes a block's bytes.</summary>
-    public static byte[] BlockPrefix(Cid cid, int blockBytes) => [.. Varint(Cid.Size + blockBytes), .. cid.ToBytes()];
-
-    private static byte[] Varint(int number)
-    {
-        var bytes = new byte[CodedOutputStream.ComputeLengthSize(number)];
-        using var output = new CodedOutputStream(bytes);
-        output.WriteLength(number);
-        return bytes;
-    }
+    public static byte[] BlockPrefix(Cid cid, int blockBytes) => [.. Varint.Of(Cid.Size + blockBytes), .. cid.ToBytes()];
 }

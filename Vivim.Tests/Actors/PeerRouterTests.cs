@@ -50,17 +50,17 @@ public sealed class PeerRouterTests() : TestKit(Settings)
     }
 
     [Fact]
-    public void An_outsider_is_heard_only_under_its_own_name_and_only_where_its_bytes_are_a_message()
+    public async Task An_outsider_is_heard_only_under_its_own_name_and_only_where_its_bytes_are_a_message()
     {
         var (router, heard) = (new PeerRouter(), new List<PeerId>());
         SyncActor.ChannelOn(router).Listen((from, _) => heard.Add(from));
         var good = new PeerEnvelope(new PeerId("outsider"), "sync", new SyncMessage.Tip(7).ToBytes());
 
-        router.Receive(good with { Peer = new PeerId("akka.tcp://vivim@node1:4053") });
-        router.Receive(good with { Peer = PeerId.Everybody });
-        router.Receive(good with { Channel = "unknown" });
-        router.Receive(good with { Bytes = good.Bytes[..^1] });
-        router.Receive(good);
+        await router.Receive(good with { Peer = new PeerId("akka.tcp://vivim@node1:4053") });
+        await router.Receive(good with { Peer = PeerId.Everybody });
+        await router.Receive(good with { Channel = "unknown" });
+        await router.Receive(good with { Bytes = good.Bytes[..^1] });
+        await router.Receive(good);
 
         Assert.Equal([good.Peer], heard);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
@@ -30,6 +31,12 @@ internal sealed class PeerNetwork(int seed)
 
     /// <summary>What becomes of a message of synchronisation, by its sender's number.</summary>
     public Func<int, SyncMessage, SyncMessage> Tamper { get; set; } = static (_, message) => message;
+
+    /// <summary>The faults that nodes have found in their peers.</summary>
+    public ConcurrentQueue<(PeerId Peer, string Reason)> Penalties { get; } = [];
+
+    /// <summary>The peer id of a node.</summary>
+    public static PeerId IdOf(int node) => PeerId.OfEncodedKey([(byte)node]);
 
     /// <summary>The part that links a node to this network, as a transport would.</summary>
     public INodePart LinkOf(int node) => new Link(this, node);
@@ -65,12 +72,12 @@ internal sealed class PeerNetwork(int seed)
     private void Send(int from, PeerEnvelope envelope)
     {
         var bytes = envelope.Channel == "sync" ? Tamper(from, SyncMessage.FromBytes(envelope.Bytes.Span)).ToBytes() : envelope.Bytes;
-        var arriving = new PeerEnvelope(new PeerId($"{from}"), envelope.Channel, bytes);
+        var arriving = new PeerEnvelope(IdOf(from), envelope.Channel, bytes);
         lock (gate)
         {
             if (envelope.Channel == "consensus" && AddressedMessage.FromBytes(bytes.Span).Message is ConsensusMessage.Voted voted)
                 votes.Add(voted.Vote);
-            foreach (var (to, router) in nodes.Where(to => to.Key != from && (envelope.Peer.IsGroup || envelope.Peer.Value == $"{to.Key}")))
+            foreach (var (to, router) in nodes.Where(to => to.Key != from && (envelope.Peer.IsGroup || envelope.Peer == IdOf(to.Key))))
             {
                 if (cuts.Contains((from, to)) || random.Next(100) < LossPercent) continue;
                 // What is late is overtaken.
@@ -83,12 +90,22 @@ internal sealed class PeerNetwork(int seed)
     private static async Task Deliver(PeerRouter router, PeerEnvelope envelope, TimeSpan delay)
     {
         await Task.Delay(delay);
-        router.Receive(envelope);
+        await router.Receive(envelope);
     }
 
     private sealed class Link(PeerNetwork network, int number) : INodePart, IPeerLink
     {
         public PartDeclaration Declaration { get; } = new("link");
+
+        public PeerId Self => IdOf(number);
+
+        public IReadOnlyList<PeerId> Peers
+        {
+            get
+            {
+                lock (network.gate) return [.. network.nodes.Keys.Where(other => other != number).Select(IdOf)];
+            }
+        }
 
         public void CheckSettings(SettingsReader settings)
         {
@@ -102,5 +119,13 @@ internal sealed class PeerNetwork(int seed)
         }
 
         public void Send(PeerEnvelope envelope) => network.Send(number, envelope);
+
+        public void Penalize(PeerId peer, Penalty penalty, string reason) => network.Penalties.Enqueue((peer, reason));
+
+        public void Protect(PeerId peer)
+        {
+        }
+
+        public bool IsProtected(PeerId peer) => true;
     }
 }

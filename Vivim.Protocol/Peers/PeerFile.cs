@@ -1,0 +1,32 @@
+namespace Vivim.Protocol.Peers;
+
+/// <summary>
+/// The file <c>peers</c> beside a genesis: the nodes to stay connected to. Each line is a multiaddr that ends in a peer id.
+/// Empty lines, and lines that begin with <c>#</c>, are ignored. Addresses change, so the genesis hash does not cover them.
+/// </summary>
+public static class PeerFile
+{
+    /// <summary>The file's name in a network folder.</summary>
+    public const string Name = "peers";
+
+    /// <summary>The maximum size of the file, in bytes.</summary>
+    public const int MaxSize = 1 << 20;
+
+    /// <summary>The name of a node's peer key in the folder <c>keys</c>.</summary>
+    /// <param name="node">The node's name in its cluster, or null for a node on its own.</param>
+    public static string KeyName(string? node) => node is null ? "peer.key" : $"peer-{node}.key";
+
+    /// <summary>Reads the file's text.</summary>
+    /// <exception cref="FormatException">A line is not an address with a peer id.</exception>
+    public static IReadOnlyList<Multiaddr> Parse(string text) =>
+    [
+        .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Where(line => line[0] != '#').Select(ParseLine),
+    ];
+
+    /// <summary>Reads an address that ends in a peer id.</summary>
+    /// <exception cref="FormatException">The text is no multiaddr, or names no peer.</exception>
+    public static Multiaddr ParseLine(string text) => Multiaddr.Parse(text) is { Peer: not null, Parts.Count: > 1 } address
+        ? address
+        : throw new FormatException($"'{text}' must be an address followed by /p2p/ and a peer id");
+}

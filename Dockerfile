@@ -10,6 +10,7 @@ COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
 COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/
 COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
+COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/

@@ -2,12 +2,14 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Workers;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Chain;
 
@@ -43,6 +45,8 @@ public sealed class ChainPart : INodePart
         yield return NodeStage.Stores;
         var stores = ChainStores.Open(node, settings);
         node.Offers.Add(new NetworkIdentity(stores.Network.Genesis, stores.Network.Operator));
+        var hello = Hello.Of(stores.Network.Genesis);
+        node.Offers.Add(new PeerGreeting(hello.ToBytes(), other => hello.RefusalOf(other.Span)));
 
         yield return NodeStage.Cluster;
         var actors = new ChainActors(node, settings, stores);

@@ -4,6 +4,7 @@ using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
 using Vivim.Gateway.Rpc;
 using Vivim.Social;
+using Vivim.Transport;
 
 namespace Vivim.Gateway;
 
@@ -15,6 +16,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     /// <summary>The wings of a node, in the order in which they go through each stage.</summary>
     public static readonly IReadOnlyList<Wing> All =
     [
+        new(new TransportPart(), _ => { }),
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
     ];

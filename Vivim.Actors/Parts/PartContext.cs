@@ -10,9 +10,10 @@ using Vivim.Protocol;
 namespace Vivim.Actors.Parts;
 
 /// <summary>What the host gives the parts of one node, and what they add to it while they start.</summary>
-public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IDisposable
+public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IAsyncDisposable
 {
     private readonly Stack<IDisposable> owned = new();
+    private readonly Stack<IAsyncDisposable> ownedAsync = new();
 
     /// <summary>All settings; a part reads its own section.</summary>
     public required SettingsReader Settings { get; init; }
@@ -72,15 +73,24 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : ID
         return resource;
     }
 
+    /// <summary>As <see cref="Own"/>, for a resource that takes time to end. These end before all others.</summary>
+    public T OwnAsync<T>(T resource)
+        where T : IAsyncDisposable
+    {
+        ownedAsync.Push(resource);
+        return resource;
+    }
+
     /// <summary>Stops the node when one of these actors terminates.</summary>
     /// <param name="name">Names the watching actor.</param>
     public void DependOn(string name, params IReadOnlyList<IActorRef> actors) =>
         System.ActorOf(Props.Create(() => new EssentialActors(actors)), $"essential-{name}");
 
     /// <summary>Releases all resources. The host calls this.</summary>
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         Meter.Dispose();
+        while (ownedAsync.TryPop(out var slow)) await slow.DisposeAsync();
         while (owned.TryPop(out var resource)) resource.Dispose();
     }
 }

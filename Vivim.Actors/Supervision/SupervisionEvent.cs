@@ -44,6 +44,15 @@ public enum SupervisionKind
 
     /// <summary>A service worker has changed its lifecycle state. The event has a cause if the worker failed.</summary>
     WorkerChanged = 14,
+
+    /// <summary>A protected peer of another operator is connected, and its hello is accepted.</summary>
+    PeerConnected = 15,
+
+    /// <summary>The last connection to a protected peer has ended. The detail says why.</summary>
+    PeerDisconnected = 16,
+
+    /// <summary>A protected peer is banned for its score, or an operator has banned any peer. The detail says why.</summary>
+    PeerBanned = 17,
 }
 
 /// <summary>

@@ -77,7 +77,7 @@ internal sealed class RunningNode(
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref isDisposed, true)) return;
-        using var resources = node;
+        await using var resources = node;
         await using var name = registry;
         Offers.Withdraw();
         await Health.DisposeAsync();

@@ -1,0 +1,56 @@
+using Google.Protobuf;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Streams;
+
+namespace Vivim.Transport.Keys;
+
+/// <summary>A peer's addresses, signed by that peer, so that others can pass them on (libp2p/specs, RFC 0002 and RFC 0003).</summary>
+/// <param name="Sequence">A record replaces those with lower numbers.</param>
+public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multiaddr> Addresses)
+{
+    /// <summary>Further addresses of a peer are ignored.</summary>
+    public const int MaxAddresses = 32;
+
+    private static ReadOnlySpan<byte> Domain => "libp2p-peer-record"u8;
+
+    private static ReadOnlySpan<byte> PayloadType => [0x03, 0x01];
+
+    /// <summary>Makes the signed envelope of a key's own record.</summary>
+    public static byte[] Seal(SigningKey key, ulong sequence, IEnumerable<Multiaddr> addresses)
+    {
+        var payload = new V1.PeerRecord
+        {
+            PeerId = ByteString.CopyFrom(PeerId.Of(key.PublicKey).ToBytes()),
+            Seq = sequence,
+            Addresses = { addresses.Select(one => new V1.PeerRecord.Types.AddressInfo { Multiaddr = ByteString.CopyFrom(one.ToBytes()) }) },
+        }.ToByteString();
+        return new V1.SignedEnvelope
+        {
+            PublicKey = PeerKey.Of(key.PublicKey).Bytes,
+            PayloadType = ByteString.CopyFrom(PayloadType),
+            Payload = payload,
+            Signature = ByteString.CopyFrom(key.Sign(Signed(payload)).Bytes),
+        }.ToByteArray();
+    }
+
+    /// <summary>Verifies and reads an envelope.</summary>
+    /// <exception cref="MalformedException">The envelope holds no peer record, or the peer that it names has not signed it.</exception>
+    public static PeerRecord Open(ReadOnlySpan<byte> bytes)
+    {
+        var envelope = V1.SignedEnvelope.Parser.Read(bytes);
+        if (!envelope.PayloadType.Span.SequenceEqual(PayloadType)) throw new MalformedException("the envelope holds no peer record");
+        var (key, record) = (PeerKey.FromBytes(envelope.PublicKey.Span), V1.PeerRecord.Parser.Read(envelope.Payload.Span));
+        return PeerId.FromBytes(record.PeerId.Span) == key.Id && key.Verifies(Signed(envelope.Payload), envelope.Signature.Span)
+            ? new PeerRecord(key.Id, record.Seq, KnownAddresses(record.Addresses.Select(address => address.Multiaddr)))
+            : throw new MalformedException("a peer record is not signed by its peer");
+    }
+
+    /// <summary>Skips the addresses of transports that this program does not know.</summary>
+    internal static List<Multiaddr> KnownAddresses(IEnumerable<ByteString> addresses) =>
+        [.. addresses.Select(bytes => Multiaddr.TryFromBytes(bytes.Span, out var one) ? one : null).OfType<Multiaddr>().Take(MaxAddresses)];
+
+    private static byte[] Signed(ByteString payload) =>
+        [.. Varint.Prefixed(Domain), .. Varint.Prefixed(PayloadType), .. Varint.Prefixed(payload.Span)];
+}

@@ -1,0 +1,77 @@
+using Google.Protobuf;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Keys;
+using Vivim.Transport.Streams;
+
+namespace Vivim.Transport.Libp2p;
+
+/// <summary>Tells peers what this node speaks and where it listens, and hears the same from them (libp2p/specs, identify).</summary>
+/// <param name="describe">This node's present description.</param>
+internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, TimeProvider clock)
+{
+    public const string ProtocolId = "/ipfs/id/1.0.0";
+    public const string PushProtocolId = "/ipfs/id/push/1.0.0";
+
+    private const int MaxMessageBytes = 8 << 10;
+
+    /// <summary>go-libp2p splits a large description into several messages.</summary>
+    private const int MaxMessages = 10;
+
+    private const int MaxProtocols = 128;
+    private const int MaxNameLength = 128;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+
+    /// <summary>The addresses do not change while the process runs, so one record serves all peers.</summary>
+    private readonly Lazy<ByteString> record = new(() =>
+        ByteString.CopyFrom(PeerRecord.Seal(key, (ulong)clock.GetUtcNow().ToUnixTimeMilliseconds(), describe().Addresses)));
+
+    /// <summary>Reads a peer's description. A push may leave out what has not changed.</summary>
+    /// <exception cref="MalformedException">The message, its key or its record is not this peer's.</exception>
+    public static PeerDescription Read(PeerId peer, ReadOnlySpan<byte> bytes, PeerDescription? before)
+    {
+        var message = V1.Identify.Parser.Read(bytes);
+        var signed = message.SignedPeerRecord.IsEmpty ? null : PeerRecord.Open(message.SignedPeerRecord.Span);
+        if ((signed?.Peer ?? peer) != peer || (!message.PublicKey.IsEmpty && PeerKey.FromBytes(message.PublicKey.Span).Id != peer))
+            throw new MalformedException("the description is that of another peer");
+        List<string> protocols = [.. message.Protocols.Take(MaxProtocols).Select(name => PrintableText.Of(name, MaxNameLength))];
+        var addresses = signed?.Addresses ?? PeerRecord.KnownAddresses(message.ListenAddrs);
+        return new PeerDescription(
+            message.AgentVersion.Length > 0 ? PrintableText.Of(message.AgentVersion, MaxNameLength) : before?.Agent ?? "",
+            protocols.Count > 0 ? protocols : before?.Protocols ?? [],
+            addresses.Count > 0 || signed is not null ? addresses : before?.Addresses ?? []);
+    }
+
+    /// <summary>Answers <see cref="ProtocolId"/>.</summary>
+    public async Task Tell(PeerStream stream, CancellationToken cancellation)
+    {
+        var own = describe();
+        var message = new V1.Identify
+        {
+            ProtocolVersion = "ipfs/0.1.0",
+            AgentVersion = own.Agent,
+            PublicKey = PeerKey.Of(key.PublicKey).Bytes,
+            ListenAddrs = { own.Addresses.Select(address => ByteString.CopyFrom(address.ToBytes())) },
+            ObservedAddr = ByteString.CopyFrom(stream.Connection.Address.ToBytes()),
+            Protocols = { own.Protocols },
+            SignedPeerRecord = record.Value,
+        };
+        await stream.WriteFrame(message.ToByteArray(), cancellation);
+    }
+
+    /// <summary>Reads the answer to <see cref="ProtocolId"/>, or handles <see cref="PushProtocolId"/>.</summary>
+    public async Task Hear(PeerStream stream, CancellationToken cancellation)
+    {
+        using var deadline = new Deadline(Limit, clock, cancellation);
+        // Protobuf merges messages that follow each other.
+        var merged = new List<byte>();
+        for (var i = 0; i < MaxMessages && await stream.ReadLength(MaxMessageBytes, deadline.Token) is { } length; i++)
+            merged.AddRange(await stream.ReadBody(length, deadline.Token));
+        var connection = (Libp2pConnection)stream.Connection;
+        connection.Description = Read(connection.Peer, [.. merged], connection.Description);
+    }
+}

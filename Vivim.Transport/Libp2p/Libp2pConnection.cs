@@ -1,0 +1,207 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Peers;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Multistream;
+using Vivim.Transport.Noise;
+using Vivim.Transport.Scores;
+using Vivim.Transport.Streams;
+using Vivim.Transport.Yamux;
+
+namespace Vivim.Transport.Libp2p;
+
+/// <summary>How a transport serves one protocol. See <see cref="ITransport.Handle"/>.</summary>
+internal sealed record ProtocolHandler(int MaxPerConnection, Func<PeerStream, CancellationToken, Task> Serve);
+
+/// <summary>What all connections of a transport share.</summary>
+internal sealed record ConnectionContext(
+    ConcurrentDictionary<string, ProtocolHandler> Handlers, ConnectionLimits Limits, PeerBook Book, TimeProvider Clock, ILogger Log);
+
+/// <summary>A yamux session over Noise. It hands each inbound stream to the handler of its protocol.</summary>
+internal sealed class Libp2pConnection : IConnection, IDisposable
+{
+    /// <summary>Tells the peer why its connection is about to be closed. libp2p itself has only error codes for that.</summary>
+    public const string GoodbyeProtocol = "/vivim/goodbye/1";
+
+    private const int MaxGoodbyeLength = 400;
+
+    private static readonly TimeSpan GoodbyeLimit = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, int> served = new(StringComparer.Ordinal);
+    private readonly ConnectionContext context;
+    private readonly YamuxSession session;
+    private readonly NoiseStream secured;
+    private readonly long opened;
+    private string? closing;
+    private long penalizedStreams;
+
+    /// <param name="origin">See <see cref="PlacesCore.OriginOf"/>.</param>
+    public Libp2pConnection(Secured handshake, Multiaddr address, string origin, bool isInbound, ConnectionContext context)
+    {
+        (secured, Peer, Address, Origin, IsInbound, this.context) = (handshake.Stream, handshake.Peer, address, origin, isInbound, context);
+        opened = context.Clock.GetTimestamp();
+        session = new YamuxSession(
+            secured, new YamuxCore(isDialer: !isInbound, context.Limits.MaxStreams), NoiseStream.MaxPlaintextBytes, context.Clock);
+        Closed = ReasonOfEnd();
+    }
+
+    public PeerId Peer { get; }
+
+    public Multiaddr Address { get; }
+
+    public string Origin { get; }
+
+    public bool IsInbound { get; }
+
+    public TimeSpan Age => context.Clock.GetElapsedTime(opened);
+
+    public ConnectionCounts Counts
+    {
+        get
+        {
+            var (roundTrip, bytesReceived, bytesSent, streams, _) = session.Counts;
+            return new ConnectionCounts(roundTrip, bytesReceived, bytesSent, streams);
+        }
+    }
+
+    public PeerDescription? Description { get; set; }
+
+    public bool IsActive { get; set; }
+
+    public Task<string> Closed { get; }
+
+    /// <summary>False from the moment at which either side begins to close.</summary>
+    public bool IsOpen => Volatile.Read(ref closing) is null && !session.Ended.IsCompleted;
+
+    /// <summary>Serves the peer until the connection has ended and its socket is closed.</summary>
+    public async Task Run()
+    {
+        using var ended = new CancellationTokenSource();
+        var token = ended.Token;
+        Tick();
+        await session.Run(stream => _ = Task.Run(() => Serve(stream, token), CancellationToken.None));
+        await ended.CancelAsync();
+    }
+
+    /// <summary>To be called every <see cref="YamuxCore.TickInterval"/>. A peer may gain or lose its protection at any time.</summary>
+    public void Tick()
+    {
+        if (context.Book.IsProtected(Peer)) session.Tick(context.Limits.ProtectedBytesPerSecond, ConnectionLimits.ProtectedUnreadBytes);
+        else session.Tick(context.Limits.StrangerBytesPerSecond, ConnectionLimits.StrangerUnreadBytes);
+        var refused = session.Counts.RefusedStreams;
+        if (refused - Interlocked.Exchange(ref penalizedStreams, refused) is > 0 and var times)
+            context.Book.Penalize(Peer, Penalty.Minor, $"opened more than {context.Limits.MaxStreams} streams (peers.max-streams)", times);
+    }
+
+    public async Task<PeerStream> OpenStream(string protocol, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        var stream = session.Open();
+        // A new stream's buffer is empty, so this write does not wait.
+        await stream.WriteAsync(MultistreamCore.Proposal(protocol), CancellationToken.None);
+        return new Libp2pStream(this, stream, protocol);
+    }
+
+    public async Task Close(string reason)
+    {
+        if (Interlocked.CompareExchange(ref closing, reason, null) is null)
+        {
+            await SayGoodbye(reason);
+            session.End(new SessionEnd(reason));
+        }
+
+        await Closed;
+    }
+
+    /// <summary>Handles a stream of <see cref="GoodbyeProtocol"/>.</summary>
+    public static async Task HearGoodbye(PeerStream stream, CancellationToken cancellation)
+    {
+        var text = Encoding.UTF8.GetString(await stream.ReadFrame(4 * MaxGoodbyeLength, cancellation));
+        var end = new SessionEnd($"the peer said goodbye: {PrintableText.Of(text, MaxGoodbyeLength)}");
+        ((Libp2pConnection)stream.Connection).session.End(end);
+    }
+
+    /// <summary>Closes a connection that has never run, such as the loser of a race.</summary>
+    public void Dispose() => secured.Dispose();
+
+    private async Task<string> ReasonOfEnd()
+    {
+        var end = await session.Ended;
+        if (end.IsViolation) context.Book.Penalize(Peer, Penalty.Fatal, $"broke the protocol: {end.Reason}");
+        return end.IsViolation ? $"the peer broke the protocol: {end.Reason}" : Volatile.Read(ref closing) ?? end.Reason;
+    }
+
+    /// <summary>A VIVIM node hangs up when it has read the reason. Another libp2p node refuses the protocol.</summary>
+    private async Task SayGoodbye(string reason)
+    {
+        try
+        {
+            using var deadline = new Deadline(GoodbyeLimit, context.Clock);
+            await using var stream = await OpenStream(GoodbyeProtocol, deadline.Token);
+            await stream.WriteFrame(Encoding.UTF8.GetBytes(PrintableText.Of(reason, MaxGoodbyeLength)), deadline.Token);
+            await stream.ReadLength(maxBytes: 0, deadline.Token);
+        }
+        catch (Exception e) when (e is IOException or MalformedException or OperationCanceledException)
+        {
+            context.Log.LogTrace("the goodbye to {Peer} has ended with: {Failure}", Peer, e.Message);
+        }
+    }
+
+    private async Task Serve(YamuxStream stream, CancellationToken ended)
+    {
+        await using var owned = stream;
+        try
+        {
+            await Hand(stream, await Negotiate(stream, ended), ended);
+        }
+        catch (Exception e)
+        {
+            stream.Reset();
+            var isExpected = e is IOException or MalformedException or OperationCanceledException;
+            context.Log.Log(isExpected ? LogLevel.Trace : LogLevel.Warning, e, "a stream of {Peer} has failed", Peer);
+        }
+    }
+
+    private async Task<string> Negotiate(YamuxStream stream, CancellationToken ended)
+    {
+        using var deadline = new Deadline(context.Limits.HandshakeLimit, context.Clock, ended);
+        try
+        {
+            return await Negotiation.Accept(stream, context.Handlers.ContainsKey, deadline.Token);
+        }
+        catch (OperationCanceledException) when (deadline.HasPassed)
+        {
+            context.Book.Penalize(Peer, Penalty.Minor, "opened a stream and named no protocol");
+            throw;
+        }
+    }
+
+    private async Task Hand(YamuxStream stream, string protocol, CancellationToken ended)
+    {
+        var handler = context.Handlers[protocol];
+        try
+        {
+            if (served.AddOrUpdate(protocol, 1, static (_, count) => count + 1) <= handler.MaxPerConnection)
+            {
+                await handler.Serve(new Libp2pStream(this, stream, proposed: null), ended);
+                return;
+            }
+
+            stream.Reset();
+            context.Book.Penalize(Peer, Penalty.Minor, $"opened more than {handler.MaxPerConnection} streams of {protocol}");
+        }
+        catch (MalformedException e)
+        {
+            context.Book.Penalize(Peer, Penalty.Major, $"sent a malformed message on {protocol}: {e.Message}");
+            throw;
+        }
+        finally
+        {
+            served.AddOrUpdate(protocol, 0, static (_, count) => count - 1);
+        }
+    }
+}

@@ -1,0 +1,243 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Peers;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Messages;
+using Vivim.Transport.Scores;
+using Vivim.Transport.Yamux;
+
+namespace Vivim.Transport.Libp2p;
+
+/// <summary>What a transport has done since its start, over all connections.</summary>
+/// <param name="FailedHandshakes">Inbound connections that ended before they had proven a peer id.</param>
+public sealed record TransportTotals(long BytesReceived, long BytesSent, long FailedDials, long FailedHandshakes);
+
+/// <summary>libp2p over TCP: multistream-select, Noise and yamux, with identify and ping (docs/spec/transport.md).</summary>
+public sealed class Libp2pTransport : ITransport
+{
+    private const int QueuedEvents = 4_096;
+    private const int QueuedMessages = 256;
+
+    private readonly Lock gate = new();
+    private readonly CancellationTokenSource stop = new();
+    private readonly OrderedDictionary<Libp2pConnection, Task> connections = [];
+    private readonly List<Task> listening = [];
+    private readonly CancellationToken stopping;
+    private readonly ConnectionContext context;
+    private readonly Upgrader upgrader;
+    private readonly Dialer dialer;
+    private readonly Listener listener;
+    private readonly Identify identify;
+    private readonly Messenger messenger;
+    private readonly Subscribers<TransportMessage> messages;
+    private readonly Subscribers<IConnection> opened;
+    private readonly Subscribers<Disconnection> ended;
+    private readonly Task ticking;
+    private (long Received, long Sent) bytesOfEnded;
+
+    /// <summary>Makes a transport that can dial. It accepts connections after <see cref="Listen"/>.</summary>
+    /// <param name="key">The node's identity. The caller disposes of it after the transport.</param>
+    /// <param name="book">Says which peers are protected or banned. The transport reports faults to it.</param>
+    public Libp2pTransport(SigningKey key, ConnectionLimits limits, PeerBook book, TimeProvider clock, ILogger log)
+    {
+        (Self, stopping) = (PeerId.Of(key.PublicKey), stop.Token);
+        context = new ConnectionContext(new(StringComparer.Ordinal), limits, book, clock, log);
+        (messages, opened, ended) = (new(QueuedMessages, log), new(QueuedEvents, log), new(QueuedEvents, log));
+        upgrader = new Upgrader(key);
+        dialer = new Dialer(Self, upgrader, context, Admit, stopping);
+        listener = new Listener(upgrader, context, Admit);
+        identify = new Identify(key, Describe, clock);
+        messenger = new Messenger(this, messages, clock);
+        Handle(Identify.ProtocolId, 4, identify.Tell);
+        Handle(Identify.PushProtocolId, 4, identify.Hear);
+        Handle(Ping.ProtocolId, 4, Ping.Answer);
+        Handle(Messenger.ProtocolId, 4, messenger.Receive);
+        Handle(Libp2pConnection.GoodbyeProtocol, 1, Libp2pConnection.HearGoodbye);
+        book.OnBan((peer, ban) => _ = Disconnect(peer, $"banned: {ban.Reason}"));
+        ticking = Task.Run(Tick, CancellationToken.None);
+    }
+
+    public PeerId Self { get; }
+
+    public IReadOnlyList<Multiaddr> Addresses { get; private set; } = [];
+
+    public IReadOnlyList<IConnection> Connections => Open();
+
+    /// <summary>The counts for metrics.</summary>
+    public TransportTotals Totals
+    {
+        get
+        {
+            lock (gate)
+            {
+                var counts = connections.Keys.Select(connection => connection.Counts).ToList();
+                return new TransportTotals(
+                    bytesOfEnded.Received + counts.Sum(one => one.BytesReceived),
+                    bytesOfEnded.Sent + counts.Sum(one => one.BytesSent),
+                    dialer.Failed,
+                    listener.Failed);
+            }
+        }
+    }
+
+    /// <summary>Whether <see cref="Listen"/> takes this address: an IP address with a TCP port. Port 0 picks a free one.</summary>
+    public static bool CanListenOn(Multiaddr address) => Tcp.EndPointOf(address) is not null;
+
+    /// <summary>Accepts connections from now on. Call it once, before the first dial.</summary>
+    /// <param name="announced">What to tell peers instead of the listeners' own addresses, such as a router's. May be empty.</param>
+    /// <exception cref="SocketException">A port cannot be bound.</exception>
+    public void Listen(IEnumerable<Multiaddr> addresses, IReadOnlyList<Multiaddr> announced)
+    {
+        var bound = new List<Multiaddr>();
+        foreach (var address in addresses)
+        {
+            var endPoint = Tcp.EndPointOf(address) ?? throw new ArgumentException($"cannot listen on {address}", nameof(addresses));
+            var socket = Tcp.Listen(endPoint);
+            bound.AddRange(Tcp.AddressesOf(socket));
+            Addresses = announced.Count > 0 ? announced : [.. bound];
+            listening.Add(listener.Run(socket, stopping));
+        }
+    }
+
+    public async Task<IConnection> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation) =>
+        Newest(peer) ?? await dialer.Dial(peer, addresses, cancellation);
+
+    public Task Disconnect(PeerId peer, string reason) =>
+        Task.WhenAll(Open().Where(connection => connection.Peer == peer).Select(connection => connection.Close(reason)));
+
+    public ConnectionState StateOf(PeerId peer) =>
+        dialer.IsDialing(peer) is var isDialing && Newest(peer) is not null ? ConnectionState.Connected
+        : isDialing ? ConnectionState.Connecting
+        : ConnectionState.Disconnected;
+
+    public Task<SendResult> Send(TransportMessage message, CancellationToken cancellation) =>
+        messenger.Send(message, stopping).WaitAsync(cancellation);
+
+    public async Task<IReadOnlyDictionary<PeerId, SendResult>> Broadcast(
+        string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellation)
+    {
+        var peers = Open().Select(connection => connection.Peer).Distinct().ToList();
+        var results = await Task.WhenAll(peers.Select(peer => Send(new TransportMessage(peer, topic, payload), cancellation)));
+        return peers.Zip(results).ToDictionary();
+    }
+
+    public Task<PeerStream> OpenStream(PeerId peer, string protocol, CancellationToken cancellation) =>
+        Newest(peer)?.OpenStream(protocol, cancellation) ?? Task.FromException<PeerStream>(new IOException($"{peer} is not connected"));
+
+    public void Handle(string protocol, int maxPerConnection, Func<PeerStream, CancellationToken, Task> handler)
+    {
+        context.Handlers[protocol] = new ProtocolHandler(maxPerConnection, handler);
+        foreach (var connection in Open()) _ = Exchange(connection, Identify.PushProtocolId, identify.Tell);
+    }
+
+    public void OnMessage(Func<TransportMessage, Task> handler) => messages.Add(handler);
+
+    public void OnConnection(Func<IConnection, Task> handler) => opened.Add(handler);
+
+    public void OnDisconnection(Func<Disconnection, Task> handler) => ended.Add(handler);
+
+    /// <summary>Says goodbye to all peers, and returns when every socket is closed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (stopping.IsCancellationRequested) return;
+        await stop.CancelAsync();
+        await Task.WhenAll([ticking, .. listening]);
+        KeyValuePair<Libp2pConnection, Task>[] all;
+        lock (gate) all = [.. connections];
+        await Task.WhenAll(all.SelectMany(one => (Task[])[one.Key.Close("the node stops"), one.Value]));
+        messages.Complete();
+        opened.Complete();
+        ended.Complete();
+        upgrader.Dispose();
+        stop.Dispose();
+    }
+
+    private PeerDescription Describe() =>
+        new($"vivim/{ProgramVersion.Number}", [.. context.Handlers.Keys.Order(StringComparer.Ordinal)], Addresses);
+
+    private List<Libp2pConnection> Open()
+    {
+        lock (gate) return [.. connections.Keys.Where(connection => connection.IsOpen)];
+    }
+
+    private Libp2pConnection? Newest(PeerId peer)
+    {
+        lock (gate) return connections.Keys.LastOrDefault(connection => connection.Peer == peer && connection.IsOpen);
+    }
+
+    private void Admit(Libp2pConnection connection)
+    {
+        lock (gate)
+        {
+            if (stopping.IsCancellationRequested)
+            {
+                connection.Dispose();
+                throw new OperationCanceledException(stopping);
+            }
+
+            var (ban, limits) = (context.Book.StandingOf(connection.Peer).Ban, context.Limits);
+            var refusal = ban is not null ? $"banned: {ban.Reason}" : connection.Peer == Self ? "the node has dialled itself" : null;
+            if (refusal is not null) _ = connection.Close(refusal);
+            else opened.Post(connection);
+            connections.Add(connection, Task.Run(() => Run(connection, isAdmitted: refusal is null), CancellationToken.None));
+            if (refusal is not null) return;
+            List<Libp2pConnection> rivals = [.. Open().Where(other => other != connection), connection];
+            var surplus = PlacesCore.Surplus([.. rivals.Select(PlaceOf)], limits.MaxPerAddress, limits.HighWater, limits.LowWater);
+            foreach (var (index, reason) in surplus) _ = rivals[index].Close(reason);
+        }
+
+        _ = Exchange(connection, Identify.ProtocolId, identify.Hear);
+    }
+
+    private Place PlaceOf(Libp2pConnection connection) =>
+        new(connection.Peer, connection.Origin, connection.Age, context.Book.IsProtected(connection.Peer), connection.IsActive);
+
+    private async Task Run(Libp2pConnection connection, bool isAdmitted)
+    {
+        await connection.Run();
+        var (reason, counts) = (await connection.Closed, connection.Counts);
+        lock (gate)
+        {
+            connections.Remove(connection);
+            bytesOfEnded = (bytesOfEnded.Received + counts.BytesReceived, bytesOfEnded.Sent + counts.BytesSent);
+        }
+
+        if (!isAdmitted) return;
+        context.Book.NoteError(connection.Peer, reason);
+        ended.Post(new Disconnection(connection.Peer, connection.Address, reason));
+    }
+
+    /// <summary>Runs one side of identify. A peer need not speak it.</summary>
+    private async Task Exchange(Libp2pConnection connection, string protocol, Func<PeerStream, CancellationToken, Task> run)
+    {
+        try
+        {
+            await using var stream = await connection.OpenStream(protocol, stopping);
+            await run(stream, stopping);
+        }
+        catch (MalformedException e)
+        {
+            context.Book.Penalize(connection.Peer, Penalty.Major, $"sent a malformed message on {protocol}: {e.Message}");
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            context.Log.LogDebug("{Protocol} with {Peer} has failed: {Failure}", protocol, connection.Peer, e.Message);
+        }
+    }
+
+    /// <summary>One timer serves all connections, so an idle connection has none of its own.</summary>
+    private async Task Tick()
+    {
+        using var timer = new PeriodicTimer(YamuxCore.TickInterval, context.Clock);
+        await using var end = stopping.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        {
+            listener.Tick();
+            foreach (var connection in Open()) connection.Tick();
+        }
+    }
+}

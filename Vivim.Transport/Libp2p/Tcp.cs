@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+
+namespace Vivim.Transport.Libp2p;
+
+/// <summary>Sockets for the addresses <c>/ip4</c>, <c>/ip6</c>, <c>/dns</c>, <c>/dns4</c> and <c>/dns6</c> with <c>/tcp</c>.</summary>
+internal static class Tcp
+{
+    /// <summary>Linux's TCP_NOTSENT_LOWAT. Without it, megabytes of a block could wait in the kernel ahead of a vote.</summary>
+    private const int NotSentLowWater = 25;
+
+    private const int MaxUnsentBytes = 128 << 10;
+
+    /// <summary>The end point to listen on, or null if the address is not an IP address with a TCP port.</summary>
+    public static IPEndPoint? EndPointOf(Multiaddr address) =>
+        address.Parts is [("ip4" or "ip6", var ip), ("tcp", var port)] ? new IPEndPoint(IPAddress.Parse(ip), int.Parse(port)) : null;
+
+    /// <exception cref="SocketException">The port cannot be bound.</exception>
+    public static Socket Listen(IPEndPoint endPoint)
+    {
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(endPoint);
+            socket.Listen();
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>A listener's addresses. One that listens on all interfaces has an address for each.</summary>
+    public static IEnumerable<Multiaddr> AddressesOf(Socket listener)
+    {
+        var (bound, port) = listener.LocalEndPoint is IPEndPoint local ? (local.Address, local.Port) : (IPAddress.None, 0);
+        if (!bound.Equals(IPAddress.Any) && !bound.Equals(IPAddress.IPv6Any)) return [Multiaddr.OfTcp(bound, port)];
+        return NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses)
+            .Where(own => own.Address.AddressFamily == bound.AddressFamily && !own.Address.IsIPv6LinkLocal)
+            .Select(own => Multiaddr.OfTcp(own.Address, port));
+    }
+
+    /// <summary>Connects to an address. A name is resolved at each dial, because its host may have moved.</summary>
+    /// <exception cref="AttemptException">The address is not one of TCP, or the connection has failed.</exception>
+    public static async Task<Socket> Connect(Multiaddr address, CancellationToken cancellation)
+    {
+        if (address.WithoutPeer().Parts is not [("ip4" or "ip6" or "dns" or "dns4" or "dns6", var host) first, ("tcp", var port)])
+            throw new AttemptException(DialCause.Unsupported, "this node dials only an IP address or a name with /tcp");
+        var family = first.Protocol[^1] switch
+        {
+            '4' => AddressFamily.InterNetwork,
+            '6' => AddressFamily.InterNetworkV6,
+            _ => AddressFamily.Unspecified,
+        };
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            var ips = IPAddress.TryParse(host, out var ip) ? [ip] : await Dns.GetHostAddressesAsync(host, family, cancellation);
+            if (ips.Length == 0) throw new SocketException((int)SocketError.NoData);
+            await socket.ConnectAsync(ips, int.Parse(port), cancellation);
+            return socket;
+        }
+        catch (Exception e)
+        {
+            socket.Dispose();
+            if (e is not SocketException failure) throw;
+            throw failure.SocketErrorCode == SocketError.ConnectionRefused
+                ? new AttemptException(DialCause.Refused, "connection refused")
+                : new AttemptException(DialCause.Unreachable, $"unreachable: {new SocketException((int)failure.SocketErrorCode).Message}");
+        }
+    }
+
+    /// <summary>Tunes a connected socket for low latency. The stream owns the socket.</summary>
+    public static NetworkStream StreamOf(Socket socket)
+    {
+        socket.NoDelay = true;
+        try
+        {
+            if (OperatingSystem.IsLinux())
+                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, NotSentLowWater, BitConverter.GetBytes(MaxUnsentBytes));
+        }
+        catch (SocketException)
+        {
+            // Sandboxed kernels lack the option. Votes may then wait longer behind blocks, and nothing else changes.
+        }
+
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+}

@@ -1,0 +1,51 @@
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Libp2p;
+using Vivim.Transport.Workers;
+
+namespace Vivim.Transport;
+
+/// <summary>The section <c>peers</c>. hocon/vivim.conf explains each setting.</summary>
+/// <param name="Network">The folder of the genesis, the keys and the file <c>peers</c>.</param>
+internal sealed record PeerSettings(
+    IReadOnlyList<Multiaddr> Listen,
+    IReadOnlyList<Multiaddr> Announce,
+    IReadOnlyList<Multiaddr> Connect,
+    ConnectionLimits Limits,
+    bool ServesPerf,
+    string Network,
+    WorkerConfig Worker)
+{
+    /// <exception cref="SettingsException">A value is invalid.</exception>
+    public static PeerSettings From(SettingsReader reader)
+    {
+        var limits = new ConnectionLimits
+        {
+            MaxPerAddress = (int)reader.Number("peers.max-per-address", 1, 100_000),
+            MaxStreams = (int)reader.Number("peers.max-streams", 32, 4_096),
+        };
+        return new PeerSettings(
+            Addresses(reader, "peers.listen", "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001", Libp2pTransport.CanListenOn),
+            Addresses(reader, "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null),
+            Addresses(reader, "peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
+            reader.Number("peers.high-water", 0, 100_000) is > 0 and var highWater ? limits with { HighWater = (int)highWater } : limits,
+            reader.Flag("peers.perf"),
+            reader.Text("network") is { Length: > 0 } network ? network : reader.Text("data"),
+            new WorkerSection(reader, P2PConnectWorker.TypeName).ReadConfig());
+    }
+
+    private static List<Multiaddr> Addresses(SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
+    {
+        try
+        {
+            var addresses = reader.List(key).Select(Multiaddr.Parse).ToList();
+            return addresses.TrueForAll(fits) ? addresses : throw reader.Wrong(key, reader.Text(key), allowed);
+        }
+        catch (FormatException e)
+        {
+            throw reader.Wrong(key, reader.Text(key), $"{allowed} ({e.Message})");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Scores;
+using Vivim.Transport.Workers;
+
+namespace Vivim.Transport.Queries;
+
+/// <summary>One connection, as it was when it was read.</summary>
+/// <param name="IsActive">Whether the peer's hello has shown a node of this network.</param>
+public sealed record ConnectionView(Multiaddr Address, bool IsInbound, bool IsActive, TimeSpan Age, ConnectionCounts Counts);
+
+/// <summary>All that a node knows of a peer.</summary>
+/// <param name="WantedAt">The addresses at which the node keeps dialling the peer. Empty if the operator has not named the peer.</param>
+/// <param name="Description">What the peer says of itself, or null.</param>
+public sealed record PeerView(
+    PeerId Peer,
+    ConnectionState State,
+    IReadOnlyList<Multiaddr> WantedAt,
+    IReadOnlyList<ConnectionView> Connections,
+    PeerDescription? Description,
+    PeerStanding Standing);
+
+/// <summary>Shows and changes this node's peers, for its operator. A node without a transport does not offer it. Thread-safe.</summary>
+public sealed class NodePeers
+{
+    /// <summary>The longest reason of a ban, in characters.</summary>
+    public const int MaxReasonLength = 200;
+
+    private readonly Lock gate = new();
+    private readonly ITransport transport;
+    private readonly PeerBook book;
+    private readonly WantedPeers wanted;
+    private readonly BanFolder bans;
+
+    internal NodePeers(ITransport transport, PeerBook book, WantedPeers wanted, BanFolder bans) =>
+        (this.transport, this.book, this.wanted, this.bans) = (transport, book, wanted, bans);
+
+    /// <inheritdoc cref="ITransport.Self"/>
+    public PeerId Self => transport.Self;
+
+    /// <inheritdoc cref="ITransport.Addresses"/>
+    public IReadOnlyList<Multiaddr> Addresses => transport.Addresses;
+
+    /// <summary>The limits in force.</summary>
+    public required ConnectionLimits Limits { get; init; }
+
+    /// <summary>The peers that are connected, wanted or banned, in the order of their ids.</summary>
+    public IReadOnlyList<PeerView> List()
+    {
+        var (open, addresses) = (transport.Connections.ToLookup(connection => connection.Peer), wanted.All);
+        var banned = book.Peers.Where(peer => book.StandingOf(peer).Ban is not null);
+        return
+        [
+            .. open.Select(one => one.Key).Union(addresses.Keys).Union(banned).OrderBy(peer => peer.Value, StringComparer.Ordinal)
+                .Select(peer => ViewOf(peer, [.. open[peer]], addresses)),
+        ];
+    }
+
+    /// <summary>Any peer. One that the node has never met is disconnected, with the score 0.</summary>
+    public PeerView Show(PeerId peer) => ViewOf(peer, [.. transport.Connections.Where(one => one.Peer == peer)], wanted.All);
+
+    /// <summary>
+    /// Dials a peer now, whatever the limits and pauses are, and lifts its ban.
+    /// After a success, the node keeps that connection until it stops.
+    /// </summary>
+    /// <exception cref="DialException">No address has led to the peer.</exception>
+    public async Task<PeerView> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation)
+    {
+        if (book.StandingOf(peer).Ban is not null) Unban(peer);
+        if (peer != Self) book.Protect(peer);
+        var known = wanted.All.GetValueOrDefault(peer) ?? [];
+        await transport.Connect(peer, addresses.Count > 0 ? addresses : known, cancellation);
+        if (addresses.Count > 0) wanted.Want(peer, [.. addresses.Union(known)]);
+        return Show(peer);
+    }
+
+    /// <summary>Closes a peer's connections, and stops dialling it until the node restarts. The peer may dial again.</summary>
+    public Task Disconnect(PeerId peer)
+    {
+        wanted.Forget(peer);
+        return transport.Disconnect(peer, "disconnected by the operator");
+    }
+
+    /// <summary>Closes a peer's connections, and refuses new ones until <see cref="Unban"/>, also after a restart.</summary>
+    /// <param name="reason">The peer is told this.</param>
+    /// <exception cref="IOException">The ban cannot be stored.</exception>
+    public void Ban(PeerId peer, string reason)
+    {
+        reason = PrintableText.Of(reason, MaxReasonLength);
+        lock (gate)
+        {
+            bans.Add(peer, reason);
+            book.Ban(peer, reason);
+        }
+    }
+
+    /// <summary>Lifts any ban, and clears the peer's score.</summary>
+    /// <exception cref="IOException">The stored ban cannot be removed.</exception>
+    public void Unban(PeerId peer)
+    {
+        lock (gate)
+        {
+            bans.Remove(peer);
+            book.Unban(peer);
+        }
+    }
+
+    private PeerView ViewOf(PeerId peer, List<IConnection> open, IReadOnlyDictionary<PeerId, IReadOnlyList<Multiaddr>> addresses) => new(
+        peer,
+        open.Count > 0 ? ConnectionState.Connected : transport.StateOf(peer),
+        addresses.GetValueOrDefault(peer) ?? [],
+        [.. open.Select(one => new ConnectionView(one.Address, one.IsInbound, one.IsActive, one.Age, one.Counts))],
+        open.LastOrDefault()?.Description,
+        book.StandingOf(peer));
+}

@@ -1,0 +1,96 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Akka.Streams;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Peers;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Supervision;
+using Vivim.Actors.Workers;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Bridge;
+using Vivim.Transport.Libp2p;
+using Vivim.Transport.Queries;
+using Vivim.Transport.Scores;
+using Vivim.Transport.Workers;
+
+namespace Vivim.Transport;
+
+/// <summary>
+/// The link to other operators, as a part of a node. It is off unless the node listens or has peers. It offers <see cref="NodePeers"/>.
+/// It must come before the parts that use it, and one of them must offer a <see cref="PeerGreeting"/> by the stage Cluster.
+/// </summary>
+public sealed class TransportPart : INodePart
+{
+    private static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("transport");
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings) => PeerSettings.From(settings);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (settings, log) = (PeerSettings.From(node.Settings), node.Loggers.CreateLogger<TransportPart>());
+
+        yield return NodeStage.Stores;
+        var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
+        List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers()];
+        if (settings.Listen.Count == 0 && configured.Count == 0) yield break;
+        var (book, bans) = (new PeerBook(node.Clock), new BanFolder(Path.Combine(node.Folder.FullPath, "banned-peers")));
+        foreach (var (peer, reason) in bans.Read()) book.Ban(peer, reason);
+        var key = node.Own(folder.Key(node.Cluster.IsAlone ? null : node.Cluster.Name));
+        var transport = node.OwnAsync(new Libp2pTransport(key, settings.Limits, book, node.Clock, log));
+        var bridge = new PeerBridge(transport, book, (peer, reason) => Report(node, book, log, peer, reason));
+        node.Peers.ConnectOutsiders(bridge);
+
+        yield return NodeStage.Sync;
+        book.OnBan((peer, ban) => Publish(node, book, SupervisionKind.PeerBanned, peer, ban.Reason));
+        bridge.Start(
+            node.Offers.Require<PeerGreeting>(), new BridgeContext(node.Peers, book, node.System.Materializer(), StallLimit, node.Clock));
+        if (settings.ServesPerf) transport.Handle(Perf.ProtocolId, maxPerConnection: 4, Perf.Answer);
+        Listen(transport, settings, log);
+        var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
+        foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
+            wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
+        node.Offers.Add(new NodePeers(transport, book, wanted, bans) { Limits = settings.Limits });
+        TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
+
+        yield return NodeStage.Workers;
+        node.WorkerTypes.Add(new WorkerType(settings.Worker, 0, _ => new P2PConnectWorker(wanted, transport, book)));
+    }
+
+    private static void Listen(Libp2pTransport transport, PeerSettings settings, ILogger log)
+    {
+        try
+        {
+            transport.Listen(settings.Listen, settings.Announce);
+        }
+        catch (SocketException e)
+        {
+            throw new StartException(
+                $"the node cannot listen for peers on {string.Join(", ", settings.Listen)}: {e.Message}: change vivim.peers.listen");
+        }
+
+        var self = transport.Self;
+        if (transport.Addresses.Count == 0) log.LogInformation("this node is the peer {Peer}; it dials, and does not listen", self);
+        foreach (var address in transport.Addresses) log.LogInformation("peers reach this node at {Address}", address.WithPeer(self));
+    }
+
+    private static void Report(PartContext node, PeerBook book, ILogger log, PeerId peer, string? reason)
+    {
+        var level = book.IsProtected(peer) ? LogLevel.Information : LogLevel.Debug;
+        if (reason is null) log.Log(level, "the peer {Peer} is connected", peer);
+        else log.Log(level, "the peer {Peer} is disconnected: {Reason}", peer, reason);
+        Publish(node, book, reason is null ? SupervisionKind.PeerConnected : SupervisionKind.PeerDisconnected, peer, reason ?? "");
+    }
+
+    /// <summary>Strangers cost nothing to make, and could push all else out of the supervision log. Metrics count them instead.</summary>
+    private static void Publish(PartContext node, PeerBook book, SupervisionKind kind, PeerId peer, string detail)
+    {
+        if (book.IsProtected(peer) || book.StandingOf(peer).Ban is { Until: null })
+            node.System.EventStream.Publish(new SupervisionNotice(kind, $"/peers/{peer}", FailureCause.None, detail));
+    }
+}

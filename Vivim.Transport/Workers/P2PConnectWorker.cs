@@ -1,0 +1,34 @@
+using Vivim.Actors.Workers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Scores;
+
+namespace Vivim.Transport.Workers;
+
+/// <summary>
+/// The worker that represents the wanted connections. Each node has its own.
+/// A node needs its peers to catch up before workers are hosted, so <see cref="WantedPeers"/> does the dialling.
+/// </summary>
+internal sealed class P2PConnectWorker(WantedPeers wanted, ITransport transport, PeerBook book) : ServiceWorker
+{
+    /// <summary>The name of its type.</summary>
+    public const string TypeName = "p2pconnect";
+
+    private const int MaxNamed = 3;
+
+    /// <summary>An operator's restart ends all pauses between dials.</summary>
+    public override Task Renew(string by, CancellationToken cancellationToken)
+    {
+        wanted.DialNow();
+        return Task.CompletedTask;
+    }
+
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    {
+        var all = wanted.All.Keys.ToList();
+        var active = transport.Connections.Where(one => one.IsActive).Select(one => one.Peer).ToHashSet();
+        var missing = all.FindAll(peer => !active.Contains(peer));
+        var errors = missing.Take(MaxNamed).Select(peer => book.StandingOf(peer).LastError ?? $"{peer} is being dialled");
+        var summary = string.Join("; ", [$"{all.Count - missing.Count} of {all.Count} wanted peers are connected", .. errors]);
+        return Task.FromResult(new WorkerHealth(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary));
+    }
+}

@@ -1,0 +1,111 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Tasks;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Scores;
+
+namespace Vivim.Transport.Workers;
+
+/// <summary>
+/// Keeps the connections that the operator wants. It dials each peer for ever, at the operator's addresses and never at one that the
+/// peer has told. Each peer has a loop of its own, off every actor, so a dial delays nothing else. Thread-safe.
+/// </summary>
+/// <param name="retry">The pauses between dials. Its number of attempts does not count.</param>
+internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPolicy retry, TimeProvider clock, ILogger log) : IDisposable
+{
+    /// <summary>A shorter connection counts as a failure, so that a peer that refuses the hello is not dialled in a tight loop.</summary>
+    private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
+
+    private readonly Lock gate = new();
+    private readonly Dictionary<PeerId, (IReadOnlyList<Multiaddr> Addresses, CancellationTokenSource Stop)> wanted = [];
+
+    /// <summary>The wanted peers with their addresses.</summary>
+    public IReadOnlyDictionary<PeerId, IReadOnlyList<Multiaddr>> All
+    {
+        get
+        {
+            lock (gate) return wanted.ToDictionary(one => one.Key, one => one.Value.Addresses);
+        }
+    }
+
+    /// <summary>Wants a peer from now on, at these addresses. It is dialled at once, whatever pause it was in.</summary>
+    public void Want(PeerId peer, IReadOnlyList<Multiaddr> addresses)
+    {
+        lock (gate)
+        {
+            End(peer);
+            book.SetWanted(peer, true);
+            var stop = (wanted[peer] = (addresses, new CancellationTokenSource())).Stop.Token;
+            _ = Task.Run(() => Keep(peer, addresses, stop), CancellationToken.None);
+        }
+    }
+
+    /// <summary>Stops dialling a peer. Its connections stay.</summary>
+    public void Forget(PeerId peer)
+    {
+        lock (gate)
+        {
+            End(peer);
+            book.SetWanted(peer, false);
+        }
+    }
+
+    /// <summary>Ends all pauses.</summary>
+    public void DialNow()
+    {
+        lock (gate)
+        {
+            foreach (var (peer, addresses) in All) Want(peer, addresses);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (gate)
+        {
+            foreach (var peer in All.Keys) End(peer);
+        }
+    }
+
+    private void End(PeerId peer)
+    {
+        if (!wanted.Remove(peer, out var one)) return;
+        one.Stop.Cancel();
+        one.Stop.Dispose();
+    }
+
+    private async Task Keep(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken stop)
+    {
+        var (failures, logged) = (0, "");
+        try
+        {
+            while (true)
+            {
+                var (lasted, reason) = await Hold(peer, addresses, stop);
+                failures = lasted < Stable ? failures + 1 : 1;
+                // A peer that stays away would fill the log with one sentence.
+                if (lasted < Stable && reason != logged) log.LogWarning("{Failure}; the node keeps trying", reason);
+                logged = reason;
+                await Task.Delay(retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The peer is no longer wanted, or the node stops.
+        }
+    }
+
+    private async Task<(TimeSpan Lasted, string Reason)> Hold(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken stop)
+    {
+        try
+        {
+            var connection = await transport.Connect(peer, addresses, stop);
+            var reason = await connection.Closed.WaitAsync(stop);
+            return (connection.Age, $"the connection to {peer} has ended: {reason}");
+        }
+        catch (DialException e)
+        {
+            return (TimeSpan.Zero, e.Message);
+        }
+    }
+}

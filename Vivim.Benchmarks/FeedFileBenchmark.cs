@@ -8,6 +8,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Sources;
 using Vivim.Social.Projections;
 using Vivim.Storage.Feeds;
 using Vivim.Storage.Sqlite;
@@ -50,7 +51,7 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
     public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> wanted, CancellationToken cancellation) =>
         Task.FromResult(wanted.Select(documents.GetValueOrDefault).ToList());
 
-    public Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation) => throw new NotSupportedException();
+    public Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation) => throw new NotSupportedException();
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => throw new NotSupportedException();
 

@@ -149,7 +149,7 @@ public sealed class ContentClient
             : throw Wrong($"the proof is not for leaf {leaf}");
     }
 
-    /// <summary>Keeps a file that a node of the cluster holds.</summary>
+    /// <summary>Keeps a file of this cluster, or copies it from another operator.</summary>
     public Task<V1.ContentPin> PinAsync(Cid cid, string reason = "", CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => content.AddPinAsync(new V1.AddPinRequest { Cid = cid.ToString(), Reason = reason }, o), cancellationToken);
 

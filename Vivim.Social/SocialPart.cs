@@ -47,11 +47,10 @@ public sealed class SocialPart : INodePart
         await stores.AdoptClaims(cancellation);
 
         yield return NodeStage.Cluster;
-        var lane = new PeerLane("content", ContentMessage.MaxBodyBytes + 1_024);
-        var channel = new PeerChannel<ContentMessage>(node.Peers, lane, message => message.ToBytes(), ContentMessage.FromBytes);
-        var peers = node.Own(new ContentPeers(channel.Send, () => Members(node.System), node.Clock, node.Loggers));
+        var channel = new PeerChannel<ContentMessage>(node.Peers, ContentPeers.Lane, sent => sent.ToBytes(), ContentMessage.FromBytes);
+        var peers = node.Own(new ContentPeers(channel.Send, () => Members(node.System), () => channel.Outsiders, node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
-        channel.Listen(peers.Receive);
+        channel.ListenAndHold(peers.Receive);
         await content.Uploads.DeleteUnfinishedJoins(cancellation);
 
         yield return NodeStage.Workers;

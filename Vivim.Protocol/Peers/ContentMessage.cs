@@ -29,12 +29,26 @@ public enum ContentMessageKind : byte
 
     /// <summary>Answers that the peer lacks what the request asks for.</summary>
     Nothing = 8,
+
+    /// <summary>Answers that the peer is busy, or cannot tell now.</summary>
+    Unavailable = 9,
+
+    /// <summary>Asks an outsider whether its cluster holds a file.</summary>
+    Find = 10,
+
+    /// <summary>Asks an outsider for a whole file that is small enough to be a post's document.</summary>
+    Document = 11,
+
+    /// <summary>Asks a member which outsiders it is connected to.</summary>
+    Outsiders = 12,
 }
 
 /// <summary>A message between nodes about content.</summary>
 /// <param name="Id">Pairs an answer with its request.</param>
 /// <param name="Files">At most <see cref="MaxFiles"/>. Most requests name one file, and answers name none.</param>
-/// <param name="Body">The bytes of an answer, at most <see cref="MaxBodyBytes"/>.</param>
+/// <param name="Body">
+/// The bytes of an answer, at most <see cref="MaxBodyBytes"/>. In a request to a member, the id of the outsider that is to get the request.
+/// </param>
 public sealed record ContentMessage(
     ContentMessageKind Kind, ulong Id, IReadOnlyList<Cid> Files, int Leaf = 0, ReadOnlyMemory<byte> Body = default)
 {

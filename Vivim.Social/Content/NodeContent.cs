@@ -1,4 +1,5 @@
 using Vivim.Protocol.Content;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sessions;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
@@ -21,14 +22,14 @@ public sealed class NodeContent : IDisposable
     {
         (local, this.peers) = (new LocalSource(name, stores), peers);
         var sources = new ContentSources(local, peers);
-        Pins = new Pins(stores, sources);
+        Replication = new Replication(stores, sources);
+        Pins = new Pins(stores, sources, Replication);
         Uploads = new Uploads(stores, local, Pins);
         Downloads = new Downloads(stores, sources);
         Posts = new PostContent(stores, sources);
-        Replication = new Replication(stores, sources);
         Scrub = new ContentScrub(stores, local);
         Sweep = new ContentSweep(stores, sources, Uploads, Downloads, Replication);
-        peers.Serve(local, Replication.Notice);
+        peers.Serve(local, Replication.Notice, sources.Outsiders, new OutsiderServer(sources, Posts, peers.Clock));
     }
 
     public Uploads Uploads { get; }

@@ -3,6 +3,7 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sources;
+using Vivim.Social.Content.Workers;
 
 namespace Vivim.Social.Content;
 
@@ -23,16 +24,22 @@ public sealed class Pins
 
     private readonly ContentStores stores;
     private readonly ContentSources sources;
+    private readonly Replication replication;
 
-    internal Pins(ContentStores stores, ContentSources sources) => (this.stores, this.sources) = (stores, sources);
+    internal Pins(ContentStores stores, ContentSources sources, Replication replication) =>
+        (this.stores, this.sources, this.replication) = (stores, sources, replication);
 
-    /// <summary>Pins a file that some node holds. When this returns, no gc will free the file.</summary>
-    /// <exception cref="CallRefusedException">CONTENT_UNKNOWN, STORAGE_QUOTA_EXCEEDED or INVALID_ARGUMENT.</exception>
+    /// <summary>
+    /// Pins a file that some node holds, and copies it to this node if only outsiders hold it. When this returns, no gc will free the file.
+    /// </summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNKNOWN, CONTENT_UNAVAILABLE, STORAGE_QUOTA_EXCEEDED or INVALID_ARGUMENT.</exception>
     public async Task<PinState> Add(ContentCaller caller, Cid cid, string reason, CancellationToken cancellation)
     {
         RequireReason(reason);
-        var pin = new Pin(caller.Owner, cid, (await sources.Open(cid, cancellation)).Tree.Size, reason);
+        var reader = await sources.Open(cid, Reach.Strangers, cancellation);
+        var pin = new Pin(caller.Owner, cid, reader.Tree.Size, reason);
         await stores.Claims(claims => claims.Add(pin, stores.QuotaOf(caller)), cancellation);
+        if (reader.IsForeign) await replication.Import(caller, reader, cancellation);
         // If no holder confirms, the pin stays: another call of this owner may rely on the same row.
         var survey = await Confirm(cid);
         if (survey.Holders(cid).Count == 0) throw survey.Unknown(cid);

@@ -12,11 +12,11 @@ internal interface IPostContent
     /// <summary>Reads the verified bytes of documents from this node's own store, in order. A document that it lacks has null.</summary>
     Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation);
 
-    /// <summary>Reads the verified bytes of a document from any node of the cluster.</summary>
-    /// <returns>Null if nobody has pinned it.</returns>
+    /// <summary>Reads the verified bytes of a document from any node within reach.</summary>
+    /// <returns>Null if nobody in this cluster has pinned it, and no outsider has it.</returns>
     /// <exception cref="CallRefusedException">No node delivers it now. The message says who was asked.</exception>
     /// <exception cref="MalformedException">The file is too large to be a document.</exception>
-    Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation);
+    Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation);
 
     /// <summary>Removes the pins that an author has made for these files of a deleted post.</summary>
     Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
@@ -34,13 +34,13 @@ internal sealed class PostContent(ContentStores stores, ContentSources sources) 
         () => documents.Select(cid => stores.Files.ReadInline(cid) is { } own && Cid.Of(CidCodec.Raw, own) == cid ? own : null).ToList(),
         cancellation);
 
-    public async Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation)
+    public async Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation)
     {
-        // The pin tells the size. So a post that names nothing, or a large file, costs no question to other nodes.
-        if (await stores.Claims(claims => claims.WantedSize(cid), cancellation) is not { } size) return null;
+        // The pin tells the size. So a post that names nothing, or a large file, costs no survey and no leaf.
+        if (await stores.Claims(claims => claims.WantedSize(cid), cancellation) is not { } size)
+            return await sources.Outsiders.ReadDocument(cid, reach, cancellation);
         if (size > Document.MaxSize) throw new MalformedException($"a document has at most {Document.MaxSize} bytes, not {size}");
-        var reader = await sources.Open(cid, cancellation);
-        return await reader.Read([0], cancellation).Select(leaf => leaf.Bytes.ToArray()).SingleAsync(cancellation);
+        return await (await sources.Open(cid, reach, cancellation)).ReadLeaf(0, cancellation);
     }
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => stores.Claims(

@@ -1,13 +1,16 @@
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Transactions;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Sources;
 using Vivim.Storage.Feeds;
 
 namespace Vivim.Social.Projections;
 
 /// <summary>
 /// The worker <c>messageidx</c>: fetches the documents of posts, so that feeds can show their texts and search can find them.
+/// The first attempt asks the cluster, the second also the protected peers, and later attempts also strangers.
 /// </summary>
 /// <param name="batchSize">The documents of one transaction.</param>
 internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvider clock, int batchSize = 500) : IProjection
@@ -17,6 +20,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
 
     private const int BatchesAtOnce = 8;
     private const int AtOnce = 4;
+
+    /// <summary>The retries under way for each <see cref="Reach"/>. A retry mostly waits for a distant node.</summary>
+    private const int RetriesAtOnce = 64;
+
     private const long TolerableWaiting = 10_000;
 
     /// <summary>Streams wait out this many failed fetches of a pinned document, since its node may only have been slow.</summary>
@@ -28,22 +35,50 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <summary>After this time the worker begins no further batch of fresh posts, but looks for newer ones.</summary>
     private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
 
+    /// <summary>Retries outlast a round, so a slow outsider delays no other text. They only fetch, and a later round writes.</summary>
+    private readonly Dictionary<EventCursor, (Reach Reach, Task<Action<FeedConnection>> Outcome)> retries = [];
+
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     public async Task Advance(CancellationToken cancellation)
     {
         var written = store.NextWrite;
-        var (fresh, retries) = await store.ReadForWorker(Due, cancellation);
-        if (fresh.Count + retries.Count == 0)
+        var (fresh, overdue) = await store.ReadForWorker(Due, cancellation);
+        foreach (var missing in overdue)
         {
-            await written.WaitAsync(FirstPause, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return;
+            var reach = ReachOf(missing);
+            if (!retries.ContainsKey(missing.Post.Created) && retries.Values.Count(retry => retry.Reach == reach) < RetriesAtOnce)
+                retries[missing.Post.Created] = (reach, FetchAgain(missing, cancellation));
         }
 
-        // The retries are a batch of their own. So they delay no text of this round, and a backlog does not starve them.
+        if (fresh.Count > 0) await FetchFresh(fresh, cancellation);
+        else
+        {
+            Task news = Task.WhenAny([written, .. retries.Values.Select(retry => retry.Outcome)]);
+            await news.WaitAsync(FirstPause, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var done = retries.Where(retry => retry.Value.Outcome.IsCompleted).OrderBy(retry => retry.Key).ToList();
+        done.ForEach(retry => retries.Remove(retry.Key));
+        // A worker that has stopped leaves cancelled retries behind. Their posts are still due.
+        var outcomes = await Task.WhenAll(done.Select(retry => retry.Value.Outcome).Where(outcome => !outcome.IsCanceled));
+        if (outcomes.Length > 0) await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+    }
+
+    public Task Discard(CancellationToken cancellation) => store.Write(TextTables.Requeue, cancellation);
+
+    public async Task<WorkerHealth> Report(CancellationToken cancellation)
+    {
+        var waiting = await store.ReadForWorker(TextTables.Waiting, cancellation);
+        return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait");
+    }
+
+    private static Reach ReachOf(MissingText missing) => (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
+
+    private async Task FetchFresh(List<MissingText> fresh, CancellationToken cancellation)
+    {
         var begun = clock.GetTimestamp();
-        var batches = fresh.Chunk(batchSize).TakeWhile((_, number) => number == 0 || clock.GetElapsedTime(begun) < LongestRound)
-            .Concat(retries.Chunk(AtOnce));
+        var batches = fresh.Chunk(batchSize).TakeWhile((_, number) => number == 0 || clock.GetElapsedTime(begun) < LongestRound);
         // One batch is fetched while the one before it is written.
         var writing = Task.CompletedTask;
         try
@@ -61,19 +96,11 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         }
     }
 
-    public Task Discard(CancellationToken cancellation) => store.Write(TextTables.Requeue, cancellation);
-
-    public async Task<WorkerHealth> Report(CancellationToken cancellation)
-    {
-        var waiting = await store.ReadForWorker(TextTables.Waiting, cancellation);
-        return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait");
-    }
-
     /// <summary>Nobody can read a text while the posts are being copied, so the copy has the writer to itself.</summary>
-    private (List<MissingText> Fresh, List<MissingText> Retries) Due(FeedConnection feeds) =>
+    private (List<MissingText> Fresh, List<MissingText> Overdue) Due(FeedConnection feeds) =>
         feeds.PositionOf(PostProjection.TypeName) is null
             ? ([], [])
-            : (TextTables.Fresh(feeds, batchSize * BatchesAtOnce), TextTables.Overdue(feeds, NowMs, AtOnce));
+            : (TextTables.Fresh(feeds, batchSize * BatchesAtOnce), TextTables.Overdue(feeds, NowMs, 2 * RetriesAtOnce));
 
     private async Task<Action<FeedConnection>[]> Fetch(MissingText[] batch, CancellationToken cancellation)
     {
@@ -86,6 +113,9 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         return outcomes;
     }
 
+    private async Task<Action<FeedConnection>> FetchAgain(MissingText missing, CancellationToken cancellation) =>
+        await Fetch(missing, (await content.ReadOwn([missing.Post.Latest.Files.Document], cancellation))[0], cancellation);
+
     /// <param name="own">The document, if this node has it.</param>
     /// <returns>What to write about the document.</returns>
     private async Task<Action<FeedConnection>> Fetch(MissingText missing, byte[]? own, CancellationToken cancellation)
@@ -93,8 +123,15 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         var (post, cid) = (missing.Post, missing.Post.Latest.Files.Document);
         try
         {
-            if ((own ?? await content.Fetch(cid, cancellation)) is not { } bytes)
-                return Retry($"asked the pins of this cluster, and nobody has pinned {cid}");
+            if ((own ?? await content.Fetch(cid, ReachOf(missing), cancellation)) is not { } bytes)
+            {
+                // Readers wait for the protected peers. They never wait for strangers, since anybody could then delay all streams.
+                var problem = missing.Attempts == 0 ? null : $"nobody in this cluster has pinned {cid}, and no outsider has sent it";
+                var pauses = missing.Attempts - (int)Reach.Strangers;
+                // The next wider attempt is due at once, and comes before all older retries.
+                return pauses < 0 ? feeds => TextTables.Postpone(feeds, post, problem, 1 + missing.Attempts) : Retry(problem, pauses);
+            }
+
             var document = post.Latest.Open(bytes, post.Author);
             var words = SearchWords.Of(string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
             return feeds => TextTables.Store(feeds, post, bytes, words);
@@ -105,12 +142,12 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         }
         catch (CallRefusedException e)
         {
-            return Retry(missing.Attempts < HopefulAttempts ? null : e.Message);
+            return Retry(missing.Attempts < HopefulAttempts ? null : e.Message, missing.Attempts);
         }
 
-        Action<FeedConnection> Retry(string? problem)
+        Action<FeedConnection> Retry(string? problem, int pauses)
         {
-            var dueAtMs = NowMs + ((long)FirstPause.TotalMilliseconds << Math.Min(missing.Attempts, 15));
+            var dueAtMs = NowMs + ((long)FirstPause.TotalMilliseconds << Math.Min(pauses, 15));
             return feeds => TextTables.Postpone(feeds, post, problem, dueAtMs);
         }
     }

@@ -1,16 +1,26 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Content.Outsiders;
 
 namespace Vivim.Social.Content.Sources;
 
-/// <summary>Requests and answers on the peer channel <c>content</c>. So far only the cluster's members take part. Thread-safe.</summary>
+/// <summary>Requests and answers on the peer channel <c>content</c>. Thread-safe.</summary>
 /// <param name="members">The other members that can be reached now.</param>
+/// <param name="link">The link to outsiders, or null while the node has none.</param>
 internal sealed class ContentPeers(
-    Action<PeerId, ContentMessage> send, Func<IEnumerable<(string Name, PeerId Id)>> members, TimeProvider clock, ILoggerFactory loggers)
-    : IDisposable
+    Action<PeerId, ContentMessage> send,
+    Func<IEnumerable<(string Name, PeerId Id)>> members,
+    Func<IPeerLink?> link,
+    TimeProvider clock,
+    ILoggerFactory loggers) : IDisposable
 {
+    /// <summary>The lane has more places than an honest outsider's requests take, so these requests never delay its answers.</summary>
+    public static readonly PeerLane Lane =
+        new("content", ContentMessage.MaxBodyBytes + 1_024) { MessagesPerSecond = 2_000, Concurrency = 32 };
+
     /// <summary>Leaves share their connection with votes and heartbeats, so few may be under way.</summary>
     private const int MaxFetches = 8;
 
@@ -26,23 +36,33 @@ internal sealed class ContentPeers(
     // A late answer to an earlier process at this address must not match a new request.
     private ulong lastId = (ulong)Random.Shared.NextInt64();
     private int served;
-    private (IContentSource Local, Action<Cid> OnWanted) server;
+    private (IContentSource Local, Action<Cid> OnWanted, OutsiderClient Relay, OutsiderServer Outsiders) server;
 
-    /// <summary>The other nodes that can be asked now.</summary>
+    public TimeProvider Clock => clock;
+
+    public IPeerLink? Link => link();
+
+    public IEnumerable<PeerId> Members => members().Select(member => member.Id).Distinct();
+
+    /// <summary>The other members that can be asked now.</summary>
     public IReadOnlyList<IContentSource> Sources => [.. members().Select(member => new PeerSource(member.Name, member.Id, this))];
 
     /// <summary>Says from where to answer other nodes.</summary>
     /// <param name="onWanted">Receives the files that other nodes announce. It must not block.</param>
-    public void Serve(IContentSource local, Action<Cid> onWanted) => server = (local, onWanted);
+    public void Serve(IContentSource local, Action<Cid> onWanted, OutsiderClient relay, OutsiderServer outsiders) =>
+        server = (local, onWanted, relay, outsiders);
 
     /// <summary>Handles a message without blocking. Call <see cref="Serve"/> first.</summary>
-    public void Receive(PeerId peer, ContentMessage message)
+    /// <returns>A task that holds an outsider's place in the lane.</returns>
+    public Task Receive(PeerId peer, ContentMessage message)
     {
-        if (!peer.IsMember) Drop(peer, message, "it is no member");
-        else if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing)
+        if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing or ContentMessageKind.Unavailable)
             pending.GetValueOrDefault((peer, message.Id))?.TrySetResult(message);
+        else if (!peer.IsMember) return server.Outsiders.Answer(peer, message);
+        else if (message.Kind == ContentMessageKind.Outsiders || !message.Body.IsEmpty) return server.Relay.Relay(peer, message);
         else if (message is { Kind: ContentMessageKind.Wanted, Files: [var file] }) server.OnWanted(file);
-        else _ = Answer(peer, message, server.Local);
+        else return Answer(peer, message, server.Local);
+        return Task.CompletedTask;
     }
 
     /// <summary>Tells all members of a new pin. The message may get lost.</summary>
@@ -54,13 +74,17 @@ internal sealed class ContentPeers(
     /// <summary>Sends a message that has no answer.</summary>
     public void Tell(PeerId peer, ContentMessage message) => send(peer, message);
 
-    /// <summary>Asks for a small answer.</summary>
-    /// <returns>Null if the peer has nothing, or is silent.</returns>
-    public Task<ReadOnlyMemory<byte>?> Ask(
-        PeerId peer, ContentMessageKind kind, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
-        Request(peer, new ContentMessage(kind, Interlocked.Increment(ref lastId), files), AskLimit, cancellation);
+    /// <summary>Answers a request.</summary>
+    public void Reply(PeerId peer, ContentMessage request, ContentMessageKind kind, ReadOnlyMemory<byte> body = default) =>
+        send(peer, new ContentMessage(kind, request.Id, [], 0, body));
 
-    /// <summary>Waits for a turn, then asks for a large answer.</summary>
+    /// <summary>Asks a member for a small answer.</summary>
+    /// <returns>Null if the peer has nothing, or is silent.</returns>
+    public async Task<ReadOnlyMemory<byte>?> Ask(
+        PeerId peer, ContentMessageKind kind, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
+        BodyOf(await Request(peer, new ContentMessage(kind, 0, files), AskLimit, cancellation));
+
+    /// <summary>Waits for a turn, then asks a member for a large answer.</summary>
     /// <returns>Null if the peer has nothing, or is silent.</returns>
     public async Task<ReadOnlyMemory<byte>?> Fetch(PeerId peer, ContentMessageKind kind, Cid file, int leaf, CancellationToken cancellation)
     {
@@ -68,8 +92,7 @@ internal sealed class ContentPeers(
         try
         {
             // Not cancelled: the answer comes anyway, and a caller who hangs up must not free its turn before that.
-            var request = new ContentMessage(kind, Interlocked.Increment(ref lastId), [file], leaf);
-            return await Request(peer, request, FetchLimit, CancellationToken.None);
+            return BodyOf(await Request(peer, new ContentMessage(kind, 0, [file], leaf), FetchLimit, CancellationToken.None));
         }
         finally
         {
@@ -77,15 +100,16 @@ internal sealed class ContentPeers(
         }
     }
 
-    public void Dispose() => fetches.Dispose();
-
-    private async Task<ReadOnlyMemory<byte>?> Request(PeerId peer, ContentMessage request, TimeSpan limit, CancellationToken cancellation)
+    /// <summary>Gives a request its id, sends it, and waits for the answer.</summary>
+    /// <returns>Null if the peer is silent, or cannot tell now.</returns>
+    public async Task<ContentMessage?> Request(PeerId peer, ContentMessage request, TimeSpan limit, CancellationToken cancellation)
     {
+        request = request with { Id = Interlocked.Increment(ref lastId) };
         var answer = pending[(peer, request.Id)] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
             send(peer, request);
-            if (await answer.Task.WaitAsync(limit, clock, cancellation) is { Kind: ContentMessageKind.Answer } found) return found.Body;
+            if (await answer.Task.WaitAsync(limit, clock, cancellation) is { Kind: not ContentMessageKind.Unavailable } given) return given;
         }
         catch (TimeoutException)
         {
@@ -99,6 +123,11 @@ internal sealed class ContentPeers(
         return null;
     }
 
+    public void Dispose() => fetches.Dispose();
+
+    private static ReadOnlyMemory<byte>? BodyOf(ContentMessage? answer) =>
+        answer?.Kind == ContentMessageKind.Answer ? answer.Body : default(ReadOnlyMemory<byte>?);
+
     private async Task Answer(PeerId peer, ContentMessage request, IContentSource local)
     {
         try
@@ -106,9 +135,8 @@ internal sealed class ContentPeers(
             if (Interlocked.Increment(ref served) > MaxServed) Drop(peer, request, "too many requests are under way");
             else if (request is { Kind: ContentMessageKind.Blame, Files: [var file] })
                 await local.Blame(file, request.Leaf, CancellationToken.None);
-            else if (await PeerSource.Answer(request, local) is { } body)
-                Tell(peer, new(ContentMessageKind.Answer, request.Id, [], 0, body));
-            else Tell(peer, new(ContentMessageKind.Nothing, request.Id, []));
+            else if (await PeerSource.Answer(request, local) is { } body) Reply(peer, request, ContentMessageKind.Answer, body);
+            else Reply(peer, request, ContentMessageKind.Nothing);
         }
         catch (Exception e)
         {

@@ -3,6 +3,7 @@ using System.Collections;
 using System.Runtime.CompilerServices;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
@@ -24,14 +25,15 @@ public sealed class ContentReader
     public const int Window = 2;
 
     private readonly Lock gate = new();
-    private readonly List<IContentSource> holders;
-    private readonly List<IContentSource> lastResort;
+    private readonly List<ILeafSource> holders;
+    private readonly List<ILeafSource> lastResort;
     private readonly List<RefusedSender> refused;
     private readonly BitArray verified;
     private readonly FileIndex? own;
+    private readonly OutsiderFile? foreign;
 
     internal ContentReader(
-        FileTree tree, IEnumerable<IContentSource> holders, IEnumerable<IContentSource> lastResort, List<RefusedSender>? refused = null)
+        FileTree tree, IEnumerable<ILeafSource> holders, IEnumerable<ILeafSource> lastResort, List<RefusedSender>? refused = null)
     {
         (Tree, this.holders, this.lastResort, this.refused) = (tree, [.. holders], [.. lastResort], refused ?? []);
         verified = new BitArray(tree.Leaves.Count);
@@ -39,8 +41,12 @@ public sealed class ContentReader
     }
 
     /// <summary>Reads this node's own copy. Its leaves were hashed when they came, so their checksums suffice now.</summary>
-    internal ContentReader(FileIndex own, LocalSource local, IEnumerable<IContentSource> lastResort)
+    internal ContentReader(FileIndex own, LocalSource local, IEnumerable<ILeafSource> lastResort)
         : this(own.Tree, [local], lastResort) => this.own = own;
+
+    /// <summary>Reads a file that only outsiders hold.</summary>
+    internal ContentReader(FileTree tree, OutsiderFile foreign)
+        : this(tree, [foreign], []) => this.foreign = foreign;
 
     /// <summary>The file's verified tree.</summary>
     public FileTree Tree { get; }
@@ -50,7 +56,7 @@ public sealed class ContentReader
     {
         get
         {
-            lock (gate) return [.. refused];
+            lock (gate) return [.. refused, .. foreign?.Refused ?? []];
         }
     }
 
@@ -59,6 +65,9 @@ public sealed class ContentReader
 
     /// <summary>Whether this node itself holds the file.</summary>
     internal bool IsLocal => own is not null;
+
+    /// <summary>Whether no member of the cluster holds the file.</summary>
+    internal bool IsForeign => foreign is not null;
 
     /// <summary>Reads leaves in the given order, and fetches ahead. A leaf's bytes are valid until the next leaf is requested.</summary>
     /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE: no node has sent the right bytes of a leaf.</exception>
@@ -105,6 +114,15 @@ public sealed class ContentReader
         }
     }
 
+    /// <summary>Reads one leaf into an array of its own.</summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE.</exception>
+    internal async Task<byte[]> ReadLeaf(int leaf, CancellationToken cancellation)
+    {
+        var bytes = new byte[Tree.LeafSize(leaf)];
+        await Fill(leaf, bytes, cancellation);
+        return bytes;
+    }
+
     internal static string WrongLeaf(int leaf) => $"leaf {leaf} does not have its hash";
 
     internal static CallRefusedException Unavailable(string what, IReadOnlyList<RefusedSender> refused) =>
@@ -127,7 +145,7 @@ public sealed class ContentReader
         throw Unavailable($"leaf {leaf} of {Tree.Cid}", Refused);
     }
 
-    private List<IContentSource> SourcesFor(int leaf)
+    private List<ILeafSource> SourcesFor(int leaf)
     {
         lock (gate)
         {
@@ -136,14 +154,14 @@ public sealed class ContentReader
         }
     }
 
-    private void Note(IContentSource source, int leaf, bool isRight, bool isWrong)
+    private void Note(ILeafSource source, int leaf, bool isRight, bool isWrong)
     {
         if (isWrong && !refused.Exists(sender => sender.Node == source.Name)) refused.Add(new RefusedSender(source.Name, WrongLeaf(leaf)));
         if (!isRight) Demote(source);
         else if (!verified[leaf]) (verified[leaf], VerifiedLeaves) = (true, VerifiedLeaves + 1);
     }
 
-    private void Demote(IContentSource source)
+    private void Demote(ILeafSource source)
     {
         holders.Remove(source);
         lastResort.Remove(source);

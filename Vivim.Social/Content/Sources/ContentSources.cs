@@ -1,18 +1,21 @@
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
 
-/// <summary>Finds files on this node and on the others.</summary>
+/// <summary>Finds files on this node, on the other members, and on outsiders.</summary>
 internal sealed class ContentSources(LocalSource local, ContentPeers peers)
 {
     public LocalSource Local => local;
 
     public ContentPeers Peers => peers;
 
-    /// <summary>Asks all nodes at once what they hold of at most 100 files.</summary>
+    public OutsiderClient Outsiders { get; } = new(peers, peers.Clock);
+
+    /// <summary>Asks all members at once what they hold of at most 100 files.</summary>
     /// <param name="keep">Whether to restart the grace period of these files.</param>
     public async Task<Survey> Survey(List<Cid> files, bool keep, CancellationToken cancellation) => new(
         files,
@@ -20,14 +23,15 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers)
             .Select(async source => (source, await source.Inventory(files, keep, cancellation)))));
 
     /// <summary>Opens a file. If this node holds it whole, the reader turns to other nodes only after it has found damage.</summary>
+    /// <param name="reach">Whom to ask if no member holds the file.</param>
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
-    public async Task<ContentReader> Open(Cid file, CancellationToken cancellation)
+    public async Task<ContentReader> Open(Cid file, Reach reach, CancellationToken cancellation)
     {
         if (await local.IndexOf(file, holding => holding == Holding.Whole, cancellation) is { } own)
             return new ContentReader(own, local, peers.Sources);
         var survey = await Survey([file], keep: false, cancellation);
         var (holders, refused) = (survey.Holders(file), new List<RefusedSender>());
-        if (holders.Count == 0) throw survey.Unknown(file);
+        if (holders.Count == 0) return await OpenForeign(file, reach, survey, cancellation);
         foreach (var holder in holders)
         {
             try
@@ -53,5 +57,16 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers)
         if (size <= bytes.Length && Cid.Of(CidCodec.Raw, bytes.AsSpan(0, size)) == file) return new FileTree(size, [file.Digest]);
         await source.Blame(file, 0, cancellation);
         throw new MalformedException(ContentReader.WrongLeaf(0));
+    }
+
+    private async Task<ContentReader> OpenForeign(Cid file, Reach reach, Survey survey, CancellationToken cancellation)
+    {
+        var outsiders = await Outsiders.Choose(reach, cancellation);
+        if (outsiders.Count == 0) throw survey.Unknown(file);
+        var foreign = new OutsiderFile(Outsiders, file, outsiders);
+        if (await foreign.Open(cancellation) is { } tree) return new ContentReader(tree, foreign);
+        throw foreign.IsUnknown
+            ? survey.Unknown(file, $", and {outsiders.Count} outsiders")
+            : ContentReader.Unavailable($"{file}, which an outsider may hold", foreign.Refused);
     }
 }

@@ -5,7 +5,7 @@ using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
 
-/// <summary>Another node's files. This class also writes that node's answers, so that both directions stand side by side.</summary>
+/// <summary>Another member's files. This class also writes that node's answers, so that both directions stand side by side.</summary>
 internal sealed class PeerSource(string name, PeerId id, ContentPeers peers) : IContentSource
 {
     public string Name => name;
@@ -20,7 +20,7 @@ internal sealed class PeerSource(string name, PeerId id, ContentPeers peers) : I
                 when await local.Inventory(request.Files, request.Kind == ContentMessageKind.Keep, CancellationToken.None) is { } held:
                 return new CanonicalWriter().I64(held.SpareBytes).Raw([.. held.Holdings.Select(holding => (byte)holding)]).ToArray();
             case { Kind: ContentMessageKind.Tree, Files: [var file] } when await local.Tree(file, CancellationToken.None) is { } tree:
-                return tree.Nodes.Aggregate(new CanonicalWriter().I64(tree.Size), (writer, node) => writer.Bytes(node)).ToArray();
+                return WriteTree(tree);
             case { Kind: ContentMessageKind.Leaf, Files: [var file] }:
                 var bytes = GC.AllocateUninitializedArray<byte>(UnixFs.LeafBytes);
                 if (await local.Leaf(file, request.Leaf, bytes, CancellationToken.None) is { } read) return bytes.AsMemory(0, read);
@@ -39,6 +39,10 @@ internal sealed class PeerSource(string name, PeerId id, ContentPeers peers) : I
         reader.End();
         return inventory.Holdings.All(Enum.IsDefined) ? inventory : throw new MalformedException("an inventory has an unknown holding");
     }
+
+    /// <summary>Encodes the answer about a tree.</summary>
+    public static byte[] WriteTree(ClaimedTree tree) =>
+        tree.Nodes.Aggregate(new CanonicalWriter().I64(tree.Size), (writer, node) => writer.Bytes(node)).ToArray();
 
     /// <summary>Decodes the answer about a tree.</summary>
     /// <exception cref="MalformedException">The bytes are no such answer.</exception>

@@ -29,7 +29,8 @@ internal sealed class Survey(List<Cid> files, IReadOnlyList<(IContentSource Sour
         [.. answers.Where(answer => answer.Inventory?.SpareBytes >= bytes).Select(answer => answer.Source.Name)];
 
     /// <summary>The refusal for a file that no node holds. A silent node may hold it, so then a retry can succeed.</summary>
-    public CallRefusedException Unknown(Cid file) =>
+    /// <param name="alsoAsked">Follows the names of the members.</param>
+    public CallRefusedException Unknown(Cid file, string alsoAsked = "") =>
         (answers.Any(answer => answer.Inventory is null) ? ErrorReason.ContentUnavailable : ErrorReason.ContentUnknown)
-            .Because($"no node holds {file}; asked: {Asked}");
+            .Because($"no node holds {file}; asked: {Asked}{alsoAsked}");
 }

@@ -27,10 +27,16 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         Channel.CreateBounded<Cid>(new BoundedChannelOptions(MaxNotices) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly SemaphoreSlim copying = new(1);
 
+    /// <summary>Each part file has one user at a time. The key is the file's path.</summary>
+    private readonly Turns partFiles = new(perKey: 1, inAll: int.MaxValue, waitingPerKey: int.MaxValue);
+
+    /// <summary>The key is the caller's address.</summary>
+    private readonly Turns imports = new(perKey: 2, inAll: 16, waitingPerKey: 16, waitingInAll: 256);
+
     /// <summary>
     /// The part files that this process has checked. A stuck copy is retried in every pass, and must not be read each time.
     /// </summary>
-    private readonly HashSet<string> resumed = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> resumed = new(StringComparer.Ordinal);
     private Cid? cursor;
     private long pass;
 
@@ -69,6 +75,19 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         if (await stores.Claims(claims => claims.WantedSize(file), cancellation) is { } size) await Replicate([(file, size)], cancellation);
     }
 
+    /// <summary>
+    /// Copies a file from outsiders for a new pin. The caller waits for this copy, so a slow outsider delays no replica of other files.
+    /// </summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE or DISK_FULL.</exception>
+    public async Task Import(ContentCaller caller, ContentReader reader, CancellationToken cancellation)
+    {
+        var file = reader.Tree.Cid;
+        using var turn = await imports.Take(caller.Origin, cancellation)
+            ?? throw ErrorReason.ContentUnavailable.Because("this node copies too many files from other operators now");
+        using var partFile = await partFiles.Take(PathOf(file), cancellation);
+        if (!await IsWhole(file, cancellation)) await Copy(reader, cancellation);
+    }
+
     /// <summary>Deletes the interrupted copies of files that no longer lack a replica. Does nothing while a copy is under way.</summary>
     /// <returns>The bytes freed.</returns>
     public async Task<long> SweepCopies(CancellationToken cancellation)
@@ -79,6 +98,8 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
             var freed = 0L;
             foreach (var path in await stores.Disk.Run(() => PartFile.In(stores.Folder.Copies).ToList(), cancellation))
             {
+                using var partFile = partFiles.TryTake(path);
+                if (partFile is null) continue;
                 var isNeeded = Cid.TryParse(Path.GetFileName(path), out var file)
                     && await stores.Claims(claims => claims.WantedSize(file), cancellation) is not null
                     && (await sources.Survey([file], keep: false, cancellation)).Replicas(file).Count < stores.Settings.Replicas;
@@ -134,29 +155,37 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
             missing[file] = new(known?.Since ?? stores.Clock.GetUtcNow(), $"{replicas} of {stores.Settings.Replicas}, {detail}", pass);
     }
 
-    /// <summary>A copy that was interrupted continues with the leaves that its part file lacks.</summary>
     private async Task Copy(Cid file, CancellationToken cancellation)
     {
         await copying.WaitAsync(cancellation);
         try
         {
-            if (await stores.Disk.Run(() => stores.Files.HoldingOf(file), cancellation) == Holding.Whole) return;
-            var reader = await sources.Open(file, cancellation);
-            resumed.RemoveWhere(path => !File.Exists(path));
-            if (!resumed.Contains(PathOf(file))) await stores.Resume(PathOf(file), reader.Tree.Size, cancellation);
-            resumed.Add(PathOf(file));
-            using var parts = await stores.Disk.Run(() => new PartFile(PathOf(file), reader.Tree.Size), cancellation);
-            var arrived = (await stores.Disk.Run(parts.Progress, cancellation)).Parts;
-            var lacking = Enumerable.Range(0, arrived.Length).Where(part => !arrived[part]).Select(part => part / Part.PerLeaf).Distinct();
-            await foreach (var (leaf, bytes) in reader.Read(lacking, cancellation))
-                await stores.Disk.Run(() => Write(parts, leaf, bytes.Span), cancellation);
-            await stores.Disk.Run(() => Store(reader.Tree, parts), cancellation);
+            using var partFile = partFiles.TryTake(PathOf(file)) ?? throw new IOException("the file is coming from another operator");
+            if (!await IsWhole(file, cancellation)) await Copy(await sources.Open(file, Reach.Cluster, cancellation), cancellation);
         }
         finally
         {
             copying.Release();
         }
     }
+
+    /// <summary>A copy that was interrupted continues with the leaves that its part file lacks.</summary>
+    private async Task Copy(ContentReader reader, CancellationToken cancellation)
+    {
+        var path = PathOf(reader.Tree.Cid);
+        foreach (var gone in resumed.Keys.Where(other => !File.Exists(other))) resumed.TryRemove(gone, out _);
+        if (!resumed.ContainsKey(path)) await stores.Resume(path, reader.Tree.Size, cancellation);
+        resumed[path] = true;
+        using var parts = await stores.Disk.Run(() => new PartFile(path, reader.Tree.Size), cancellation);
+        var arrived = (await stores.Disk.Run(parts.Progress, cancellation)).Parts;
+        var lacking = Enumerable.Range(0, arrived.Length).Where(part => !arrived[part]).Select(part => part / Part.PerLeaf).Distinct();
+        await foreach (var (leaf, bytes) in reader.Read(lacking, cancellation))
+            await stores.Disk.Run(() => Write(parts, leaf, bytes.Span), cancellation);
+        await stores.Disk.Run(() => Store(reader.Tree, parts), cancellation);
+    }
+
+    private Task<bool> IsWhole(Cid file, CancellationToken cancellation) =>
+        stores.Disk.Run(() => stores.Files.HoldingOf(file) == Holding.Whole, cancellation);
 
     private string PathOf(Cid file) => Path.Combine(stores.Folder.Copies, file.ToString());
 

@@ -10,7 +10,7 @@ using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Social.Content;
 
-/// <summary>The content of three nodes in this process, on real files, with one table of claims. Their messages travel as bytes.</summary>
+/// <summary>The content of some nodes in this process, on real files, with one table of claims. Their messages travel as bytes.</summary>
 internal sealed class ContentCluster : IDisposable
 {
     public static readonly ContentCaller Ann = new("ann", "192.0.2.1"), Bob = new("bob", "192.0.2.2");
@@ -19,20 +19,23 @@ internal sealed class ContentCluster : IDisposable
     private ContentDatabase claims;
     private readonly ContentSettings settings;
 
-    public ContentCluster(Func<ContentSettings, ContentSettings>? change = null)
+    public ContentCluster(Func<ContentSettings, ContentSettings>? change = null, int nodes = 3)
     {
         var usual = ContentSettings.From(TestSettings.Of().Reader) with { Replicas = 2, MinFreeBytes = 0, Grace = TimeSpan.Zero };
         settings = change?.Invoke(usual) ?? usual;
         claims = new ContentDatabase(folder.PathOf("claims.db"));
-        Nodes = [.. Enumerable.Range(1, 3).Select(number => new Node(this, $"node{number}"))];
+        Nodes = [.. Enumerable.Range(1, nodes).Select(number => new Node(this, $"node{number}"))];
     }
 
     public SetTime Clock { get; } = new(DateTimeOffset.UnixEpoch);
 
+    /// <summary>The clock of timeouts and rates. It stands still, so no request times out on a busy machine.</summary>
+    public VirtualTime Timeouts { get; } = new();
+
     public List<Node> Nodes { get; }
 
-    /// <summary>Changes the messages that a node sends.</summary>
-    public Func<string, ContentMessage, ContentMessage> Tamper { get; set; } = (_, message) => message;
+    /// <summary>Changes the messages that a node sends. Null drops a message.</summary>
+    public Func<string, ContentMessage, ContentMessage?> Tamper { get; set; } = (_, message) => message;
 
     public Node this[int number] => Nodes[number - 1];
 
@@ -82,13 +85,19 @@ internal sealed class ContentCluster : IDisposable
             database = new ContentDatabase(Folder.Database);
             stores = new ContentStores(cluster.settings, Folder, database, cluster.claims, cluster.Clock);
             peers = new ContentPeers(
-                (to, message) => cluster.Nodes.Single(node => node.Id == to).peers
-                    .Receive(Id, ContentMessage.FromBytes(cluster.Tamper(name, message).ToBytes())),
+                Transmit,
                 () => cluster.Nodes.Where(node => node != this).Select(node => (node.Name, node.Id)),
-                // This clock stands still, so no request times out on a busy machine.
-                new VirtualTime(),
+                () => Link,
+                cluster.Timeouts,
                 NullLoggerFactory.Instance);
             Content = new NodeContent(name, stores, peers);
+
+            void Transmit(PeerId to, ContentMessage message)
+            {
+                if (cluster.Tamper(name, message)?.ToBytes() is not { } bytes) return;
+                if (to.IsMember) _ = cluster.Nodes.Single(node => node.Id == to).Receive(Id, ContentMessage.FromBytes(bytes));
+                else Link.Send(new PeerEnvelope(to, ContentPeers.Lane.Channel, bytes));
+            }
         }
 
         public string Name { get; }
@@ -97,9 +106,20 @@ internal sealed class ContentCluster : IDisposable
 
         public NodeContent Content { get; }
 
+        public ContentLink Link { get; } = new();
+
         public Uploads Uploads => Content.Uploads;
 
         private PeerId Id => new($"akka.tcp://{Name}");
+
+        public Task Receive(PeerId from, ContentMessage message) => peers.Receive(from, message);
+
+        /// <summary>Connects this node and a node of another cluster.</summary>
+        public void Connect(Node other, bool isProtected = true)
+        {
+            Link.Add(other.Link.Self, isProtected, message => _ = other.Receive(Link.Self, message));
+            other.Link.Add(Link.Self, isProtected, message => _ = Receive(other.Link.Self, message));
+        }
 
         public string PathOf(SampleFile file) => Path.Combine(Folder.Files, $"{file.Cid}");
 

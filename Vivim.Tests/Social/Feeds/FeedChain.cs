@@ -8,6 +8,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Sources;
 using Vivim.Social.Projections;
 using Vivim.Tests.Ledger;
 using V1 = Vivim.Protocol.V1;
@@ -47,6 +48,9 @@ internal sealed class FeedChain : IFactSource, IPostContent
 
     /// <summary>Whether the documents are on another node, which does not answer.</summary>
     public bool IsSilent { get; set; }
+
+    /// <summary>The documents that no member has pinned. A protected peer sends each when its task ends.</summary>
+    public Dictionary<Cid, Task> Foreign { get; } = [];
 
     public static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
 
@@ -99,10 +103,14 @@ internal sealed class FeedChain : IFactSource, IPostContent
     }
 
     public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation) =>
-        Task.FromResult(documents.Select(cid => IsSilent ? null : Documents.GetValueOrDefault(cid)).ToList());
+        Task.FromResult(documents.Select(cid => IsSilent || Foreign.ContainsKey(cid) ? null : Documents.GetValueOrDefault(cid)).ToList());
 
-    public Task<byte[]?> Fetch(Cid cid, CancellationToken cancellation) =>
-        IsSilent ? throw ErrorReason.ContentUnknown.Because() : Task.FromResult(Documents.GetValueOrDefault(cid));
+    public async Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation)
+    {
+        if (Foreign.ContainsKey(cid) && reach == Reach.Cluster) return null;
+        await Foreign.GetValueOrDefault(cid, Task.CompletedTask);
+        return IsSilent ? throw ErrorReason.ContentUnknown.Because() : Documents.GetValueOrDefault(cid);
+    }
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
         Task.Run(() => Released.UnionWith(files), cancellation);

@@ -160,6 +160,24 @@ public sealed class ProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_slow_outsider_delays_no_other_text()
+    {
+        var slow = new TaskCompletionSource();
+        foreach (var (text, arrival) in new[] { ("slow", slow.Task), ("quick", Task.CompletedTask), ("local", null) })
+        {
+            chain.Post(Ann, text);
+            if (arrival is not null) chain.Foreign[chain.Documents.Keys.Last()] = arrival;
+            await node.CatchUp();
+        }
+
+        Assert.Equal(["local", "quick", null], (await node.Read(Bob, Public)).Select(post => post.Document?.Text));
+        Assert.True((await node.Read(Bob, Public))[^1].IsPending);
+        slow.SetResult();
+        await node.Texts.Advance(default);
+        Assert.Equal("slow", (await node.Read(Bob, Public))[^1].Document?.Text);
+    }
+
+    [Fact]
     public async Task A_node_that_is_behind_a_page_token_refuses_it()
     {
         await node.CatchUp();

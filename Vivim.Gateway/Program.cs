@@ -20,7 +20,8 @@ var httpPort = new Option<string?>("--http-port") { Description = "port for HTTP
 var grpcPort = new Option<string?>("--grpc-port") { Description = "port for gRPC; 0 takes a free one" };
 var validators = new Option<string?>("--validators")
 {
-    Description = "validators of the chain that a first start makes, all run by this node",
+    Description = "validators of the chain that a first start makes, all run by this node or cluster",
+    Recursive = true,
 };
 var network = new Option<string?>("--network")
 {
@@ -35,17 +36,26 @@ var command = new RootCommand("Runs a VIVIM node. With no options: a whole netwo
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
 var addValidator = new Option<bool>("--add-validator") { Description = "make the key of one more validator, with its signer row" };
+var keysOnly = new Option<bool>("--keys-only")
+{
+    Description = "make keys and signer rows but no genesis, to found a network with other operators (vivim genesis)",
+};
 var init = new Command(
     "init",
     "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. "
     + "A second run adds only certificates that are missing or near their end.")
 {
-    addValidator,
+    addValidator, keysOnly,
 };
+init.Validators.Add(given =>
+{
+    if (given.GetValue(addValidator) && given.GetValue(keysOnly)) given.AddError("Give either --add-validator or --keys-only.");
+});
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
-    NodeConsole.Write(arguments.GetValue(addValidator)
-        ? await NetworkInit.AddValidator(settings)
+    NodeConsole.Write(
+        arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings)
+        : arguments.GetValue(keysOnly) ? await NetworkInit.PrepareKeys(settings)
         : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
     return 0;
 }));

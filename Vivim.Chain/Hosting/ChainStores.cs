@@ -35,6 +35,8 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var chain = node.Own(new SqliteChainStore(folder.ChainDatabase));
         var state = node.Own(new SqliteStateStore(folder.StateDatabase));
         var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
+        // A validator that the authorities added later is not in the genesis.
+        if (!folder.IsRestored) new NetworkFolder(settings.Network).RequireKeys(signers, ledger.Tip.Validators);
         if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) folder.RequireJournals([.. Journals, WorkerActor.JournalGroup]);
         node.Databases.AddRange([folder.ChainDatabase, folder.StateDatabase]);
         return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());
@@ -78,8 +80,12 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
             return restored;
         }
 
-        var read = files.Read(settings.Genesis);
+        files.RequireKeys(signers);
+        // The nodes of a cluster share one operator key, which `init` makes.
+        var read = files.Read(settings.Genesis, mayWrite: node.Cluster.IsAlone);
         read.RequireSignerRows(signers, signerPlace);
+        if (read.Validators.Count == 0)
+            node.Loggers.CreateLogger<ChainStores>().LogInformation("this node has no validator key: it signs nothing and follows others");
         return read;
     }
 }

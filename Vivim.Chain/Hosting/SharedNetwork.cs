@@ -23,9 +23,13 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     {
         var isNew = !Files.HasGenesis;
         if (isNew) ChainStores.CreateNetwork(settings, signers, clock);
-        using var network = Files.Read(settings.Genesis);
+        Files.RequireKeys(signers);
+        using var network = Files.Read(settings.Genesis, mayWrite: true);
         return (network.Genesis, isNew);
     }
+
+    /// <inheritdoc cref="NetworkFolder.PrepareForCeremony"/>
+    public IReadOnlyList<PublicKey> PrepareForCeremony() => Files.PrepareForCeremony(settings.Genesis.Validators, signers);
 
     /// <inheritdoc cref="Network.RequireSignerRows"/>
     public void RequireSignerRows(string place)
@@ -35,10 +39,5 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     }
 
     /// <inheritdoc cref="NetworkFolder.AddValidator"/>
-    /// <exception cref="StartException">The network is not prepared.</exception>
-    public (int Number, PublicKey Key) AddValidator()
-    {
-        Files.Read(settings.Genesis).Dispose();
-        return Files.AddValidator(signers);
-    }
+    public (int Number, PublicKey Key) AddValidator() => Files.AddValidator(signers);
 }

@@ -6,11 +6,12 @@ using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Networks;
 
 namespace Vivim.Chain.Networks;
 
 /// <summary>What the nodes of a network's operator share.</summary>
-/// <param name="Validators">The consensus keys, by number.</param>
+/// <param name="Validators">The consensus keys, by number. A node without any only follows the chain.</param>
 /// <param name="Operator">The did:key of the operator key.</param>
 internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Validators, Did Operator) : IDisposable
 {
@@ -49,38 +50,56 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
 /// </summary>
 internal sealed class NetworkFolder(string folder)
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private readonly OperatorFolder files = new(folder);
 
-    private readonly string path = Path.GetFullPath(folder);
-
-    public string GenesisFilePath => Path.Combine(path, "genesis");
+    public string GenesisFilePath => files.Genesis;
 
     public bool HasGenesis => File.Exists(GenesisFilePath);
 
     /// <summary>
     /// Makes genesis, keys and signer rows. The genesis is written last: a start that was cut short before it is a first start again.
     /// </summary>
-    /// <exception cref="StartException">The folder cannot be used.</exception>
+    /// <exception cref="StartException">The folder cannot be used, or waits for the genesis of a ceremony.</exception>
     public void Create(GenesisSettings settings, ISignerStore signers, TimeProvider clock)
     {
-        MakeKeyFolder();
-        var validators = Enumerable.Range(1, settings.Validators).Select(number => Key(ValidatorFile(number), mayCreate: true)).ToList();
-        Key("operator.key", mayCreate: true).Dispose();
-        foreach (var validator in validators.Where(v => signers.Load(v.PublicKey) is null))
-            signers.Create(validator.PublicKey, SignerRow.Initial);
-        DurableFile.Create(GenesisFilePath, NewGenesis(settings, validators, clock).ToJson(), Readable);
-        validators.ForEach(validator => validator.Dispose());
+        if (files.IsForCeremony) throw GenesisMissing();
+        var validators = Guarded(() => files.PrepareKeys(settings.Validators, signers));
+        DurableFile.Create(GenesisFilePath, NewGenesis(settings, validators, clock).ToJson(), OperatorFolder.Readable);
     }
 
-    /// <summary>Makes the key of one more validator with its signer row, for the authorities to add.</summary>
-    /// <returns>Its number and key.</returns>
-    public (int Number, PublicKey Key) AddValidator(ISignerStore signers)
+    /// <summary>Makes keys and signer rows for a genesis that several operators will build together.</summary>
+    /// <returns>The validators' keys, by number.</returns>
+    /// <exception cref="StartException">The folder cannot be used, or has a genesis.</exception>
+    public IReadOnlyList<PublicKey> PrepareForCeremony(int validators, ISignerStore signers) => Guarded(() =>
     {
-        var number = Numbers().Last() + 1;
-        using var key = Key(ValidatorFile(number), mayCreate: true);
-        signers.Create(key.PublicKey, SignerRow.Initial);
-        return (number, key.PublicKey);
+        if (HasGenesis) throw new StartException($"{GenesisFilePath} exists already: a new network needs an empty folder");
+        var keys = files.PrepareKeys(validators, signers);
+        files.MarkForCeremony();
+        return keys;
+    });
+
+    /// <summary>Makes a validator's key and signer row, for the authorities to add. It takes the number of a lost key first.</summary>
+    /// <returns>Its number and key.</returns>
+    /// <exception cref="StartException">The folder has no genesis, or cannot be used.</exception>
+    public (int Number, PublicKey Key) AddValidator(ISignerStore signers) => Guarded(() =>
+    {
+        ReadGenesis();
+        files.MakeKeyFolder();
+        var number = FirstFreeNumber();
+        return (number, files.CreateValidator(number, signers));
+    });
+
+    /// <summary>
+    /// Refuses a folder that has lost a validator's key, and would otherwise pass for one that never had it. The signer rows show which
+    /// validators are this operator's. The check counts keys, because the row of a replaced key stays behind.
+    /// </summary>
+    /// <param name="validators">The validators of the genesis, or of a later height. Null stands for those of the genesis.</param>
+    /// <exception cref="StartException">More of the validators have signer rows than the folder has keys.</exception>
+    public void RequireKeys(ISignerStore signers, ValidatorSet? validators = null)
+    {
+        var set = validators ?? ReadGenesis().ValidatorSet;
+        var own = Enumerable.Range(0, set.Count).Count(index => signers.Load(set[index].Key) is not null);
+        if (own > Guarded(files.ValidatorNumbers).Count) throw KeyMissing(files.ValidatorKey(FirstFreeNumber()));
     }
 
     /// <summary>Reads the genesis, the validators' keys and whose the operator's is.</summary>
@@ -88,41 +107,52 @@ internal sealed class NetworkFolder(string folder)
     /// Whether the node was restored from a backup, which holds no private keys. If so, missing validator keys are skipped and a new
     /// operator key is created.
     /// </param>
+    /// <param name="mayWrite">Whether a folder without validators gets an operator key if it has none.</param>
     /// <exception cref="StartException">They are missing, damaged, or not of this version's kind.</exception>
-    public Network Read(GenesisSettings settings, bool isRestored = false)
+    public Network Read(GenesisSettings settings, bool isRestored = false, bool mayWrite = false)
     {
         var genesis = ReadGenesis();
-        if (settings.Validators > 1 && settings.Validators != genesis.Validators.Count)
+        var numbers = Guarded(files.ValidatorNumbers);
+        if (!isRestored && numbers is [.., var last] && last > numbers.Count) throw KeyMissing(files.ValidatorKey(FirstFreeNumber()));
+        // The setting describes a genesis that this operator has made alone, and says nothing about one with other operators.
+        var isOwnChain = !files.IsForCeremony && numbers.Count >= genesis.Validators.Count;
+        if (isOwnChain && settings.Validators > 1 && settings.Validators != genesis.Validators.Count)
             throw new StartException(
                 $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: "
                 + "--validators counts at a first start only; leave it out, or start with another --data");
-        if (isRestored) MakeKeyFolder();
-        var numbers = Numbers().Where(number => !isRestored || File.Exists(Path.Combine(path, "keys", ValidatorFile(number))));
-        var validators = numbers.Select(number => Key(ValidatorFile(number), mayCreate: false)).ToList();
-        using var operatorKey = Key("operator.key", mayCreate: isRestored);
+        if (isRestored || (mayWrite && numbers.Count == 0 && !File.Exists(files.OperatorKey))) Guarded(CreateOperatorKey).Dispose();
+        if (numbers.Count == 0 && !File.Exists(files.OperatorKey))
+            throw new StartException($"the key {files.OperatorKey} is missing: run `init` once for the cluster, or put it back");
+        var validators = numbers.Select(number => Key(files.ValidatorKey(number))).ToList();
+        using var operatorKey = Key(files.OperatorKey);
         return new Network(genesis, validators, Did.OfKey(operatorKey.PublicKey));
     }
 
-    /// <summary>The key file of the validator with this number, from 1.</summary>
-    private static string ValidatorFile(int number) => number == 1 ? "validator.key" : $"validator-{number}.key";
+    private static StartException KeyMissing(string file) => new($"the key {file} is missing: put it back from a copy");
 
-    private void MakeKeyFolder()
+    private StartException GenesisMissing() => new(
+        $"the genesis {GenesisFilePath} is missing: " + (files.IsForCeremony
+            ? $"when all operators have signed it, run: vivim genesis check --install {files.FullPath}"
+            : "run `init` once for the cluster, or put it back"));
+
+    private int FirstFreeNumber() => Enumerable.Range(1, int.MaxValue).First(number => !File.Exists(files.ValidatorKey(number)));
+
+    private SigningKey CreateOperatorKey()
+    {
+        files.MakeKeyFolder();
+        return OperatorFolder.ReadOrCreateKey(files.OperatorKey);
+    }
+
+    private T Guarded<T>(Func<T> use)
     {
         try
         {
-            Directory.CreateDirectory(Path.Combine(path, "keys"));
-            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(Path.Combine(path, "keys"), OwnerOnly);
+            return use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            throw new StartException($"the folder {path} cannot be used: {e.Message}");
+            throw new StartException($"the folder {files.FullPath} cannot be used: {e.Message}");
         }
-    }
-
-    private IEnumerable<int> Numbers()
-    {
-        yield return 1;
-        for (var number = 2; File.Exists(Path.Combine(path, "keys", ValidatorFile(number))); number++) yield return number;
     }
 
     private GenesisFile ReadGenesis()
@@ -133,7 +163,7 @@ internal sealed class NetworkFolder(string folder)
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new StartException($"the genesis {GenesisFilePath} is missing: run `init` once for the cluster, or put it back");
+            throw GenesisMissing();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -145,16 +175,9 @@ internal sealed class NetworkFolder(string folder)
         }
     }
 
-    private SigningKey Key(string name, bool mayCreate)
+    private static SigningKey Key(string file)
     {
-        var file = Path.Combine(path, "keys", name);
-        if (!File.Exists(file))
-        {
-            if (!mayCreate) throw new StartException($"the key {file} is missing: put it back from a copy");
-            using var fresh = SigningKey.Generate();
-            fresh.WriteTo(file);
-        }
-
+        if (!File.Exists(file)) throw KeyMissing(file);
         try
         {
             return SigningKey.ReadFrom(file);
@@ -165,14 +188,14 @@ internal sealed class NetworkFolder(string folder)
         }
     }
 
-    private static GenesisFile NewGenesis(GenesisSettings settings, IEnumerable<SigningKey> validators, TimeProvider clock) => new()
+    private static GenesisFile NewGenesis(GenesisSettings settings, IEnumerable<PublicKey> validators, TimeProvider clock) => new()
     {
         ChainId = settings.ChainId.Length > 0
             ? settings.ChainId
             : $"vivim-dev-{RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyz23456789", 4)}",
         Time = clock.GetUtcNow().ToUnixTimeMilliseconds(),
         RulesVersion = ExecutionRules.Newest,
-        Validators = [.. validators.Select(v => new GenesisValidator(Did.OfKey(v.PublicKey).ToString(), 1))],
+        Validators = [.. validators.Select(key => new GenesisValidator(Did.OfKey(key).ToString(), 1))],
         Parameters = settings.Parameters,
     };
 }

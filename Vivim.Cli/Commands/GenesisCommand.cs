@@ -28,7 +28,9 @@ internal static class GenesisCommand
                 });
             return ExitCodes.Success;
         });
-        return new Command("genesis", "The chain's genesis") { show };
+        var group = new Command("genesis", "Show the chain's genesis, or found a network with other operators") { show };
+        foreach (var step in CeremonyCommands.All(vivim)) group.Subcommands.Add(step);
+        return group;
     }
 
     /// <summary>The option that names the genesis to verify against.</summary>

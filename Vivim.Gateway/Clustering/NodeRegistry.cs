@@ -39,21 +39,20 @@ internal sealed class NodeRegistry : IAsyncDisposable
     }
 
     /// <summary>Writes down which chain the database belongs to; the tables are made where they are absent.</summary>
+    /// <returns>Whether the database belonged to no chain before.</returns>
     /// <exception cref="StartException">It belongs to another chain.</exception>
-    public static async Task Adopt(DatabaseSettings.PostgreSql database, GenesisFile genesis, CancellationToken cancellation)
+    public static async Task<bool> Adopt(DatabaseSettings.PostgreSql database, GenesisFile genesis, CancellationToken cancellation)
     {
         await using var opened = new NpgsqlConnection(database.ConnectionString);
         await opened.OpenAsync(cancellation);
         await using (var create = new NpgsqlCommand(Schema, opened)) await create.ExecuteNonQueryAsync(cancellation);
-        await using (var insert =
-            new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened))
-        {
-            insert.Parameters.AddWithValue(genesis.ChainId);
-            insert.Parameters.AddWithValue(genesis.Hash.ToString());
-            await insert.ExecuteNonQueryAsync(cancellation);
-        }
-
+        await using var insert =
+            new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened);
+        insert.Parameters.AddWithValue(genesis.ChainId);
+        insert.Parameters.AddWithValue(genesis.Hash.ToString());
+        var isNew = await insert.ExecuteNonQueryAsync(cancellation) == 1;
         await CheckChain(opened, database, genesis, cancellation);
+        return isNew;
     }
 
     /// <summary>Takes the node's name. The name is kept until the registry is disposed.</summary>

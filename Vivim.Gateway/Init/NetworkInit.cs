@@ -30,8 +30,8 @@ internal static class NetworkInit
         TimeProvider clock,
         CancellationToken cancellation) => WithDatabase(settings, async (database, network) =>
     {
-        var (genesis, isNew) = network.Prepare(clock);
-        await NodeRegistry.Adopt(database, genesis, cancellation);
+        var (genesis, isMade) = network.Prepare(clock);
+        var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
         await JournalTables.Make(database, parts, cancellation);
         network.RequireSignerRows(database.SignerPlace);
         var hosts = new NodeCertificates(network.Folder, clock).Issue(genesis.ChainId, Hosts(settings.Cluster));
@@ -52,6 +52,19 @@ internal static class NetworkInit
         return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
     });
 
+    /// <summary>Makes keys and signer rows but no genesis, so that the cluster can found a network with other operators.</summary>
+    /// <returns>What was done and what to do next, for people.</returns>
+    /// <exception cref="StartException">The folder or the database cannot be used, or belongs to a chain already.</exception>
+    public static Task<string> PrepareKeys(NodeSettings settings) => WithDatabase(settings, async (database, network) =>
+    {
+        // Signer rows cannot move to another database, so after the ceremony it would be too late to notice.
+        if (await HasChain(database))
+            throw new StartException($"the database {database.Place} belongs to a chain already: a new network needs an empty database");
+        var (keys, folder) = (network.PrepareForCeremony(), Path.GetFullPath(network.Folder));
+        return $"The keys of {keys.Count} validators are in {folder}, and their signer rows in {database.Place}. "
+            + $"Next, run: vivim genesis add-validator NAME --network {folder} --address NODE=ADDRESS";
+    });
+
     /// <summary>Makes the key of one more validator, with its signer row.</summary>
     /// <returns>What was done and what to do next, for people.</returns>
     /// <exception cref="StartException">The network is not prepared, or the folder or the database cannot be used.</exception>
@@ -67,6 +80,13 @@ internal static class NetworkInit
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>
         [.. cluster.SeedNodes.Select(seed => seed.Host), .. cluster.IsAlone ? [] : new[] { cluster.Address.Host }];
+
+    private static async Task<bool> HasChain(DatabaseSettings.PostgreSql database)
+    {
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var command = source.CreateCommand("SELECT to_regclass('network') IS NOT NULL");
+        return await command.ExecuteScalarAsync() is true;
+    }
 
     private static async Task<bool> HasChecksums(DatabaseSettings.PostgreSql database, CancellationToken cancellation)
     {

@@ -1,6 +1,4 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
@@ -29,21 +27,6 @@ public sealed record GenesisFile
     /// <summary>The maximum size of a genesis file, in bytes.</summary>
     public const int MaxSize = 1 << 20;
 
-    /// <summary>The last millisecond of the year 9999.</summary>
-    private const long MaxTimeMs = 253_402_300_799_999;
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectRequiredConstructorParameters = true,
-        RespectNullableAnnotations = true,
-        NumberHandling = JsonNumberHandling.Strict,
-        // Set explicitly, because single-file programs disable the default resolver.
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
-        AllowDuplicateProperties = false,
-    };
-
     /// <summary>The chain's name, which every signature covers. See <see cref="IsChainId"/> for its form.</summary>
     public required string ChainId { get; init; }
 
@@ -67,7 +50,7 @@ public sealed record GenesisFile
 
     /// <summary>The validators of height 1.</summary>
     [JsonIgnore]
-    public ValidatorSet ValidatorSet => new(Validators.Select(v => new Validator(Did.Parse(v.Key).Key, v.Power)));
+    public ValidatorSet ValidatorSet => SetOf(Validators);
 
     /// <summary>SHA-256 of the canonical encoding: the chain's identity.</summary>
     [JsonIgnore]
@@ -86,34 +69,17 @@ public sealed record GenesisFile
     public static bool IsChainId(string text) => ChosenName.IsValid(text, Transaction.MaxChainIdLength);
 
     /// <summary>The file's content: indented JSON in UTF-8 with a final line feed (docs/spec/files.md).</summary>
-    public byte[] ToJson() => [.. JsonSerializer.SerializeToUtf8Bytes(this, Json), (byte)'\n'];
+    public byte[] ToJson() => StrictJson.Write(this);
 
     /// <summary>Reads and checks a genesis.</summary>
     /// <exception cref="InvalidDataException">The input is not a genesis; the message says why.</exception>
-    public static GenesisFile FromJson(ReadOnlySpan<byte> json)
-    {
-        if (json.Length > MaxSize) throw new InvalidDataException($"a genesis has at most {MaxSize} bytes");
-        GenesisFile genesis;
-        try
-        {
-            genesis = JsonSerializer.Deserialize<GenesisFile>(json, Json) ?? throw new InvalidDataException("the genesis is empty");
-        }
-        catch (JsonException e)
-        {
-            throw new InvalidDataException($"the genesis is not valid JSON of its kind: {e.Message}", e);
-        }
+    public static GenesisFile FromJson(ReadOnlySpan<byte> json) =>
+        StrictJson.Read<GenesisFile>(json, MaxSize, "genesis", read => GenesisDraft.Of(read).Problem() ?? ProblemOf(read.Validators));
 
-        return genesis.Problem() is { } problem ? throw new InvalidDataException($"the genesis is wrong: {problem}") : genesis;
-    }
-
-    private string? Problem()
+    /// <summary>Returns null if the validators form a valid set, otherwise a message.</summary>
+    internal static string? ProblemOf(IReadOnlyList<GenesisValidator> validators)
     {
-        if (!IsChainId(ChainId)) return $"chainId must have {ChainIdForm}";
-        if (Engine != BftEngine) return $"engine must be '{BftEngine}'";
-        if (VotingPower != ProofOfAuthority) return $"votingPower must be '{ProofOfAuthority}'";
-        if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
-        if (Time is < 0 or > MaxTimeMs) return $"time must be 0 to {MaxTimeMs} milliseconds since 1970";
-        foreach (GenesisValidator? validator in Validators)
+        foreach (GenesisValidator? validator in validators)
         {
             if (validator is null) return "a validator is null";
             if (!Did.TryParse(validator.Key, out var did) || did.Method != DidMethod.Key)
@@ -123,13 +89,16 @@ public sealed record GenesisFile
 
         try
         {
-            _ = ValidatorSet;
+            _ = SetOf(validators);
         }
         catch (ArgumentException e)
         {
             return e.Message;
         }
 
-        return Parameters.Problem();
+        return null;
     }
+
+    private static ValidatorSet SetOf(IEnumerable<GenesisValidator> validators) =>
+        new(validators.Select(v => new Validator(Did.Parse(v.Key).Key, v.Power)));
 }

@@ -17,6 +17,12 @@ public sealed class SigningDomain
     /// <summary>For prevotes and precommits, and so for certificates.</summary>
     public static readonly SigningDomain Vote = new("vivim/vote/v1");
 
+    /// <summary>For an operator's entry in the founding of a network (docs/spec/files.md).</summary>
+    public static readonly SigningDomain GenesisEntry = new("vivim/genesis-entry/v1");
+
+    /// <summary>For a validator's agreement to a genesis (docs/spec/files.md).</summary>
+    public static readonly SigningDomain Genesis = new("vivim/genesis/v1");
+
     /// <summary>For the token that tells a node who calls (docs/spec/tokens.md).</summary>
     public static readonly SigningDomain CallerToken = new("vivim/caller-token/v1");
 

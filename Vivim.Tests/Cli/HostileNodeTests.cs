@@ -28,7 +28,7 @@ public sealed class HostileNodeTests : IDisposable
     private static readonly string[] Local =
     [
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
-        "completion zsh",
+        "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
     ];
 
     /// <summary>Every other command, with what it needs.</summary>

@@ -23,6 +23,13 @@ public sealed class SpecPageTests
     }
 
     [Fact]
+    public void The_example_entry_is_signed_for_the_example_draft()
+    {
+        var blocks = Blocks("files.md", "json").Select(Encoding.UTF8.GetBytes).ToList();
+        Assert.Empty(new Ceremony(GenesisDraft.FromJson(blocks[1]), [("example", GenesisEntry.FromJson(blocks[2]))]).Problems);
+    }
+
+    [Fact]
     public void Every_field_of_the_genesis_has_a_row() => Assert.All(
         JsonNode.Parse(Examples.Genesis.ToJson())!.AsObject(),
         field => Assert.Contains(Rows("files.md"), row => row[0] == $"`{field.Key}`"));

@@ -1,0 +1,82 @@
+using System.Text.Json.Serialization;
+using Vivim.Protocol.Encoding;
+
+namespace Vivim.Protocol.Genesis;
+
+/// <summary>A genesis without validators. Operators agree to a draft when they sign their entries (docs/network.md).</summary>
+public sealed record GenesisDraft
+{
+    /// <summary>The maximum size of a draft's file, in bytes.</summary>
+    public const int MaxSize = 16 << 10;
+
+    /// <summary>The last millisecond of the year 9999.</summary>
+    private const long MaxTimeMs = 253_402_300_799_999;
+
+    /// <inheritdoc cref="GenesisFile.ChainId"/>
+    public required string ChainId { get; init; }
+
+    /// <inheritdoc cref="GenesisFile.Time"/>
+    public required long Time { get; init; }
+
+    /// <inheritdoc cref="GenesisFile.RulesVersion"/>
+    public required uint RulesVersion { get; init; }
+
+    /// <inheritdoc cref="GenesisFile.Engine"/>
+    public string Engine { get; init; } = GenesisFile.BftEngine;
+
+    /// <inheritdoc cref="GenesisFile.VotingPower"/>
+    public string VotingPower { get; init; } = GenesisFile.ProofOfAuthority;
+
+    /// <inheritdoc cref="GenesisFile.Parameters"/>
+    public ChainParameters Parameters { get; init; } = new();
+
+    /// <summary>SHA-256 of the encoding of a genesis, without the validator set.</summary>
+    [JsonIgnore]
+    public Hash256 Hash
+    {
+        get
+        {
+            var writer = new CanonicalWriter().Text(ChainId).I64(Time).U32(RulesVersion).Text(Engine).Text(VotingPower);
+            Parameters.Encode(writer);
+            return Hash256.Of(writer.Written);
+        }
+    }
+
+    /// <summary>Reads and checks a draft.</summary>
+    /// <exception cref="InvalidDataException">The input is not a draft; the message says why.</exception>
+    public static GenesisDraft FromJson(ReadOnlySpan<byte> json) =>
+        StrictJson.Read<GenesisDraft>(json, MaxSize, "draft", draft => draft.Problem());
+
+    /// <summary>The file's content: indented JSON in UTF-8 with a final line feed (docs/spec/files.md).</summary>
+    public byte[] ToJson() => StrictJson.Write(this);
+
+    internal static GenesisDraft Of(GenesisFile genesis) => new()
+    {
+        ChainId = genesis.ChainId,
+        Time = genesis.Time,
+        RulesVersion = genesis.RulesVersion,
+        Engine = genesis.Engine,
+        VotingPower = genesis.VotingPower,
+        Parameters = genesis.Parameters,
+    };
+
+    internal GenesisFile With(IEnumerable<GenesisValidator> validators) => new()
+    {
+        ChainId = ChainId,
+        Time = Time,
+        RulesVersion = RulesVersion,
+        Engine = Engine,
+        VotingPower = VotingPower,
+        Validators = [.. validators],
+        Parameters = Parameters,
+    };
+
+    internal string? Problem()
+    {
+        if (!GenesisFile.IsChainId(ChainId)) return $"chainId must have {GenesisFile.ChainIdForm}";
+        if (Engine != GenesisFile.BftEngine) return $"engine must be '{GenesisFile.BftEngine}'";
+        if (VotingPower != GenesisFile.ProofOfAuthority) return $"votingPower must be '{GenesisFile.ProofOfAuthority}'";
+        if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
+        return Time is < 0 or > MaxTimeMs ? $"time must be 0 to {MaxTimeMs} milliseconds since 1970" : Parameters.Problem();
+    }
+}

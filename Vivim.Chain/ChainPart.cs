@@ -54,16 +54,18 @@ public sealed class ChainPart : INodePart
 
         yield return NodeStage.Sync;
         var entities = new ChainEntities(node, settings, new EntityNeeds(
-            stores.Network.Validators, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known));
+            stores.Network.Validators, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
+            actors.Foreign, actors.Gossip));
         actors.StateSync.Tell(new BeginStateSync());
         await entities.ReachPool();
         ChainMetrics.Watch(node, actors, backups);
-        node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
+        var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 
         yield return NodeStage.Entities;
         await entities.HostPool(cancellation);
+        actors.Gossip?.Listen(chain.Submissions);
         await entities.HostValidators();
 
         yield return NodeStage.Workers;

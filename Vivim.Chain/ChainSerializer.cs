@@ -46,6 +46,11 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
             m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)),
         Form<FindTransactions, V1.FindTransactions>(
             "find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
+        Form<ReadTransactions, V1.FindTransactions>(
+            "read/1",
+            V1.FindTransactions.Parser,
+            m => Write(new FindTransactions(m.Partition, m.TransactionIds)),
+            m => new ReadTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
         Form<TransactionsFound, V1.TransactionsFound>(
             "found/3", V1.TransactionsFound.Parser, Write, m => new TransactionsFound([.. m.States.Select(Read)])),
         Form<CountPending, V1.PartitionNumber>(

@@ -8,7 +8,7 @@ namespace Vivim.Chain.Consensus;
 
 /// <summary>
 /// Makes the node exit if it commits nothing for too long, and reports its validators' last status. The process supervisor can then restart
-/// a hung node, and an operator can read the reason.
+/// a hung node, and an operator can read the reason. A restart cannot bring other operators back, so a node that needs them only warns.
 /// </summary>
 public sealed class StallWatch : ReceiveActor, IWithTimers
 {
@@ -19,7 +19,8 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
     /// <param name="limit">
     /// The longest time allowed without a commit. It is counted in timer ticks, so that a suspended process gets its time after it resumes.
     /// </param>
-    public StallWatch(TimeSpan limit)
+    /// <param name="needsOthers">Whether the chain needs votes that must come from other operators.</param>
+    public StallWatch(TimeSpan limit, Func<bool> needsOthers)
     {
         const int ticks = 20;
         interval = limit / ticks;
@@ -31,10 +32,10 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
             var said = reports.Count == 0
                 ? "no validator has reported"
                 : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{r.Key.ToString()[..8]}: {r.Value}"));
-            Context.System.EventStream.Publish(
-                new NodeFault(
-                    $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): "
-                    + "see that more than two thirds of the validators run and reach each other, then start the node again"));
+            var stall = $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): "
+                + "see that more than two thirds of the validators run and reach each other";
+            if (needsOthers()) Context.GetLogger().Warning("{0}; `vivim peers list` shows which operators this node reaches", stall);
+            else Context.System.EventStream.Publish(new NodeFault($"{stall}, then start the node again"));
         });
     }
 

@@ -221,6 +221,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
                 break;
             case ValidatorOutput.Drop drop:
                 log.LogDrop(drop.From, drop.Message, drop.Reason);
+                if (drop.Reason is DropReason.BadSignature or DropReason.Malformed or DropReason.WrongBlock)
+                    settings.Delivery.Tell(new ValidatorCheated(drop.From, $"sent a consensus message that is refused as {drop.Reason}"));
                 break;
             case ValidatorOutput.Accuse { Evidence.First: var vote }:
                 log.Error(

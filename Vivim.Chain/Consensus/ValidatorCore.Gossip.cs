@@ -16,6 +16,10 @@ public sealed partial class ValidatorCore
     private const int BlockSenders = 3;
 
     private readonly HashSet<PublicKey> answered = [];
+
+    /// <summary>How many heights each validator has hurried with its claim of work, since a block last changed the state.</summary>
+    private readonly Dictionary<PublicKey, int> idleWakes = [];
+
     private int ticks;
     private int ticksAtHeight;
 
@@ -143,7 +147,7 @@ public sealed partial class ValidatorCore
     {
         if (!TakesPart) return DropReason.NotTakingPart;
         if (Tip.Validators.IndexOf(from) < 0) return DropReason.NotAValidator;
-        if (status.HasWork) OnWork();
+        if (status.HasWork) OnClaimOfWork(from);
         if (!Engine.HasStarted || status.Round > Round) return null;
         if (!answered.Add(from)) return DropReason.NoRoom;
         SendMissing(from, status.Round, status.Prevotes, status.Precommits);
@@ -152,6 +156,18 @@ public sealed partial class ValidatorCore
         if (status.Round + 1 < Round) SendMissing(from, Round - 1, default, default);
         SendProposal(from, status);
         return null;
+    }
+
+    /// <summary>
+    /// Nobody can check the claim. An honest validator's work is in a block by its own turn to propose, so it gets two rounds of turns.
+    /// After that many empty blocks its claims count no more, and a liar cannot keep the chain making them.
+    /// </summary>
+    private void OnClaimOfWork(PublicKey from)
+    {
+        if (hasWork || isWoken || Engine.HasStarted || idleWakes.GetValueOrDefault(from) >= 2 * Tip.Validators.Count) return;
+        idleWakes[from] = idleWakes.GetValueOrDefault(from) + 1;
+        isWoken = true;
+        ScheduleBlock();
     }
 
     private void SendMissing(PublicKey to, uint round, VoteBits prevotes, VoteBits precommits)

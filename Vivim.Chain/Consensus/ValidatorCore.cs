@@ -36,6 +36,9 @@ public sealed partial class ValidatorCore
     private bool isRecovering;
     private bool hasWork;
 
+    /// <summary>Another validator claims work. This one does not repeat the claim as its own.</summary>
+    private bool isWoken;
+
     /// <param name="row">The signer's row as stored.</param>
     public ValidatorCore(string chainId, IConsensusKey key, SignerRow row, ISignatureScheme scheme, ConsensusTimeouts timeouts)
     {
@@ -156,7 +159,8 @@ public sealed partial class ValidatorCore
         }
 
         engine = new TendermintCore(Height, Tip.Validators, signer.PublicKey, Tip.Proposers.Proposer);
-        hasWork = hasUncertifiedState;
+        (hasWork, isWoken) = (hasUncertifiedState, false);
+        if (hasUncertifiedState) idleWakes.Clear();
         if (signer.Row.Height == Height)
         {
             isRecovering = true;
@@ -197,7 +201,7 @@ public sealed partial class ValidatorCore
     private void ScheduleBlock()
     {
         var parameters = Tip.System.Parameters;
-        long interval = hasWork ? parameters.BlockIntervalMs : parameters.EmptyBlockIntervalMs;
+        long interval = hasWork || isWoken ? parameters.BlockIntervalMs : parameters.EmptyBlockIntervalMs;
         // Never longer than the interval: the chain's time may be ahead of this clock, by any amount.
         var wait = Tip.Height == 0 ? 0 : Math.Clamp(Tip.TimeMs + interval - now, 0, interval);
         outputs.Add(new ValidatorOutput.Schedule(new ConsensusTimer.BlockDue(Height), TimeSpan.FromMilliseconds(wait)));

@@ -41,4 +41,10 @@ public enum DropReason
 
     /// <summary>The sender has lied before.</summary>
     PeerRefused,
+
+    /// <summary>No validator has delegated to the peer that claims to speak for it.</summary>
+    NotASpeaker,
+
+    /// <summary>The delegation has expired, or one with a higher sequence number has revoked it.</summary>
+    Expired,
 }

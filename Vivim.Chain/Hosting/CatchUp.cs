@@ -17,7 +17,7 @@ internal sealed class CatchUp(ActorSystem system, ChainActors actors, bool hasPe
 {
     private const int LogPolls = 40;
 
-    /// <summary>How many polls the node waits for a peer's height. The first node of a network would wait in vain.</summary>
+    /// <summary>How many polls the node waits for a peer's height or its proof. A network's first node would wait in vain.</summary>
     private const int PeerPolls = 40;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
@@ -64,6 +64,7 @@ internal sealed class CatchUp(ActorSystem system, ChainActors actors, bool hasPe
         // Each that can be reached tells its height twice a second. Who has heard of one alone may have heard of another newcomer.
         if (silent > 0) return $"{silent} of {others.Count} other nodes have not told how long their chain is";
         if (progress.Peers == 0 && polls < PeerPolls) return "no peer has told how long its chain is";
+        if (progress.HasOpenClaim && polls < PeerPolls) return "a peer claims a longer chain, and has yet to prove it";
         return progress.IsLevel ? null : Describe(progress, snapshots);
     }
 

@@ -5,12 +5,14 @@ using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.Consensus;
+using Vivim.Chain.Gossip;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
+using Vivim.Ledger.Execution;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 
@@ -19,13 +21,13 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The chain's actors that run on every node, and the signals that notify queries of commits.</summary>
 internal sealed class ChainActors
 {
-    private volatile ChainParameters parameters;
+    private volatile ChainTip tip;
 
     /// <summary>Starts them.</summary>
     public ChainActors(PartContext node, ChainSettings settings, ChainStores stores)
     {
         var (system, clock, genesis) = (node.System, node.Clock, stores.Network.Genesis);
-        parameters = stores.Ledger.Tip.System.Parameters;
+        tip = stores.Ledger.Tip;
         Heights.Advance(stores.Ledger.Tip.Height);
         Known = new KnownHeights(Heights, clock);
         Accepted = new AcceptedTransactions(clock);
@@ -45,13 +47,16 @@ internal sealed class ChainActors
         StateSync = system.ActorOf(stateSync.WithDispatcher(SignatureVerifier.Dispatcher), "state-sync");
         Sync = system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
 
+        Foreign = new ForeignValidators(node.Peers, stores.Network.Validators, settings.DelegationSequence, () => tip, clock, system.Log);
+        Gossip = node.Peers.Outsiders is null ? null : node.Own(new PoolGossip(node.Peers, Foreign, Pool, clock));
+
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
         node.Own(node.Stopping.Register(EndWaits));
-        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => parameters, clock).Probe);
+        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => Parameters, clock).Probe);
     }
 
     /// <summary>As the last commit has left them.</summary>
-    public ChainParameters Parameters => parameters;
+    public ChainParameters Parameters => tip.System.Parameters;
 
     public IActorRef Ledger { get; }
 
@@ -60,6 +65,11 @@ internal sealed class ChainActors
     public IActorRef StateSync { get; }
 
     public IActorRef Sync { get; }
+
+    public ForeignValidators Foreign { get; }
+
+    /// <summary>Null if the node has no link to other operators.</summary>
+    public PoolGossip? Gossip { get; }
 
     public PoolRoute Pool { get; } = new();
 
@@ -88,7 +98,7 @@ internal sealed class ChainActors
     {
         public CommitBridge(ChainActors told) => Receive<BlockCommitted>(committed =>
         {
-            told.parameters = committed.Tip.System.Parameters;
+            told.tip = committed.Tip;
             // The receipts first: a caller that the height wakes finds them told.
             told.Waits.OnCommitted(committed.Receipts);
             told.Heights.Advance(committed.Tip.Height);

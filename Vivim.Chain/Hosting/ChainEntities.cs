@@ -7,6 +7,7 @@ using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
 using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
+using Vivim.Chain.Gossip;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
@@ -26,7 +27,9 @@ internal sealed record EntityNeeds(
     IActorRef Ledger,
     IActorRef Verifiers,
     PoolRoute Pool,
-    KnownHeights Known);
+    KnownHeights Known,
+    ForeignValidators Foreign,
+    PoolGossip? Gossip);
 
 /// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
 internal sealed class ChainEntities(PartContext node, ChainSettings settings, EntityNeeds needs)
@@ -62,7 +65,10 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     public async Task HostPool(CancellationToken cancellation)
     {
         node.Health.WaitingFor = "the node is still starting its part of the pool";
-        var pool = new PoolSettings(needs.Ledger, needs.Verifiers, needs.Reader, settings.PartitionLimits, settings.BatchDelay);
+        var pool = new PoolSettings(needs.Ledger, needs.Verifiers, needs.Reader, settings.PartitionLimits, settings.BatchDelay)
+        {
+            Announce = needs.Gossip is { } gossip ? gossip.Announce : null,
+        };
         var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
         var region = await Sharding.StartAsync(
             PoolRegion,
@@ -100,8 +106,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             new ShardPerEntity(message => (message as IBlockMakerMessage)?.Validator.ToString()),
             new ObservedAllocation(BlockMakerRegion, homes, system),
             PoisonPill.Instance);
-        var (own, peers) = (keys.Keys.ToHashSet(), ValidatorDelivery.ChannelOn(node.Peers));
-        var delivery = system.ActorOf(Props.Create(() => new ValidatorDelivery(own, peers)), "delivery");
+        var (own, foreign) = (keys.Keys.ToHashSet(), needs.Foreign);
+        var delivery = system.ActorOf(Props.Create(() => new ValidatorDelivery(own, foreign)), "delivery");
         var validating = new ValidatorSettings(needs.Ledger, makers, delivery, needs.Signers, settings.Timeouts, node.Clock);
         var validators = await Sharding.StartAsync(
             ValidatorDelivery.Region,
@@ -110,14 +116,12 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             new ShardPerEntity(message => (message as IValidatorMessage)?.Validator.ToString()),
             new ObservedAllocation(ValidatorDelivery.Region, homes, system),
             new LeaveNode());
-        peers.Listen((_, message) =>
-        {
-            // A status has no signature, and no outsider speaks for a validator of this cluster.
-            if (!own.Contains(message.From)) ValidatorDelivery.Deliver(message, own, validators);
-        });
+        foreign.Listen(message => ValidatorDelivery.Deliver(message, own, validators));
+        if (node.Peers.Outsiders is not null) system.ActorOf(Props.Create(() => new SpeakerBeat(foreign)), "speaker-beat");
         Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
         // A node without validators commits what others decide; it is not its fault when they do not.
-        if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit)), "stall-watch");
+        Func<bool> needsOthers = () => foreign.AreNeeded;
+        if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit, needsOthers)), "stall-watch");
     }
 
     /// <summary>A worker for each entity. Partitions are numbered from 0, validators from 1 as their keys and homes are.</summary>

@@ -204,6 +204,10 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     /// <summary>Whether a transaction waits here.</summary>
     public bool Holds(in Hash256 id) => byId.ContainsKey(id);
 
+    /// <summary>The transactions among these that wait here.</summary>
+    public IReadOnlyList<TransactionEnvelope> Read(IEnumerable<Hash256> ids) =>
+        [.. ids.Where(byId.ContainsKey).Select(id => byId[id].Transaction.Envelope)];
+
     private void Insert(Transaction transaction, AccountRecord account, string origin)
     {
         if (!senders.TryGetValue(transaction.Sender, out var queue))

@@ -30,6 +30,9 @@ public sealed record SubmitTransactions(int Partition, IReadOnlyList<Transaction
 {
     public const int MaxTransactions = 256;
 
+    /// <summary>Begins the <see cref="Origin"/> of transactions that were pulled from another operator.</summary>
+    public const string PeerOrigin = "peer";
+
     /// <summary>Lets the partition recognize a retry. It ignores retries until it has answered the request.</summary>
     public Guid Id { get; init; } = Guid.NewGuid();
 
@@ -76,6 +79,9 @@ public sealed record FindTransactions(int Partition, IReadOnlyList<Hash256> Tran
 {
     public const int MaxTransactions = 1_024;
 }
+
+/// <summary>Asks for waiting transactions, for another operator. Answered by <see cref="Reaped"/>, with those that still wait.</summary>
+public sealed record ReadTransactions(int Partition, IReadOnlyList<Hash256> TransactionIds) : IPoolMessage;
 
 /// <summary>What a partition knows of a transaction that is not in a block.</summary>
 public enum PoolState

@@ -25,6 +25,10 @@ public sealed partial class PoolPartition
     private static readonly TimeSpan VerifyLimit = TimeSpan.FromSeconds(20);
 
     private readonly List<Transaction> batch = [];
+
+    /// <summary>The part of the batch that clients have submitted. The operator that had the rest first has announced it.</summary>
+    private readonly List<Hash256> unannounced = [];
+
     private readonly List<DroppedTransaction> dropped = [];
     private readonly List<Answer> answers = [];
     private readonly List<Checked> behind = [];
@@ -209,6 +213,8 @@ public sealed partial class PoolPartition
         if (message.Receipts.GetValueOrDefault(transaction.Id) is { } receipt) return new SubmitOutcome(transaction.Id, receipt, null);
         var admission = core.Admit(transaction, sender, message.Request.Origin);
         if (admission.Admit) batch.Add(transaction);
+        if (admission.Admit && !message.Request.Origin.StartsWith(SubmitTransactions.PeerOrigin, StringComparison.Ordinal))
+            unannounced.Add(transaction.Id);
         dropped.AddRange(admission.Dropped);
         return new SubmitOutcome(transaction.Id, null, admission.Refusal)
         {
@@ -235,10 +241,11 @@ public sealed partial class PoolPartition
         answers.Clear();
         if (batch.Count > 0)
         {
-            var ids = batch.Select(t => t.Id).ToList();
+            var (ids, news) = (batch.Select(t => t.Id).ToList(), unannounced.ToList());
             var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)]);
             batch.Clear();
-            PersistAsync(admitted, _ => OnAdmitted(ids));
+            unannounced.Clear();
+            PersistAsync(admitted, _ => OnAdmitted(ids, news));
         }
 
         // After the batch: what goes may have come with it.
@@ -247,11 +254,12 @@ public sealed partial class PoolPartition
         if (waiting.Count > 0) DeferAsync(waiting, Acknowledge);
     }
 
-    private void OnAdmitted(List<Hash256> ids)
+    private void OnAdmitted(List<Hash256> ids, List<Hash256> news)
     {
         var hadWork = core.HasWork;
         core.MarkDurable(ids, LastSequenceNr);
         if (!hadWork) AnnounceWork();
+        settings.Announce?.Invoke(partition, news);
     }
 
     private void Acknowledge(List<Answer> waiting)

@@ -8,6 +8,7 @@ using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -21,6 +22,9 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
 {
     /// <summary>The node's partitions look up receipts one request at a time. The chain's reader would block all other threads.</summary>
     public CallerTurns Lookups { get; init; } = new(atOnce: 1);
+
+    /// <summary>Tells other operators of a partition's durable transactions, without blocking. Null without a link.</summary>
+    public Action<int, IEnumerable<Hash256>>? Announce { get; init; }
 }
 
 /// <summary>
@@ -47,6 +51,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// Trimming is delayed by one journal entry per this many remembered drops, so that rewriting them costs little per entry.
     /// </summary>
     private const int DropsPerEntry = 16;
+
+    /// <summary>An announcement may get lost, and an operator may have been away. So the next transactions are announced again.</summary>
+    private static readonly TimeSpan AnnounceInterval = TimeSpan.FromSeconds(2);
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly PoolSettings settings;
@@ -91,6 +98,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
 
     /// <summary>The partition could not read the ledger: it begins anew.</summary>
     private sealed record ReadFailed(Exception Cause) : INoSerializationVerificationNeeded;
+
+    private sealed record AnnounceAgain : INoSerializationVerificationNeeded;
 
     protected override void PreStart()
     {
@@ -161,6 +170,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         core.SkipTo(LastSequenceNr);
         log.Debug("pool partition {Partition} is up with {Waiting} transactions waiting", partition, core.Count);
         Become(Serving);
+        if (settings.Announce is not null) Timers.StartPeriodicTimer(nameof(AnnounceAgain), new AnnounceAgain(), AnnounceInterval);
         AnnounceWork();
         Stash.UnstashAll();
     }
@@ -182,6 +192,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<ReadFailed>(failed => throw failed.Cause);
         Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
+        Command<ReadTransactions>(read => Sender.Tell(new Reaped(core.Read(read.TransactionIds))));
+        Command<AnnounceAgain>(_ =>
+            settings.Announce?.Invoke(partition, core.Reap(MaxBatch, long.MaxValue).Select(envelope => envelope.IdOn(chainId))));
         Command<CountPending>(_ => Sender.Tell(new PendingCount(core.Count)));
         Command<FindNonce>(find => Sender.Tell(core.FindNonce(find.Sender)));
         Command<SimulateAdmission>(one =>

@@ -80,6 +80,11 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         public int Missed { get; set; }
 
         public int AskedAtTick { get; set; }
+
+        public int HeardAtTick { get; set; }
+
+        /// <summary>The manifests that it has offered and then not sent.</summary>
+        public int Withheld { get; set; }
     }
 
     /// <summary>Takes one input and tells what must be done, in order.</summary>
@@ -119,6 +124,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
                 break;
             case StateSyncPhase.AwaitingManifest when ticks - Chosen.SinceTick >= AnswerTicks:
                 peers[Chosen.Peer].Offers = [];
+                peers[Chosen.Peer].Withheld++;
                 StartAgain();
                 break;
             case StateSyncPhase.Fetching:
@@ -133,6 +139,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     private DropReason? Receive(PeerId from, SyncMessage.Snapshot message)
     {
         if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
+        peer.HeardAtTick = ticks;
         if (peer.IsRefused) return DropReason.PeerRefused;
         switch (message)
         {
@@ -168,7 +175,9 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             .SelectMany(peer => peer.Value.Offers.Select(offer => (Offer: offer, Name: peer.Key)))
             .Where(offered => offered.Offer.Height > height && offered.Offer.Height >= least)
             .GroupBy(offered => offered.Offer)
-            .OrderByDescending(same => same.Key.Height).ThenByDescending(same => same.Count()).ThenBy(same => same.Key.Id)
+            // The highest offer may be a lie that its peer repeats for ever.
+            .OrderBy(same => same.Min(offered => peers[offered.Name].Withheld))
+            .ThenByDescending(same => same.Key.Height).ThenByDescending(same => same.Count()).ThenBy(same => same.Key.Id)
             .FirstOrDefault();
         if (best is null)
         {
@@ -195,6 +204,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         if (bytes.IsEmpty)
         {
             peer.Offers = [];
+            peer.Withheld++;
             StartAgain();
             return;
         }
@@ -337,7 +347,14 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     private Peer? PeerOf(PeerId id)
     {
         if (peers.TryGetValue(id.Value, out var peer)) return peer;
-        if (peers.Count >= MaxPeers && !id.IsMember) return null;
+        if (peers.Count >= MaxPeers && !id.IsMember)
+        {
+            // Peers that have long gone must not keep a newcomer out.
+            var idle = peers.Where(known => known.Value.Open == 0 && known.Key != chosen?.Peer).ToList();
+            if (idle.Count == 0) return null;
+            peers.Remove(idle.MinBy(known => known.Value.HeardAtTick).Key);
+        }
+
         return peers[id.Value] = new Peer();
     }
 }

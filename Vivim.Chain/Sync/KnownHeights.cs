@@ -32,6 +32,7 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
         lock (gate)
         {
             others = new Dictionary<PeerId, ulong>(heights);
+            laggards.IntersectWith(others.Keys);
             var highest = Highest;
             isLaggard = IsLaggard(isLaggard, own.Current, highest);
             foreach (var (peer, height) in others)

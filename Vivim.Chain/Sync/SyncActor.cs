@@ -3,6 +3,7 @@ using Akka.Event;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
+using Vivim.Chain.Turns;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
@@ -21,13 +22,22 @@ public sealed record ReadSyncProgress : INoSerializationVerificationNeeded;
 /// <summary>The shell of a node's <see cref="SyncCore"/>: catches up with other nodes, and serves them.</summary>
 public sealed class SyncActor : ReceiveActor, IWithTimers
 {
+    private static readonly TimeSpan HandleLimit = TimeSpan.FromSeconds(10);
+
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly SyncCore core = new(Ed25519Scheme.Instance);
+    private readonly HeightProofCore proofs = new(Ed25519Scheme.Instance);
+
+    /// <summary>Outsiders take turns at reading blocks, so that together they use one processor at most.</summary>
+    private readonly CallerTurns reads = new(atOnce: 1);
+
+    private readonly HashSet<PeerId> beingServed = [];
     private readonly IActorRef ledger;
     private readonly IChainReader chain;
     private readonly PeerChannel<SyncMessage> peers;
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
+    private ChainTip? tip;
 
     /// <param name="stateSync">
     /// Receives the snapshot messages. No blocks are requested until it has published <see cref="StateSyncEnded"/>. Pass <c>Nobody</c> if
@@ -42,21 +52,26 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         this.stateSync = stateSync;
         this.known = known;
         if (!stateSync.IsNobody()) Feed(new SyncInput.Hold(true));
-        Receive<BlockCommitted>(committed => Feed(new SyncInput.TipReached(committed.Tip)));
+        Receive<BlockCommitted>(committed => OnTip(committed.Tip));
         Receive<SyncReceived>(received => received.Message is SyncMessage.Snapshot, stateSync.Forward);
         Receive<StateSyncEnded>(_ => Feed(new SyncInput.Hold(false)));
-        Receive<SyncReceived>(received => Feed(new SyncInput.Received(received.From, received.Message)));
+        Receive<SyncReceived>(OnReceived);
         Receive<SyncInput.Tick>(OnTick);
         Receive<ReadSyncProgress>(_ => Sender.Tell(core.Progress));
         Receive<TipUnread>(unread => throw unread.Cause);
-        Receive<BlocksUnread>(unread => log.Warning(unread.Cause, "blocks cannot be read for a peer"));
-        Receive<ChainTip>(tip => Feed(new SyncInput.TipReached(tip)));
+        Receive<Served>(served =>
+        {
+            beingServed.Remove(served.Peer);
+            if (served.Blocks is { } blocks) peers.Send(served.Peer, blocks);
+            else log.Warning(served.Failure, "blocks cannot be read for a peer");
+        });
+        Receive<ChainTip>(OnTip);
     }
 
     /// <summary>The ledger has not answered at the start.</summary>
     private sealed record TipUnread(Exception Cause) : INoSerializationVerificationNeeded;
 
-    private sealed record BlocksUnread(Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record Served(PeerId Peer, SyncMessage.Blocks? Blocks, Exception? Failure) : INoSerializationVerificationNeeded;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -67,7 +82,12 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         var self = Self;
-        peers.Listen((from, message) => self.Tell(new SyncReceived(from, message), ActorRefs.NoSender));
+        peers.ListenAndHold((from, message) =>
+        {
+            self.Tell(new SyncReceived(from, message), ActorRefs.NoSender);
+            // The answer shows that the message is handled, so an outsider cannot fill this mailbox.
+            return from.IsMember ? Task.CompletedTask : self.Ask<SyncProgress>(new ReadSyncProgress(), HandleLimit);
+        });
         Context.System.EventStream.Subscribe<BlockCommitted>(Self);
         Context.System.EventStream.Subscribe<StateSyncEnded>(Self);
         stateSync.Tell(new HasStateSyncEnded());
@@ -78,9 +98,43 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
+    private void OnTip(ChainTip reached)
+    {
+        if (tip is null || reached.Height > tip.Height) tip = reached;
+        Feed(new SyncInput.TipReached(reached));
+    }
+
+    private void OnReceived(SyncReceived received)
+    {
+        var (from, message) = received;
+        switch (message)
+        {
+            case SyncMessage.GetProof when tip?.Certificate is { } certificate:
+                peers.Send(from, new SyncMessage.Proof(certificate, tip.LastValidators));
+                return;
+            case SyncMessage.Proof proof when tip is not null:
+                if (proofs.Take(from, proof, tip) is { } lie) Penalize(from, lie);
+                Feed(new SyncInput.Proven(proofs.Proven));
+                return;
+            case SyncMessage.Tip told when tip is not null && !from.IsMember && proofs.Doubts(from, told.Height, tip):
+                peers.Send(from, new SyncMessage.GetProof());
+                break;
+        }
+
+        Feed(new SyncInput.Received(from, message, IsStranger(from)));
+    }
+
+    private bool IsStranger(PeerId peer) => !peer.IsMember && peers.Outsiders?.IsProtected(peer) != true;
+
+    private void Penalize(PeerId peer, string reason)
+    {
+        if (!peer.IsMember) peers.Outsiders?.Penalize(peer, Penalty.Major, reason);
+    }
+
     private void OnTick(SyncInput.Tick tick)
     {
         Feed(tick);
+        foreach (var liar in tip is null ? [] : proofs.Tick(tip)) Penalize(liar, "claimed a height that it did not prove");
         known.Tell(core.PeerHeights);
         // Said again until it has helped: whoever is told begins once.
         if (core.Progress.IsCutOff) stateSync.Tell(new NeedSnapshot());
@@ -102,7 +156,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 peers.Send(to, message);
                 break;
             case SyncOutput.Serve { To: var to, From: var from }:
-                Task.Run(() => peers.Send(to, new SyncMessage.Blocks(Read(from)))).PipeTo(Self, failure: e => new BlocksUnread(e));
+                Serve(to, from);
                 break;
             case SyncOutput.Commit { Block: var (block, certificate) }:
                 ledger.Tell(new CommitBlock(block, certificate));
@@ -112,8 +166,18 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 break;
             case SyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 log.Warning("the peer {0} is not asked for a while: {1}", peer, reason);
+                Penalize(peer, $"sent a block that is not final: {reason}");
                 break;
         }
+    }
+
+    /// <summary>An outsider has one request under way at a time, and all strangers share one turn.</summary>
+    private void Serve(PeerId to, ulong from)
+    {
+        var served = to.IsMember ? Load() : beingServed.Add(to) ? reads.Run(IsStranger(to) ? "" : to.Value, Load, default) : null;
+        served?.PipeTo(Self, failure: e => new Served(to, Blocks: null, e));
+
+        Task<Served> Load() => Task.Run(() => new Served(to, new SyncMessage.Blocks(Read(from)), Failure: null));
     }
 
     private List<CertifiedBlock> Read(ulong from)

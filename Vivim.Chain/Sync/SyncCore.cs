@@ -15,7 +15,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     /// <summary>How often <see cref="SyncInput.Tick"/> is to be fed.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Peers remembered; further ones are answered, but not asked.</summary>
+    /// <summary>Peers remembered at once. A further stranger is neither asked nor answered until another has fallen silent.</summary>
     private const int MaxPeers = 256;
 
     /// <summary>Ticks until an unanswered request goes to another peer.</summary>
@@ -27,7 +27,10 @@ public sealed class SyncCore(ISignatureScheme scheme)
     /// <summary>Ticks for which a peer is not asked again for a block that it does not have.</summary>
     private const int LackTicks = 20;
 
-    /// <summary>Ticks after which no answer is expected from a peer that has stopped telling its height.</summary>
+    /// <summary>Ticks for which a peer that has not answered is asked only if no other can be.</summary>
+    private const int MissTicks = 60;
+
+    /// <summary>Ticks after which a peer that has stopped telling its height counts no more. An outsider is then forgotten.</summary>
     private const int SilentTicks = 20;
 
     /// <summary>Requests of one peer answered in a tick.</summary>
@@ -45,6 +48,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private PeerId sender;
     private ulong committing;
     private ulong behindAt;
+    private ulong proven;
     private int ticks;
     private bool isHeld;
 
@@ -57,9 +61,13 @@ public sealed class SyncCore(ISignatureScheme scheme)
         get
         {
             var height = tip?.Height ?? 0;
-            var network = peers.Values.Select(peer => peer.Height).Append(height).Max();
+            var network = peers.Values.Select(Believed).Append(height).Max();
             // One block is always about to come by consensus.
-            if (tip is not null && network <= height + 1) return new SyncProgress(height, network, peers.Count, TimeSpan.Zero, false);
+            if (tip is not null && network <= height + 1)
+                return new SyncProgress(height, network, peers.Count, TimeSpan.Zero, false)
+                {
+                    HasOpenClaim = peers.Values.Any(peer => peer.Height > height + 1),
+                };
             var gained = heights.Count > 1 ? height - heights.Peek() : 0;
             return new SyncProgress(
                 height,
@@ -70,9 +78,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
         }
     }
 
-    /// <summary>The heights that peers have told last, by their names.</summary>
+    /// <summary>The heights that peers have told last, as far as they are believed.</summary>
     public IEnumerable<KeyValuePair<PeerId, ulong>> PeerHeights =>
-        peers.Select(peer => KeyValuePair.Create(new PeerId(peer.Key), peer.Value.Height));
+        peers.Select(peer => KeyValuePair.Create(new PeerId(peer.Key), Believed(peer.Value)));
 
     /// <summary>
     /// Whether peers are ahead but have all replied that they lack the next block. The node then cannot catch up through blocks.
@@ -83,7 +91,10 @@ public sealed class SyncCore(ISignatureScheme scheme)
         {
             if (tip is null) return false;
             var next = Tip.Height + 1;
-            var ahead = peers.Values.Where(peer => peer.Height > next && ticks - peer.HeardAtTick < SilentTicks).ToList();
+            var ahead = peers.Values.Where(peer => Believed(peer) > next && ticks - peer.HeardAtTick < SilentTicks).ToList();
+            // An outsider could otherwise keep this node from a snapshot, by never answering.
+            if (ahead.Exists(peer => !peer.IsStranger)) ahead.RemoveAll(peer => peer.IsStranger);
+            ahead.RemoveAll(peer => !peer.IsMember && peer.Lacks != next && (peer.MissedUntilTick > ticks || peer.BlamedUntilTick > ticks));
             return ahead.Count > 0 && ahead.TrueForAll(peer => peer.Lacks == next);
         }
     }
@@ -92,6 +103,15 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
     private sealed class Peer
     {
+        public bool IsMember { get; init; }
+
+        public bool IsStranger { get; set; }
+
+        /// <summary>The first block of its unanswered request, or 0. On a slow link, a late answer is still of use.</summary>
+        public ulong Owes { get; set; }
+
+        public int MissedUntilTick { get; set; }
+
         public ulong Height { get; set; }
 
         /// <summary>The block that it was asked for last and did not have.</summary>
@@ -106,7 +126,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         public int Served { get; set; }
     }
 
-    private sealed record Request(PeerId Peer, ulong From, int SinceTick);
+    private sealed record Request(PeerId Peer, int SinceTick);
 
     /// <summary>Takes one input and tells what must be done, in order.</summary>
     public IReadOnlyList<SyncOutput> Apply(SyncInput input)
@@ -117,8 +137,11 @@ public sealed class SyncCore(ISignatureScheme scheme)
             case SyncInput.TipReached reached:
                 OnTip(reached.Tip);
                 break;
-            case SyncInput.Received(var from, var message):
-                if (Receive(from, message) is { } reason) outputs.Add(new SyncOutput.Drop(from, message, reason));
+            case SyncInput.Received(var from, var message, var isStranger):
+                if (Receive(from, message, isStranger) is { } reason) outputs.Add(new SyncOutput.Drop(from, message, reason));
+                break;
+            case SyncInput.Proven proof:
+                proven = Math.Max(proven, proof.Height);
                 break;
             case SyncInput.Tick:
                 OnTick();
@@ -132,17 +155,20 @@ public sealed class SyncCore(ISignatureScheme scheme)
     }
 
     /// <returns>Why the message is dropped; null where it is used.</returns>
-    private DropReason? Receive(PeerId from, SyncMessage message) => message switch
+    private DropReason? Receive(PeerId from, SyncMessage message, bool isStranger) => (PeerOf(from, isStranger), message) switch
     {
-        SyncMessage.Tip told => OnPeerTip(from, told.Height),
-        SyncMessage.GetBlocks get => Serve(from, get.From),
-        SyncMessage.Blocks blocks => OnBlocks(from, blocks.Items),
+        (null, _) => DropReason.NoRoom,
+        ({ } peer, SyncMessage.Tip told) => OnPeerTip(peer, told.Height),
+        ({ } peer, SyncMessage.GetBlocks get) => Serve(from, peer, get.From),
+        ({ } peer, SyncMessage.Blocks blocks) => OnBlocks(from, peer, blocks.Items),
         _ => DropReason.NotAsked,
     };
 
-    private DropReason? OnPeerTip(PeerId from, ulong height)
+    /// <summary>An outsider's claim counts as far as somebody has proven it. One more block is always about to come.</summary>
+    private ulong Believed(Peer peer) => peer.IsMember ? peer.Height : Math.Min(peer.Height, Math.Max(proven, (tip?.Height ?? 0) + 1));
+
+    private DropReason? OnPeerTip(Peer peer, ulong height)
     {
-        if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
         (peer.Height, peer.HeardAtTick) = (height, ticks);
         // One block is about to come by consensus; more are missing.
         if (tip is not null && height > Tip.Height + 1) Ask();
@@ -161,48 +187,57 @@ public sealed class SyncCore(ISignatureScheme scheme)
     {
         ticks++;
         foreach (var peer in peers.Values) peer.Served = 0;
+        foreach (var (name, _) in peers.Where(peer => !peer.Value.IsMember && ticks - peer.Value.HeardAtTick >= SilentTicks).ToList())
+            peers.Remove(name);
         if (tip is null) return;
         heights.Enqueue(Tip.Height);
         if (heights.Count > PaceTicks) heights.Dequeue();
         outputs.Add(new SyncOutput.Broadcast(new SyncMessage.Tip(Tip.Height)));
-        if (request is { } open && ticks - open.SinceTick >= AnswerTicks) request = null;
+        if (request is { } open && ticks - open.SinceTick >= AnswerTicks)
+        {
+            request = null;
+            if (peers.TryGetValue(open.Peer.Value, out var silent)) silent.MissedUntilTick = ticks + MissTicks;
+        }
+
         // Behind at two ticks with no progress between: consensus alone does not bring the next block.
         if (behindAt == Tip.Height + 1 && peers.Values.Any(peer => peer.Height > Tip.Height)) Ask();
         behindAt = Tip.Height + 1;
     }
 
-    /// <summary>Asks whoever was asked longest ago of those that have the next block.</summary>
+    /// <summary>Asks a peer that claims the next block. Peers take turns, but strangers and silent peers stand back.</summary>
     private void Ask()
     {
         if (isHeld || request is not null || received.Count > 0 || committing > Tip.Height) return;
         var able = peers.Where(peer =>
             peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
-            .OrderBy(peer => peer.Value.AskedAtTick).ToList();
+            .OrderBy(peer => (peer.Value.MissedUntilTick > ticks, peer.Value.IsStranger, peer.Value.AskedAtTick)).ToList();
         if (able.Count == 0) return;
         var (name, state) = able[0];
-        state.AskedAtTick = ticks;
-        request = new Request(new PeerId(name), Tip.Height + 1, ticks);
-        outputs.Add(new SyncOutput.Send(request.Peer, new SyncMessage.GetBlocks(request.From)));
+        (state.AskedAtTick, state.Owes) = (ticks, Tip.Height + 1);
+        request = new Request(new PeerId(name), ticks);
+        outputs.Add(new SyncOutput.Send(request.Peer, new SyncMessage.GetBlocks(state.Owes)));
     }
 
     private bool IsLacking(Peer peer, ulong next) => peer.Lacks == next && ticks - peer.AskedAtTick < LackTicks;
 
-    private DropReason? Serve(PeerId to, ulong from)
+    private DropReason? Serve(PeerId to, Peer peer, ulong from)
     {
         if (tip is null || from == 0 || from > Tip.Height) return DropReason.OtherHeight;
-        if (PeerOf(to) is not { Served: < MaxServed } peer) return DropReason.NoRoom;
+        if (peer.Served >= MaxServed) return DropReason.NoRoom;
         peer.Served++;
         outputs.Add(new SyncOutput.Serve(to, from));
         return null;
     }
 
-    private DropReason? OnBlocks(PeerId from, IReadOnlyList<CertifiedBlock> items)
+    private DropReason? OnBlocks(PeerId from, Peer peer, IReadOnlyList<CertifiedBlock> items)
     {
-        if (request is not { } open || open.Peer != from) return DropReason.NotAsked;
-        request = null;
-        sender = from;
+        if (peer.Owes == 0) return DropReason.NotAsked;
+        if (request?.Peer == from) request = null;
         // It keeps no blocks that old: the next tick asks another.
-        if (items.Count == 0 && PeerOf(from) is { } peer) peer.Lacks = open.From;
+        if (items.Count == 0) peer.Lacks = peer.Owes;
+        peer.Owes = 0;
+        if (received.Count > 0) return DropReason.Duplicate;
+        sender = from;
         foreach (var item in items.Take(SyncMessage.MaxBlocks)) received.Enqueue(item);
         Advance();
         return null;
@@ -217,7 +252,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
         if (Problem(block, Tip) is { } problem)
         {
             received.Clear();
-            if (PeerOf(sender) is { } peer) peer.BlamedUntilTick = ticks + BlameTicks;
+            if (peers.TryGetValue(sender.Value, out var peer)) peer.BlamedUntilTick = ticks + BlameTicks;
             outputs.Add(new SyncOutput.Blame(sender, problem));
             Ask();
             return;
@@ -236,10 +271,15 @@ public sealed class SyncCore(ISignatureScheme scheme)
         return certificate.Verify(parent.ChainId, parent.Validators, scheme) ?? block.BodyProblem();
     }
 
-    private Peer? PeerOf(PeerId id)
+    private Peer? PeerOf(PeerId id, bool isStranger)
     {
-        if (peers.TryGetValue(id.Value, out var peer)) return peer;
-        if (peers.Count >= MaxPeers && !id.IsMember) return null;
-        return peers[id.Value] = new Peer();
+        if (!peers.TryGetValue(id.Value, out var peer))
+        {
+            if (peers.Count >= MaxPeers && isStranger) return null;
+            peers[id.Value] = peer = new Peer { IsMember = id.IsMember, HeardAtTick = ticks };
+        }
+
+        peer.IsStranger = isStranger;
+        return peer;
     }
 }

@@ -6,7 +6,7 @@ namespace Vivim.Chain.Sync;
 
 /// <summary>How far behind its peers a node is.</summary>
 /// <param name="Height">Its own.</param>
-/// <param name="NetworkHeight">The highest that it has heard of, or its own.</param>
+/// <param name="NetworkHeight">The highest that a member has told or an outsider has proven, or its own.</param>
 /// <param name="Peers">How many it has heard of.</param>
 /// <param name="Remaining">
 /// The time needed to catch up at the rate of the last few seconds. It is zero when caught up, and null while there is no estimate.
@@ -16,6 +16,9 @@ public sealed record SyncProgress(ulong Height, ulong NetworkHeight, int Peers, 
 {
     /// <summary>Whether the node has what the others have, but for a block that is under way.</summary>
     public bool IsLevel => Remaining == TimeSpan.Zero;
+
+    /// <summary>Whether an outsider claims to be ahead, and nobody has proven that yet.</summary>
+    public bool HasOpenClaim { get; init; }
 }
 
 /// <summary>What can happen to <see cref="SyncCore"/>.</summary>
@@ -29,7 +32,11 @@ public abstract record SyncInput
     public sealed record TipReached(ChainTip Tip) : SyncInput;
 
     /// <summary>A message has come from a peer. Nothing about it is trusted.</summary>
-    public sealed record Received(PeerId From, SyncMessage Message) : SyncInput;
+    /// <param name="IsStranger">Whether the peer is neither a member nor protected. Anybody can make any number of strangers.</param>
+    public sealed record Received(PeerId From, SyncMessage Message, bool IsStranger = false) : SyncInput;
+
+    /// <summary>A certificate has shown that the chain has this height (<see cref="HeightProofCore"/>).</summary>
+    public sealed record Proven(ulong Height) : SyncInput;
 
     /// <summary>To be fed every <see cref="SyncCore.TickInterval"/>.</summary>
     public sealed record Tick : SyncInput;

@@ -23,6 +23,8 @@ public abstract partial record SyncMessage
     private const byte TipTag = 1;
     private const byte GetBlocksTag = 2;
     private const byte BlocksTag = 3;
+    private const byte GetProofTag = 10;
+    private const byte ProofTag = 11;
 
     private SyncMessage()
     {
@@ -36,6 +38,12 @@ public abstract partial record SyncMessage
 
     /// <summary>Consecutive blocks. Empty if the sender does not have the first requested block.</summary>
     public sealed record Blocks(IReadOnlyList<CertifiedBlock> Items) : SyncMessage;
+
+    /// <summary>Asks the receiver to prove the height that it has told.</summary>
+    public sealed record GetProof : SyncMessage;
+
+    /// <summary>The certificate of the sender's last block, and the validators that its signatures refer to.</summary>
+    public sealed record Proof(CommitCertificate Certificate, ValidatorSet Validators) : SyncMessage;
 
     /// <summary>The canonical encoding.</summary>
     public byte[] ToBytes()
@@ -52,6 +60,13 @@ public abstract partial record SyncMessage
             case Blocks blocks:
                 writer.U8(BlocksTag).U32((uint)blocks.Items.Count);
                 foreach (var (block, certificate) in blocks.Items) writer.Bytes(block.ToBytes()).Bytes(certificate.ToBytes());
+                break;
+            case GetProof:
+                writer.U8(GetProofTag);
+                break;
+            case Proof proof:
+                proof.Certificate.Encode(writer.U8(ProofTag));
+                proof.Validators.Encode(writer);
                 break;
             case Snapshot snapshot:
                 EncodeSnapshot(snapshot, writer);
@@ -74,6 +89,8 @@ public abstract partial record SyncMessage
             TipTag => new Tip(reader.U64()),
             GetBlocksTag => new GetBlocks(reader.U64()),
             BlocksTag => DecodeBlocks(ref reader),
+            GetProofTag => new GetProof(),
+            ProofTag => new Proof(CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader)),
             var tag => DecodeSnapshot(tag, ref reader),
         };
         reader.End();

@@ -6,23 +6,22 @@ using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Gateway;
 
-/// <summary>Four independent operators each run a whole node in its own actor system. The network between them loses messages.</summary>
-[Collection(ClusterCollection.Name)]
-[Slow]
-public sealed class FourOperatorsTests : IAsyncLifetime
+/// <summary>Four independent operators each run a whole node in its own actor system.</summary>
+public abstract class FourOperatorsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");
-    private readonly SigningKey[] keys = [.. Enumerable.Range(0, 4).Select(i => Person.KeyOf($"operator {i}"))];
-    private readonly PeerNetwork network = new(seed: 1) { LossPercent = 10, DuplicatePercent = 10 };
-    private readonly OperatorNode[] nodes;
+    private protected readonly SigningKey[] keys = [.. Enumerable.Range(0, 4).Select(i => Person.KeyOf($"operator {i}"))];
+    private protected readonly OperatorNode[] nodes;
 
-    public FourOperatorsTests()
+    /// <param name="network">Null for the real transport.</param>
+    private protected FourOperatorsTests(PeerNetwork? network)
     {
         var genesis = TestChain.GenesisWith(new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 2_000 }) with
         {
             Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
         };
         nodes = [.. keys.Select((key, i) => OperatorNode.Prepare(i, folder, network, genesis, key))];
+        if (network is null) OperatorNode.ConnectAll(nodes);
     }
 
     public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start()));
@@ -34,7 +33,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_takes_transactions_and_all_execute_the_same_chain_over_a_lossy_network()
+    public async Task Each_takes_transactions_and_all_execute_the_same_chain()
     {
         var people = Enumerable.Range(0, 40).Select(i => new Person($"person {i}")).ToList();
         for (var i = 0; i < people.Count; i++) await nodes[i % 4].Submit(people[i].Register());
@@ -59,38 +58,10 @@ public sealed class FourOperatorsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_later_action_stops_nobody_and_at_its_activation_three_go_on_and_an_older_program_ends_by_name()
-    {
-        await nodes[3].Stop();
-        await nodes[3].Start(("testing.missing-rules-versions", "1"));
-        var authorities = Enumerable.Range(0, 3).Select(i => new Person($"operator {i}")).ToList();
-        var invitation = authorities[0].Invite(authorities[0].KeyDid, new Person("newcomer"), nonce: 1);
-        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes[0].Submit(invitation));
-        Assert.EndsWith("rules-version 1, which lacks this action", refused.Message, StringComparison.Ordinal);
-
-        var before = (await nodes[0].Tip()).Height;
-        await Eventually.Async(() => Task.FromResult(network.LastHeightOf(keys[3].PublicKey) > before));
-        var from = (await nodes[0].Tip()).Height + 10;
-        await Task.WhenAll(nodes.SelectMany(_ => authorities, (node, authority) => node.Submit(authority.Activate(2, from))));
-        for (var height = 1UL; height <= from; height++) await nodes[0].Reaches(height);
-        await nodes[0].Submit(invitation);
-        await Task.WhenAll(nodes[..3].Select(node => node.Commits(invitation)));
-
-        await Eventually.Async(() => Task.FromResult(nodes[3].Fault is not null));
-        Assert.Equal($"height {from} needs rules-version 2, this program knows 1: upgrade it", nodes[3].Fault);
-        Assert.InRange(network.LastHeightOf(keys[3].PublicKey), 1UL, from - 1);
-        await AssertOneChain(nodes[..3]);
-    }
-
-    [Fact]
     public async Task Halves_that_cannot_reach_each_other_commit_nothing_and_go_on_when_they_can()
     {
         await Task.WhenAll(nodes.Select(node => node.Reaches(1)));
-        foreach (var (from, to) in new[] { (0, 2), (0, 3), (1, 2), (1, 3) })
-        {
-            network.Cut(from, to);
-            network.Cut(to, from);
-        }
+        foreach (var (one, other) in new[] { (0, 2), (0, 3), (1, 2), (1, 3) }) await Cut(one, other);
 
         // A quorum needs a vote from before the cut, so only the next height can still be committed, however late.
         var last = (await Task.WhenAll(nodes.Select(node => node.Tip()))).Max(tip => tip.Height) + 1;
@@ -102,12 +73,20 @@ public sealed class FourOperatorsTests : IAsyncLifetime
         Assert.All(later, tip => Assert.InRange(tip.Height, 1UL, last));
         Assert.All(nodes, node => Assert.Null(node.Chain.Find(person.Register().IdOn(TestChain.ChainId))));
 
-        network.Heal();
+        Heal();
         await Committed(nodes, [person]);
         await AssertOneChain(nodes);
     }
 
-    private static async Task Committed(IReadOnlyList<OperatorNode> all, IReadOnlyList<Person> people)
+    /// <summary>Returns when nothing passes between two nodes any more, in either direction.</summary>
+    private protected abstract Task Cut(int one, int other);
+
+    private protected abstract void Heal();
+
+    /// <summary>Checks what only this kind of network can tell: that no node has done anything wrong.</summary>
+    private protected abstract void AssertHonest();
+
+    private protected static async Task Committed(IReadOnlyList<OperatorNode> all, IReadOnlyList<Person> people)
     {
         foreach (var node in all)
         {
@@ -116,7 +95,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
     }
 
     /// <summary>The nodes have the same blocks, each certified by a quorum, and no validator has said two things.</summary>
-    private async Task AssertOneChain(IReadOnlyList<OperatorNode> all)
+    private protected async Task AssertOneChain(IReadOnlyList<OperatorNode> all)
     {
         var tips = await Task.WhenAll(all.Select(node => node.Tip()));
         for (var height = 1UL; height <= tips.Min(tip => tip.Height); height++)
@@ -127,7 +106,7 @@ public sealed class FourOperatorsTests : IAsyncLifetime
             Assert.All(records, record => Assert.Equal(records[0].Receipts, record.Receipts));
         }
 
-        Assert.Empty(network.Contradictions());
+        AssertHonest();
         Assert.All(all, node => Assert.Null(node.Fault));
     }
 }

@@ -1,23 +1,29 @@
+using System.Net;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
+using Vivim.Faults.Network;
 using Vivim.Gateway.Node;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
+using Vivim.Transport.Queries;
 
 namespace Vivim.Tests.Gateway;
 
 /// <summary>A node of one operator, whole but for its ports, with peers. It can be stopped and started again on its folder.</summary>
-internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork network) : IAsyncDisposable
+/// <param name="network">Null for the real transport.</param>
+internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork? network) : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    private (string, string)[] transport = [];
     private RunningNode? node;
     private SqliteChainReader? chain;
 
@@ -29,12 +35,15 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
 
     public RunningNode Node => node ?? throw new InvalidOperationException($"node {number} does not run");
 
+    /// <summary>Its peers over the real transport.</summary>
+    public NodePeers Peers => Node.Offers.Require<NodePeers>();
+
     /// <summary>Its blocks as they are stored.</summary>
     public IChainReader Chain => chain ??= new SqliteChainReader(Path.Combine(folder.FullName, "chain.db"));
 
     /// <summary>Writes what a node's folder holds before its first start: the genesis, its keys, its signer rows.</summary>
     public static OperatorNode Prepare(
-        int number, DirectoryInfo parent, PeerNetwork network, GenesisFile genesis, params IReadOnlyList<SigningKey> validators)
+        int number, DirectoryInfo parent, PeerNetwork? network, GenesisFile genesis, params IReadOnlyList<SigningKey> validators)
     {
         var folder = parent.CreateSubdirectory($"node-{number}");
         var keys = folder.CreateSubdirectory("keys").FullName;
@@ -48,16 +57,23 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
         return new OperatorNode(number, folder, network);
     }
 
+    /// <summary>Gives each node a peer key, a port of loopback, and the addresses of all.</summary>
+    public static void ConnectAll(IReadOnlyList<OperatorNode> nodes)
+    {
+        var addresses = nodes.Select(one => one.Listen()).ToList();
+        foreach (var one in nodes) one.WritePeers(addresses);
+    }
+
     public async Task Start(params (string Key, string Value)[] changed)
     {
-        var settings = TestSettings.Of([("data", folder.FullName), ("log-level", "ERROR"), .. changed]);
-        node = InnerNode.Create(settings, reason => Fault = reason, network.LinkOf(number));
+        var settings = TestSettings.Of([("data", folder.FullName), ("log-level", "ERROR"), .. transport, .. changed]);
+        node = InnerNode.Create(settings, reason => Fault = reason, network is null ? [] : [network.LinkOf(number)]);
         await node.Start(CancellationToken.None);
     }
 
     public async Task Stop()
     {
-        network.Leave(number);
+        network?.Leave(number);
         chain?.Dispose();
         chain = null;
         await Node.DisposeAsync();
@@ -102,4 +118,16 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     {
         if (node is not null) await Stop();
     }
+
+    private Multiaddr Listen()
+    {
+        using var key = SigningKey.Generate();
+        key.WriteTo(Path.Combine(folder.FullName, "keys", PeerFile.KeyName(null)));
+        var address = Multiaddr.OfTcp(IPAddress.Loopback, FreePort.Next());
+        transport = [("peers.listen", $"{address}"), ("workers.p2pconnect.retry.longest-pause", "1s")];
+        return address.WithPeer(PeerId.Of(key.PublicKey));
+    }
+
+    private void WritePeers(IEnumerable<Multiaddr> addresses) =>
+        File.WriteAllLines(Path.Combine(folder.FullName, PeerFile.Name), addresses.Select(address => $"{address}"));
 }

@@ -75,7 +75,7 @@ internal sealed class PeerNetwork(int seed)
         var arriving = new PeerEnvelope(IdOf(from), envelope.Channel, bytes);
         lock (gate)
         {
-            if (envelope.Channel == "consensus" && AddressedMessage.FromBytes(bytes.Span).Message is ConsensusMessage.Voted voted)
+            if (envelope.Channel == "votes" && AddressedMessage.FromBytes(bytes.Span).Message is ConsensusMessage.Voted voted)
                 votes.Add(voted.Vote);
             foreach (var (to, router) in nodes.Where(to => to.Key != from && (envelope.Peer.IsGroup || envelope.Peer == IdOf(to.Key))))
             {
@@ -103,7 +103,8 @@ internal sealed class PeerNetwork(int seed)
         {
             get
             {
-                lock (network.gate) return [.. network.nodes.Keys.Where(other => other != number).Select(IdOf)];
+                lock (network.gate)
+                    return [.. network.nodes.Keys.Where(other => other != number && !network.cuts.Contains((number, other))).Select(IdOf)];
             }
         }
 

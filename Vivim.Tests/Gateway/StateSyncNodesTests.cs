@@ -68,7 +68,8 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Start(Settings);
         var status = await StatusOf(nodes[3]);
         Assert.InRange(status.Result!.Height, before, ulong.MaxValue);
-        Assert.Equal($"{poisoner}", Assert.Single(status.Refused).Peer.Value);
+        Assert.Equal(PeerNetwork.IdOf(poisoner), Assert.Single(status.Refused).Peer);
+        Assert.Contains(network.Penalties, penalty => penalty.Peer == PeerNetwork.IdOf(poisoner));
         Assert.Equal(status.Result.Height, nodes[3].Chain.Heights().Oldest);
         var serving = await Task.WhenAll(nodes[..3].Select(StatusOf));
         Assert.Equal(status.Result.Bytes, serving.Where((_, i) => i != poisoner).Sum(s => s.BytesServed));
@@ -94,7 +95,7 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
             found => found.Status == HealthStatus.Healthy,
             found => found.Message);
         Assert.Contains($"came up from height {status.Result.Height}", health.Message, StringComparison.Ordinal);
-        Assert.Contains($"1 peers refused: {poisoner}", health.Message, StringComparison.Ordinal);
+        Assert.Contains($"1 peers refused: {PeerNetwork.IdOf(poisoner)}", health.Message, StringComparison.Ordinal);
 
         // Once more on its own data: it goes on where it was, and needs no snapshot.
         await nodes[2].Start(Settings);

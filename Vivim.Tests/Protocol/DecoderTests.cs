@@ -100,6 +100,16 @@ public sealed class DecoderTests
         ["status"] =
             Message(new ConsensusMessage.Status(5, 1, 2, Examples.Digest, VoteBits.Of(12, i => i is 1 or 9), default, HasWork: true)),
         ["sync tip"] = Message(new SyncMessage.Tip(5)),
+        ["sync proof"] = Message(new SyncMessage.Proof(
+            new CommitCertificate(5, 0, Hash256.Of([1]), [new CommitSignature(0, default)]), Examples.Genesis.ValidatorSet)),
+        ["delegations"] = Binary(
+            Delegation.ToBytes([new Delegation(default, PeerId.Of(default), 1, 2, default)]),
+            bytes => Delegation.ToBytes(Delegation.FromBytes(bytes))),
+        ["pool announcement"] = Binary(
+            new PoolMessage.Announce([new PoolEntry(3, Hash256.Of([1]))]).ToBytes(), bytes => PoolMessage.FromBytes(bytes).ToBytes()),
+        ["pool bodies"] = Binary(
+            new PoolMessage.Bodies([new TransactionEnvelope("body"u8.ToArray(), default, default)]).ToBytes(),
+            bytes => PoolMessage.FromBytes(bytes).ToBytes()),
         ["sync request"] = Message(new SyncMessage.GetBlocks(5)),
         ["sync blocks"] = Message(new SyncMessage.Blocks(
             [new CertifiedBlock(Examples.Block, Examples.Certificate), new CertifiedBlock(Examples.Block, Examples.Certificate)])),

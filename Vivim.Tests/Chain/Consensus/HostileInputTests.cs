@@ -112,7 +112,7 @@ public sealed class HostileInputTests
                 1 => new SyncMessage.GetBlocks((ulong)random.Next(3)),
                 _ => new SyncMessage.Blocks([.. Enumerable.Range(0, random.Next(100)).Select(_ => Bad(good, random))]),
             };
-            var outputs = core.Apply(new SyncInput.Received(peer, message))
+            var outputs = core.Apply(new SyncInput.Received(peer, message, IsStranger: true))
                 .Concat(random.Next(3) == 0 ? core.Apply(new SyncInput.Tick()) : []).ToList();
             // Who was asked answers with anything.
             foreach (var send in outputs.OfType<SyncOutput.Send>().ToList())
@@ -121,9 +121,30 @@ public sealed class HostileInputTests
             Assert.InRange(core.HeldItems, 0, SyncMessage.MaxBlocks);
         }
 
-        // Those that were blamed are asked again some day; the last that is asked has what it says.
-        var ask = Enumerable.Range(0, 1_000).SelectMany(_ => core.Apply(new SyncInput.Tick())).OfType<SyncOutput.Send>().Last();
+        // The liars fall silent, and a peer comes that has what it says.
+        for (var tick = 0; tick < 20; tick++) core.Apply(new SyncInput.Tick());
+        core.Apply(new SyncInput.Received(new PeerId("honest"), new SyncMessage.Tip(1)));
+        var ask = Enumerable.Range(0, 8).SelectMany(_ => core.Apply(new SyncInput.Tick())).OfType<SyncOutput.Send>().Last();
         Assert.IsType<SyncOutput.Commit>(Assert.Single(core.Apply(new SyncInput.Received(ask.To, new SyncMessage.Blocks([good])))));
+    }
+
+    [Fact]
+    public void A_validator_that_always_claims_work_hurries_only_a_few_empty_blocks_and_spoils_nobody_else_s_claim()
+    {
+        var core = new ValidatorCore(TestChain.ChainId, Keys[0], SignerRow.Initial, Ed25519Scheme.Instance, Timeouts);
+        var height = 0UL;
+
+        Assert.Equal(2 * Count, Enumerable.Range(0, 100).Count(_ => Hurries(Keys[1], afterWork: false)));
+        Assert.True(Hurries(Keys[2], afterWork: false));
+        Hurries(Keys[1], afterWork: true);
+        Assert.True(Hurries(Keys[1], afterWork: false));
+
+        bool Hurries(SigningKey claimant, bool afterWork)
+        {
+            core.Apply(new ValidatorInput.TipReached(ledger.Tip with { Height = ++height, TimeMs = now }, afterWork, []), now);
+            var claim = new ConsensusMessage.Status(height + 1, 0, 0, null, default, default, HasWork: true);
+            return core.Apply(new ValidatorInput.Received(claimant.PublicKey, claim), now).OfType<ValidatorOutput.Schedule>().Any();
+        }
     }
 
     private Block NewBlock(uint round, PublicKey proposer) => ledger.Assemble([], [], round, now, proposer);

@@ -20,7 +20,7 @@ public sealed class StallWatchTests : TestKit
         : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeFault));
-        var watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit)));
+        var watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit, () => false)));
         // It listens once it has answered.
         watch.Ask<ActorIdentity>(new Identify(null)).Wait();
     }

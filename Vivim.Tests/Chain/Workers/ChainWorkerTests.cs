@@ -7,6 +7,7 @@ using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Consensus;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
@@ -18,6 +19,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Gateway;
+using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Chain.Workers;
 
@@ -191,8 +193,10 @@ public sealed class ChainWorkerTests : ActorTests
         };
         var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
-        return new(
-            node, ChainSettings.From(settings.Reader), new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known));
+        var tip = new TestChain().Ledger.Tip;
+        var foreign = new ForeignValidators(node.Peers, validators, sequence: 0, () => tip, TimeProvider.System, Sys.Log);
+        var needs = new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null);
+        return new(node, ChainSettings.From(settings.Reader), needs);
     }
 
     private IActorRef RegionOf(string name) => ClusterSharding.Get(Sys).ShardRegion(name);

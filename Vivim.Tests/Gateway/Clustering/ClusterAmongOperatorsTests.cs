@@ -31,19 +31,22 @@ public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
         folder.Delete(recursive: true);
     }
 
-    /// <summary>The cluster has two of four validators, so no block is final without votes that cross its border.</summary>
+    /// <summary>No block is final without the second member, which has no connection of its own to any other operator.</summary>
     [PostgresFact]
     public async Task A_cluster_of_two_nodes_and_two_single_operators_commit_one_chain()
     {
         var genesis = TestChain.GenesisWith(new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 2_000 }) with
         {
-            Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
+            Validators = [.. keys.Select((key, i) => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), i == 1 ? 3UL : 1))],
         };
         SigningKey[][] held = [keys[..2], [], [keys[2]], [keys[3]]];
         nodes.AddRange(held.Select((own, i) => OperatorNode.Prepare(i, folder, network, genesis, own)));
-        // The members reach each other by remoting alone.
-        network.Cut(0, 1);
-        network.Cut(1, 0);
+        foreach (var other in (int[])[0, 2, 3])
+        {
+            network.Cut(other, 1);
+            network.Cut(1, other);
+        }
+
         var member = await PrepareClusterAsync();
         await Task.WhenAll(nodes[0].Start(member(0)), nodes[1].Start(member(1)), nodes[2].Start(), nodes[3].Start());
 

@@ -50,6 +50,7 @@ public sealed class SettingsTests : IDisposable
         ["consensus.timeout-vote"] = "3s",
         ["consensus.timeout-per-round"] = "4s",
         ["consensus.stall-limit"] = "50s",
+        ["consensus.delegation-sequence"] = "3",
         ["ledger.history-bytes"] = "0",
         ["ledger.keep-blocks"] = "5",
         ["genesis.chain-id"] = "vivim-else",

@@ -30,4 +30,27 @@ public sealed class StallTests
         Assert.Single(exit.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal(1, exit.Code);
     }
+
+    [Fact]
+    public async Task Operators_that_lack_a_quorum_for_longer_than_the_limit_stay_up_and_go_on_when_it_comes()
+    {
+        using var files = new NodeFiles();
+        SigningKey[] keys = [.. Enumerable.Range(0, 4).Select(i => Person.KeyOf($"operator {i}"))];
+        var genesis = TestChain.GenesisWith(new ChainParameters { EmptyBlockIntervalMs = 1_000 }) with
+        {
+            Validators = [.. keys.Select(key => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1))],
+        };
+        var (folder, network) = (new DirectoryInfo(files.PathOf("operators")), new PeerNetwork(seed: 0));
+        await using var first = OperatorNode.Prepare(0, folder, network, genesis, keys[0]);
+        await using var second = OperatorNode.Prepare(1, folder, network, genesis, keys[1]);
+        await using var late = OperatorNode.Prepare(2, folder, network, genesis, keys[2]);
+        await Task.WhenAll(first.Start(("consensus.stall-limit", "10s")), second.Start());
+
+        // No event marks an exit that never comes.
+        await Task.Delay(TimeSpan.FromSeconds(12));
+        await late.Start();
+
+        await first.Reaches(1);
+        Assert.Null(first.Fault);
+    }
 }

@@ -1,0 +1,151 @@
+using Akka.Event;
+using Vivim.Actors.Peers;
+using Vivim.Chain.Drops;
+using Vivim.Ledger.Execution;
+using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+
+namespace Vivim.Chain.Consensus;
+
+/// <summary>
+/// The validators of other operators, as this node reaches and hears them. It is the shell of a <see cref="SpeakerCore"/>. Thread-safe.
+/// Blocks travel in one lane and all other messages in another, so that no block delays a vote.
+/// </summary>
+/// <param name="own">The keys of this cluster's validators. Each delegates to this node.</param>
+/// <param name="sequence">Of this cluster's delegations.</param>
+internal sealed class ForeignValidators(
+    PeerRouter router, IReadOnlyList<SigningKey> own, ulong sequence, Func<ChainTip> tip, TimeProvider clock, ILoggingAdapter log)
+{
+    /// <summary>How often <see cref="Tick"/> is to be called.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The sender and the list of recipients.</summary>
+    private const int AddressBytes = 4 + ((ValidatorSet.MaxValidators + 1) * PublicKey.Size);
+
+    private const long DelegationMs = 3_600_000;
+    private const long RenewalMs = 600_000;
+
+    private readonly Lock gate = new();
+    private readonly SpeakerCore core = new(tip().ChainId);
+    private readonly HashSet<PublicKey> ownKeys = [.. own.Select(key => key.PublicKey)];
+    private readonly PeerChannel<AddressedMessage> blocks =
+        ChannelOf(router, new PeerLane("consensus", AddressBytes + ConsensusMessage.MaxSize) { MessagesPerSecond = 100 });
+
+    private readonly PeerChannel<AddressedMessage> votes =
+        ChannelOf(router, new PeerLane("votes", AddressBytes + 1_024) { MessagesPerSecond = 2_000 });
+
+    private readonly PeerChannel<IReadOnlyList<Delegation>> speakers = new(
+        router, new PeerLane("speakers", Delegation.MaxMessageBytes) { MessagesPerSecond = 20 }, Delegation.ToBytes, Delegation.FromBytes);
+
+    private List<Delegation> delegations = [];
+
+    /// <summary>Whether the chain needs votes from other operators, and this node has a link on which they can come.</summary>
+    public bool AreNeeded => router.Outsiders is not null && tip().Validators is var all
+        && !all.IsQuorum(ownKeys.Select(all.IndexOf).Where(index => index >= 0).Aggregate(0UL, (power, index) => power + all[index].Power));
+
+    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Begins to take messages. Call it before the first <see cref="Tick"/>, which makes peers send.</summary>
+    /// <param name="deliver">Receives each message that comes from a peer that speaks for its sender. It must not block.</param>
+    public void Listen(Action<AddressedMessage> deliver)
+    {
+        speakers.Listen(OnDelegations);
+        blocks.Listen(OnMessage);
+        votes.Listen(OnMessage);
+
+        void OnMessage(PeerId peer, AddressedMessage addressed)
+        {
+            if (With(now => core.SpeaksFor(peer, addressed.From, now)))
+            {
+                deliver(addressed);
+                return;
+            }
+
+            log.LogDrop(peer, addressed.Message, DropReason.NotASpeaker);
+            // An honest peer's first votes may overtake its delegation.
+            if (IsValidator(addressed.From))
+                router.Outsiders?.Penalize(peer, Penalty.Minor, $"spoke for the validator {addressed.From} without a delegation");
+        }
+    }
+
+    /// <summary>Tells all peers that this node speaks for its cluster's validators. Calls must not overlap.</summary>
+    public void Tick()
+    {
+        if (router.Outsiders is not { } link) return;
+        lock (gate) core.Tick(IsValidator);
+        if (delegations is not [var first, ..] || Math.Abs(NowMs + DelegationMs - first.EndMs) > RenewalMs)
+            delegations = [.. own.Select(key => Delegation.Sign(link.Self, sequence, NowMs + DelegationMs, tip().ChainId, key))];
+        foreach (var some in delegations.Chunk(Delegation.MaxPerMessage)) speakers.Send(PeerId.Outsiders, some);
+    }
+
+    /// <summary>Sends one copy to each other operator that has recipients.</summary>
+    public void Send(AddressedMessage addressed)
+    {
+        var channel = addressed.Message is ConsensusMessage.Proposed { Block: not null } ? blocks : votes;
+        foreach (var recipients in Routes(addressed.To)) Send(channel, recipients.Key, addressed with { To = [.. recipients] });
+    }
+
+    /// <summary>Sends one copy to each other operator that has a validator of the next height.</summary>
+    public void SendToAll<T>(PeerChannel<T> channel, T message)
+    {
+        var all = tip().Validators;
+        foreach (var route in Routes(Enumerable.Range(0, all.Count).Select(index => all[index].Key))) Send(channel, route.Key, message);
+    }
+
+    /// <summary>Whether a peer speaks for any validator.</summary>
+    public bool IsSpeaker(PeerId peer) => With(now => core.SpeaksForAny(peer, now));
+
+    /// <summary>A validator has sent what no honest validator sends. Its speakers answer for it.</summary>
+    public void Penalize(PublicKey validator, string reason)
+    {
+        foreach (var peer in With(now => core.SpeakersOf(validator, now))) router.Outsiders?.Penalize(peer, Penalty.Major, reason);
+    }
+
+    private static PeerChannel<AddressedMessage> ChannelOf(PeerRouter router, PeerLane lane) =>
+        new(router, lane, static message => message.ToBytes(), AddressedMessage.FromBytes);
+
+    private static void Send<T>(PeerChannel<T> channel, Route route, T message)
+    {
+        if (route.Via is { } member) channel.SendVia(member, route.Peer, message);
+        else channel.Send(route.Peer, message);
+    }
+
+    private IEnumerable<IGrouping<Route, PublicKey>> Routes(IEnumerable<PublicKey> validators)
+    {
+        if (router.Outsiders?.Peers is not { } connected) return [];
+        return With(now =>
+            (from validator in validators
+             let route = core.RouteTo(validator, connected, now)
+             where route is not null
+             group validator by route.GetValueOrDefault()).ToList());
+    }
+
+    /// <summary>The members get a peer's delegations too. They learn from that whose connection they can use.</summary>
+    private void OnDelegations(PeerId from, IReadOnlyList<Delegation> heard)
+    {
+        var accepted = new List<Delegation>();
+        foreach (var delegation in heard.Where(one => IsValidator(one.Validator) && !ownKeys.Contains(one.Validator)))
+        {
+            var refusal = !from.IsMember && delegation.Peer != from
+                ? DropReason.NotASpeaker
+                : With(now => core.Hear(delegation, from.IsMember ? from : null, now));
+            if (refusal is null) accepted.Add(delegation);
+            else log.LogDrop(from, delegation, refusal.Value);
+            if (from.IsMember || refusal is not (DropReason.NotASpeaker or DropReason.BadSignature)) continue;
+            router.Outsiders?.Penalize(from, Penalty.Fatal, $"sent a false delegation of the validator {delegation.Validator}");
+            return;
+        }
+
+        foreach (var peer in accepted.Select(delegation => delegation.Peer).Distinct()) router.Outsiders?.Protect(peer);
+        if (accepted.Count > 0 && !from.IsMember) speakers.Send(PeerId.Members, accepted);
+    }
+
+    private bool IsValidator(PublicKey key) =>
+        tip() is var now && (now.Validators.IndexOf(key) >= 0 || now.NextValidators.IndexOf(key) >= 0);
+
+    private T With<T>(Func<long, T> use)
+    {
+        lock (gate) return use(NowMs);
+    }
+}

@@ -1,0 +1,28 @@
+using Vivim.Transport.Connections;
+
+namespace Vivim.Tests.Gateway;
+
+/// <summary>The operators' nodes dial each other over TCP.</summary>
+[Collection(ClusterCollection.Name)]
+[Slow]
+public sealed class FourOperatorsOverLibp2pTests() : FourOperatorsTests(network: null)
+{
+    private protected override Task Cut(int one, int other)
+    {
+        nodes[one].Peers.Ban(nodes[other].Peers.Self, "a partition");
+        return Eventually.Async(() => Task.FromResult(nodes[other].Peers.Show(nodes[one].Peers.Self).State != ConnectionState.Connected));
+    }
+
+    private protected override void Heal()
+    {
+        foreach (var node in nodes)
+        {
+            foreach (var peer in node.Peers.List()) node.Peers.Unban(peer.Peer);
+        }
+    }
+
+    /// <summary>A first vote may overtake its delegation. Nothing else may count against an honest peer.</summary>
+    private protected override void AssertHonest() => Assert.All(
+        nodes.SelectMany(node => node.Peers.List()).SelectMany(peer => peer.Standing.Offences),
+        offence => Assert.EndsWith("without a delegation", offence.Reason, StringComparison.Ordinal));
+}

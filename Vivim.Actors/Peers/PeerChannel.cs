@@ -19,8 +19,14 @@ public sealed class PeerChannel<T>
         router.Declare(lane);
     }
 
-    /// <inheritdoc cref="PeerRouter.Outsiders"/>
-    public IPeerLink? Outsiders => router.Outsiders;
+    /// <summary>Whether a peer is neither a member nor protected. Anybody can make any number of strangers.</summary>
+    public bool IsStranger(PeerId peer) => !peer.IsMember && router.Outsiders?.IsProtected(peer) != true;
+
+    /// <summary>Lowers an outsider's score. Members have none. See <see cref="IPeerLink.Penalize"/>.</summary>
+    public void Penalize(PeerId peer, Penalty penalty, string reason)
+    {
+        if (!peer.IsMember) router.Outsiders?.Penalize(peer, penalty, reason);
+    }
 
     /// <summary>Sends a message, which may get lost.</summary>
     public void Send(PeerId to, T message) => router.Send(new PeerEnvelope(to, name, encode(message)));

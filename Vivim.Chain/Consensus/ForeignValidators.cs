@@ -40,40 +40,35 @@ internal sealed class ForeignValidators(
 
     private List<Delegation> delegations = [];
 
-    /// <summary>Whether the chain needs votes from other operators, and this node has a link on which they can come.</summary>
-    public bool AreNeeded => router.Outsiders is not null && tip().Validators is var all
+    /// <summary>Whether the chain needs votes from other operators.</summary>
+    public bool AreNeeded => tip().Validators is var all
         && !all.IsQuorum(ownKeys.Select(all.IndexOf).Where(index => index >= 0).Aggregate(0UL, (power, index) => power + all[index].Power));
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Begins to take messages. Call it before the first <see cref="Tick"/>, which makes peers send.</summary>
-    /// <param name="deliver">Receives each message that comes from a peer that speaks for its sender. It must not block.</param>
-    public void Listen(Action<AddressedMessage> deliver)
+    /// <param name="deliver">Receives each message from a peer that speaks for its sender. The lane waits for its task.</param>
+    public void Listen(Func<AddressedMessage, Task> deliver)
     {
         speakers.Listen(OnDelegations);
-        blocks.Listen(OnMessage);
-        votes.Listen(OnMessage);
+        blocks.ListenAndHold(OnMessage);
+        votes.ListenAndHold(OnMessage);
 
-        void OnMessage(PeerId peer, AddressedMessage addressed)
+        Task OnMessage(PeerId peer, AddressedMessage addressed)
         {
-            if (With(now => core.SpeaksFor(peer, addressed.From, now)))
-            {
-                deliver(addressed);
-                return;
-            }
-
+            if (With(now => core.SpeaksFor(peer, addressed.From, now))) return deliver(addressed);
             log.LogDrop(peer, addressed.Message, DropReason.NotASpeaker);
-            // An honest peer's first votes may overtake its delegation.
-            if (IsValidator(addressed.From))
-                router.Outsiders?.Penalize(peer, Penalty.Minor, $"spoke for the validator {addressed.From} without a delegation");
+            if (IsForeign(addressed.From) && With(_ => core.IsImpostor(peer)))
+                votes.Penalize(peer, Penalty.Minor, $"spoke for the validator {addressed.From} without a delegation");
+            return Task.CompletedTask;
         }
     }
 
     /// <summary>Tells all peers that this node speaks for its cluster's validators. Calls must not overlap.</summary>
     public void Tick()
     {
+        lock (gate) core.Tick(IsForeign);
         if (router.Outsiders is not { } link) return;
-        lock (gate) core.Tick(IsValidator);
         if (delegations is not [var first, ..] || Math.Abs(NowMs + DelegationMs - first.EndMs) > RenewalMs)
             delegations = [.. own.Select(key => Delegation.Sign(link.Self, sequence, NowMs + DelegationMs, tip().ChainId, key))];
         foreach (var some in delegations.Chunk(Delegation.MaxPerMessage)) speakers.Send(PeerId.Outsiders, some);
@@ -82,15 +77,24 @@ internal sealed class ForeignValidators(
     /// <summary>Sends one copy to each other operator that has recipients.</summary>
     public void Send(AddressedMessage addressed)
     {
-        var channel = addressed.Message is ConsensusMessage.Proposed { Block: not null } ? blocks : votes;
-        foreach (var recipients in Routes(addressed.To)) Send(channel, recipients.Key, addressed with { To = [.. recipients] });
+        if (addressed.Message is not ConsensusMessage.Proposed { Block.Id: var block })
+        {
+            foreach (var recipients in Routes(addressed.To)) Send(votes, recipients.Key, addressed with { To = [.. recipients] });
+            return;
+        }
+
+        // The one copy serves all validators of an operator. Encoding it takes a while, and the caller has votes to send.
+        foreach (var recipients in Routes(Validators()).Where(all => all.Intersect(addressed.To).Any()))
+        {
+            if (With(now => core.MaySend(recipients.Key.Peer, block, now)))
+                _ = Task.Run(() => Send(blocks, recipients.Key, addressed with { To = [.. recipients] }));
+        }
     }
 
     /// <summary>Sends one copy to each other operator that has a validator of the next height.</summary>
     public void SendToAll<T>(PeerChannel<T> channel, T message)
     {
-        var all = tip().Validators;
-        foreach (var route in Routes(Enumerable.Range(0, all.Count).Select(index => all[index].Key))) Send(channel, route.Key, message);
+        foreach (var route in Routes(Validators())) Send(channel, route.Key, message);
     }
 
     /// <summary>Whether a peer speaks for any validator.</summary>
@@ -99,7 +103,7 @@ internal sealed class ForeignValidators(
     /// <summary>A validator has sent what no honest validator sends. Its speakers answer for it.</summary>
     public void Penalize(PublicKey validator, string reason)
     {
-        foreach (var peer in With(now => core.SpeakersOf(validator, now))) router.Outsiders?.Penalize(peer, Penalty.Major, reason);
+        foreach (var peer in With(now => core.SpeakersOf(validator, now))) speakers.Penalize(peer, Penalty.Major, reason);
     }
 
     private static PeerChannel<AddressedMessage> ChannelOf(PeerRouter router, PeerLane lane) =>
@@ -111,9 +115,15 @@ internal sealed class ForeignValidators(
         else channel.Send(route.Peer, message);
     }
 
-    private IEnumerable<IGrouping<Route, PublicKey>> Routes(IEnumerable<PublicKey> validators)
+    private IEnumerable<PublicKey> Validators()
     {
-        if (router.Outsiders?.Peers is not { } connected) return [];
+        var all = tip().Validators;
+        return Enumerable.Range(0, all.Count).Select(index => all[index].Key);
+    }
+
+    private List<IGrouping<Route, PublicKey>> Routes(IEnumerable<PublicKey> validators)
+    {
+        var connected = router.Outsiders?.Peers ?? [];
         return With(now =>
             (from validator in validators
              let route = core.RouteTo(validator, connected, now)
@@ -125,7 +135,7 @@ internal sealed class ForeignValidators(
     private void OnDelegations(PeerId from, IReadOnlyList<Delegation> heard)
     {
         var accepted = new List<Delegation>();
-        foreach (var delegation in heard.Where(one => IsValidator(one.Validator) && !ownKeys.Contains(one.Validator)))
+        foreach (var delegation in heard.Where(one => IsForeign(one.Validator)))
         {
             var refusal = !from.IsMember && delegation.Peer != from
                 ? DropReason.NotASpeaker
@@ -133,7 +143,7 @@ internal sealed class ForeignValidators(
             if (refusal is null) accepted.Add(delegation);
             else log.LogDrop(from, delegation, refusal.Value);
             if (from.IsMember || refusal is not (DropReason.NotASpeaker or DropReason.BadSignature)) continue;
-            router.Outsiders?.Penalize(from, Penalty.Fatal, $"sent a false delegation of the validator {delegation.Validator}");
+            speakers.Penalize(from, Penalty.Fatal, $"sent a false delegation of the validator {delegation.Validator}");
             return;
         }
 
@@ -141,8 +151,8 @@ internal sealed class ForeignValidators(
         if (accepted.Count > 0 && !from.IsMember) speakers.Send(PeerId.Members, accepted);
     }
 
-    private bool IsValidator(PublicKey key) =>
-        tip() is var now && (now.Validators.IndexOf(key) >= 0 || now.NextValidators.IndexOf(key) >= 0);
+    private bool IsForeign(PublicKey key) =>
+        !ownKeys.Contains(key) && tip() is var now && (now.Validators.IndexOf(key) >= 0 || now.NextValidators.IndexOf(key) >= 0);
 
     private T With<T>(Func<long, T> use)
     {

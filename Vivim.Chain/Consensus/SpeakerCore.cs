@@ -1,4 +1,5 @@
 using Vivim.Chain.Drops;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
@@ -15,14 +16,20 @@ internal readonly record struct Route(PeerId Peer, PeerId? Via);
 internal sealed class SpeakerCore(string chainId)
 {
     /// <summary>Each speaker gets a reserved place, so a validator must not name peers without end.</summary>
-    public const int MaxSpeakers = 32;
+    public const int MaxSpeakers = 16;
 
     /// <summary>A route that has been silent for longer is taken only if there is no other.</summary>
     private const int FreshTicks = 3;
 
+    /// <summary>An honest peer's votes may come this long before its delegation, after either side has restarted.</summary>
+    private const int GraceTicks = 5;
+
     private const int ForgetTicks = 60;
+    private const long FirstBlockGapMs = 400, LongestBlockGapMs = 6_400;
 
     private readonly Dictionary<PublicKey, Speakers> validators = [];
+    private readonly Dictionary<PeerId, int> suspectSinceTick = [];
+    private readonly Dictionary<(PeerId Peer, Hash256 Block), (long NextMs, long GapMs, int Tick)> blocksSent = [];
     private int ticks;
 
     /// <summary>Takes a delegation of a present validator.</summary>
@@ -30,9 +37,12 @@ internal sealed class SpeakerCore(string chainId)
     /// <returns>Why it does not count, or null.</returns>
     public DropReason? Hear(Delegation delegation, PeerId? via, long nowMs)
     {
+        suspectSinceTick.Remove(delegation.Peer);
         var known = validators.GetValueOrDefault(delegation.Validator) ?? new Speakers();
         var before = known.Peers.GetValueOrDefault(delegation.Peer);
         if (delegation.EndMs <= nowMs || delegation.Sequence < known.Sequence) return DropReason.Expired;
+        // A validator could otherwise have any number of new signatures verified, here and by every member.
+        if (known.HeardAtTick.TryGetValue(new Route(delegation.Peer, via), out var last) && last == ticks) return DropReason.Duplicate;
         if (before is null && known.Peers.Count >= MaxSpeakers) return DropReason.NoRoom;
         if (delegation != before && !delegation.SignatureVerifies(chainId)) return DropReason.BadSignature;
         (known.Sequence, known.Peers[delegation.Peer]) = (delegation.Sequence, delegation);
@@ -44,6 +54,23 @@ internal sealed class SpeakerCore(string chainId)
     public bool SpeaksFor(PeerId peer, PublicKey validator, long nowMs) =>
         validators.GetValueOrDefault(validator) is { } known && known.Peers.GetValueOrDefault(peer) is { } delegation
         && delegation.Sequence == known.Sequence && delegation.EndMs > nowMs;
+
+    /// <summary>Notes that a peer has spoken for a validator that it does not speak for.</summary>
+    /// <returns>Whether it has done so for a while, and has shown no delegation meanwhile, not even a revoked one.</returns>
+    public bool IsImpostor(PeerId peer) => !suspectSinceTick.TryAdd(peer, ticks) && ticks - suspectSinceTick[peer] >= GraceTicks;
+
+    /// <summary>
+    /// Whether to send a block to a peer now. Validators resend a block at every tick until its receiver has it.
+    /// On a slow link those copies would queue behind the first, so the gaps between them double.
+    /// </summary>
+    public bool MaySend(PeerId peer, Hash256 block, long nowMs)
+    {
+        var (nextMs, gapMs, _) = blocksSent.GetValueOrDefault((peer, block));
+        if (nowMs < nextMs && nextMs - nowMs <= gapMs) return false;
+        gapMs = Math.Clamp(2 * gapMs, FirstBlockGapMs, LongestBlockGapMs);
+        blocksSent[(peer, block)] = (nowMs + gapMs, gapMs, ticks);
+        return true;
+    }
 
     public bool SpeaksForAny(PeerId peer, long nowMs) => validators.Keys.Any(validator => SpeaksFor(peer, validator, nowMs));
 
@@ -64,6 +91,8 @@ internal sealed class SpeakerCore(string chainId)
     public void Tick(Func<PublicKey, bool> isValidator)
     {
         ticks++;
+        foreach (var (peer, _) in suspectSinceTick.Where(since => ticks - since.Value > ForgetTicks)) suspectSinceTick.Remove(peer);
+        foreach (var (sent, _) in blocksSent.Where(one => ticks - one.Value.Tick > ForgetTicks)) blocksSent.Remove(sent);
         foreach (var (validator, known) in validators)
         {
             if (!isValidator(validator)) validators.Remove(validator);

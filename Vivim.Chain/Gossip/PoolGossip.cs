@@ -3,6 +3,7 @@ using Vivim.Actors.Peers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
@@ -11,7 +12,7 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Gossip;
 
 /// <summary>
-/// Brings waiting transactions to the operators that run validators, so that they commit whoever proposes (docs/spec/transport.md).
+/// Brings waiting transactions to the operators that run validators, so that they commit whoever proposes (docs/spec/operators.md).
 /// A node announces ids, the other pulls the transactions that it lacks, and admits them as a client's. Thread-safe.
 /// </summary>
 internal sealed class PoolGossip : IDisposable
@@ -26,6 +27,10 @@ internal sealed class PoolGossip : IDisposable
 
     private readonly Lock gate = new();
     private readonly List<PoolEntry> waiting = [];
+
+    /// <summary>Strangers take turns, because their questions share the partitions' mailboxes with the block makers'.</summary>
+    private readonly CallerTurns strangers = new(atOnce: 1);
+
     private readonly PeerChannel<PoolMessage> peers;
     private readonly ForeignValidators foreign;
     private readonly PoolRoute pool;
@@ -41,6 +46,7 @@ internal sealed class PoolGossip : IDisposable
     /// <summary>Begins to answer peers.</summary>
     public void Listen(Submissions submissions) => peers.ListenAndHold((from, message) => message switch
     {
+        PoolMessage.Announce announce when peers.IsStranger(from) => PullInTurn(from, announce.Entries),
         PoolMessage.Announce announce => PullUnknown(from, announce.Entries),
         // Only speakers get announcements, and nobody else may have the pool copied.
         PoolMessage.Pull pull when foreign.IsSpeaker(from) => Answer(from, pull.Entries),
@@ -67,6 +73,10 @@ internal sealed class PoolGossip : IDisposable
             ? Task.WhenAll(entries.Distinct().GroupBy(entry => entry.Partition, entry => entry.Id).Select(ids => ask(ids.Key, [.. ids])))
             : throw new MalformedException($"the pool has {PoolPartitions.Count} partitions");
 
+    /// <summary>A transaction that this pool has dropped may fit by now. One that the operator has dropped stays out.</summary>
+    private static bool IsWanted(PoolTransactionState known) =>
+        known.State == PoolState.Unknown || known.Dropped is { Reason: not RefusalReason.DroppedByOperator };
+
     private void Flush()
     {
         List<PoolEntry[]> messages;
@@ -79,12 +89,18 @@ internal sealed class PoolGossip : IDisposable
         foreach (var entries in messages) foreign.SendToAll(peers, new PoolMessage.Announce(entries));
     }
 
+    private async Task PullInTurn(PeerId from, IReadOnlyList<PoolEntry> entries)
+    {
+        using var turn = await strangers.Next(from.Value, CancellationToken.None);
+        await PullUnknown(from, entries);
+    }
+
     private async Task PullUnknown(PeerId from, IReadOnlyList<PoolEntry> entries)
     {
         var unknown = await ByPartition(entries, async (partition, ids) =>
         {
             var found = await pool.Region.Ask<TransactionsFound>(new FindTransactions(partition, ids), AskLimit);
-            return ids.Where((_, i) => found.States[i].State == PoolState.Unknown).Select(id => new PoolEntry((byte)partition, id));
+            return ids.Where((_, i) => IsWanted(found.States[i])).Select(id => new PoolEntry((byte)partition, id));
         });
         if (unknown.SelectMany(some => some).ToList() is { Count: > 0 } wanted) peers.Send(from, new PoolMessage.Pull(wanted));
     }
@@ -98,9 +114,9 @@ internal sealed class PoolGossip : IDisposable
     /// <summary>Strangers count as one caller. Most refusals depend on the height, so only a wrong signature shows a lie.</summary>
     private async Task Admit(PeerId from, IReadOnlyList<TransactionEnvelope> transactions, Submissions submissions)
     {
-        var origin = peers.Outsiders?.IsProtected(from) == true ? $"{SubmitTransactions.PeerOrigin} {from}" : SubmitTransactions.PeerOrigin;
+        var origin = peers.IsStranger(from) ? SubmitTransactions.PeerOrigin : $"{SubmitTransactions.PeerOrigin} {from}";
         var outcomes = await submissions.Submit(origin, transactions, trace: "", CancellationToken.None);
         if (outcomes.Any(outcome => outcome?.Refusal?.Reason == RefusalReason.BadSignature))
-            peers.Outsiders?.Penalize(from, Penalty.Major, "sent a transaction with a wrong signature");
+            peers.Penalize(from, Penalty.Major, "sent a transaction with a wrong signature");
     }
 }

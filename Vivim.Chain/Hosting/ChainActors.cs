@@ -35,7 +35,8 @@ internal sealed class ChainActors
         system.ActorOf(Props.Create(() => new ClockWatch(clock)), "clock-watch");
 
         var verified = new VerifiedSignatures();
-        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers: !node.Cluster.IsAlone || node.Peers.Outsiders is not null);
+        var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
+        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers);
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.EveryHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
         var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
@@ -48,7 +49,7 @@ internal sealed class ChainActors
         Sync = system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
 
         Foreign = new ForeignValidators(node.Peers, stores.Network.Validators, settings.DelegationSequence, () => tip, clock, system.Log);
-        Gossip = node.Peers.Outsiders is null ? null : node.Own(new PoolGossip(node.Peers, Foreign, Pool, clock));
+        Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, clock)) : null;
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
         node.Own(node.Stopping.Register(EndWaits));
@@ -68,7 +69,7 @@ internal sealed class ChainActors
 
     public ForeignValidators Foreign { get; }
 
-    /// <summary>Null if the node has no link to other operators.</summary>
+    /// <summary>Null if the node has neither a link nor members, whose links it could use.</summary>
     public PoolGossip? Gossip { get; }
 
     public PoolRoute Pool { get; } = new();

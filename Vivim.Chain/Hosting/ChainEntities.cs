@@ -116,11 +116,12 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             new ShardPerEntity(message => (message as IValidatorMessage)?.Validator.ToString()),
             new ObservedAllocation(ValidatorDelivery.Region, homes, system),
             new LeaveNode());
-        foreign.Listen(message => ValidatorDelivery.Deliver(message, own, validators));
-        if (node.Peers.Outsiders is not null) system.ActorOf(Props.Create(() => new SpeakerBeat(foreign)), "speaker-beat");
+        foreign.Listen(new ValidatorInbox(own, validators).Deliver);
+        var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
+        if (hasPeers) system.ActorOf(Props.Create(() => new SpeakerBeat(foreign)), "speaker-beat");
         Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
         // A node without validators commits what others decide; it is not its fault when they do not.
-        Func<bool> needsOthers = () => foreign.AreNeeded;
+        Func<bool> needsOthers = () => hasPeers && foreign.AreNeeded;
         if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit, needsOthers)), "stall-watch");
     }
 

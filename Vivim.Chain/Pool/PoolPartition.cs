@@ -23,7 +23,7 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
     /// <summary>The node's partitions look up receipts one request at a time. The chain's reader would block all other threads.</summary>
     public CallerTurns Lookups { get; init; } = new(atOnce: 1);
 
-    /// <summary>Tells other operators of a partition's durable transactions, without blocking. Null without a link.</summary>
+    /// <summary>Tells other operators of a partition's durable transactions, without blocking. Null without peers.</summary>
     public Action<int, IEnumerable<Hash256>>? Announce { get; init; }
 }
 

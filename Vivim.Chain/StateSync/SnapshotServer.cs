@@ -18,7 +18,7 @@ namespace Vivim.Chain.StateSync;
 /// </summary>
 internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 {
-    /// <summary>Reads for other nodes at once.</summary>
+    /// <summary>Reads at once for strangers, and as many for all other peers.</summary>
     private const int MaxReads = 4;
 
     /// <summary>Requests of one peer answered in a second.</summary>
@@ -30,6 +30,10 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Dictionary<PeerId, int> served = [];
+
+    /// <summary>The reads under way for strangers (true), and for all other peers.</summary>
+    private readonly Dictionary<bool, int> reads = [];
+
     private readonly StateSyncSettings settings;
     private readonly SnapshotFolder folder;
     private readonly IActorRef ledger;
@@ -38,7 +42,6 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private SnapshotDraft? draft;
     private bool isWanted;
     private bool isMaking;
-    private int reads;
     private long chunksServed;
     private long bytesServed;
     private string? problem;
@@ -71,7 +74,10 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private sealed record Made(SnapshotDraft? Draft, string? Problem) : INoSerializationVerificationNeeded;
 
     private sealed record Read(PeerId To, SyncMessage.Snapshot? Answer, long ChunkBytes, string? Damage = null)
-        : INoSerializationVerificationNeeded;
+        : INoSerializationVerificationNeeded
+    {
+        public bool IsForStranger { get; init; }
+    }
 
     private sealed record ForgetServed : INoSerializationVerificationNeeded;
 
@@ -127,22 +133,24 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 
     private void Serve(SyncReceived request)
     {
-        if (request.Message is SyncMessage.GetSnapshots)
-        {
-            Offer(request.From);
-            return;
-        }
-
-        var already = served.GetValueOrDefault(request.From);
-        if (reads >= MaxReads || already >= MaxServed || (already == 0 && served.Count >= MaxPeers))
+        var (already, isStranger) = (served.GetValueOrDefault(request.From), peers.IsStranger(request.From));
+        var isBusy = request.Message is not SyncMessage.GetSnapshots && reads.GetValueOrDefault(isStranger) >= MaxReads;
+        if (isBusy || already >= MaxServed || (already == 0 && isStranger && served.Count >= MaxPeers))
         {
             log.LogDrop(request.From, request.Message, DropReason.NoRoom);
             return;
         }
 
         served[request.From] = already + 1;
-        reads++;
-        Task.Run(() => ReadFor(request)).PipeTo(Self, failure: _ => new Read(request.From, null, 0));
+        if (request.Message is SyncMessage.GetSnapshots)
+        {
+            Offer(request.From);
+            return;
+        }
+
+        reads[isStranger] = reads.GetValueOrDefault(isStranger) + 1;
+        Task.Run(() => ReadFor(request) with { IsForStranger = isStranger })
+            .PipeTo(Self, failure: _ => new Read(request.From, null, 0) { IsForStranger = isStranger });
     }
 
     private void Offer(PeerId to)
@@ -172,7 +180,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 
     private void OnRead(Read read)
     {
-        reads--;
+        reads[read.IsForStranger]--;
         if (read.Damage is { } damage)
         {
             log.Warning("{0}", damage);

@@ -119,7 +119,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
                 server.Tell(received);
                 break;
             case SyncMessage.Snapshot message:
-                Feed(new StateSyncInput.Received(received.From, message));
+                Feed(new StateSyncInput.Received(received.From, message, peers.IsStranger(received.From)));
                 break;
         }
     }
@@ -156,7 +156,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
             case StateSyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 refused.Add(new RefusedPeer(peer, reason));
                 log.Warning("the peer {0} is refused, nothing more is asked of it for this state sync: {1}", peer, reason);
-                if (!peer.IsMember) peers.Outsiders?.Penalize(peer, Penalty.Major, $"lied in a state sync: {reason}");
+                peers.Penalize(peer, Penalty.Major, $"lied in a state sync: {reason}");
                 break;
             case StateSyncOutput.End { Why: var why }:
                 End(why);

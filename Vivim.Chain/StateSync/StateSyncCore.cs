@@ -75,6 +75,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
 
         public bool IsRefused { get; set; }
 
+        public bool IsStranger { get; set; }
+
         public int Open { get; set; }
 
         public int Missed { get; set; }
@@ -97,8 +99,8 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
             case StateSyncInput.Tick:
                 OnTick();
                 break;
-            case StateSyncInput.Received(var from, var message):
-                if (Receive(from, message) is { } reason) outputs.Add(new StateSyncOutput.Drop(from, message, reason));
+            case StateSyncInput.Received(var from, var message, var isStranger):
+                if (Receive(from, message, isStranger) is { } reason) outputs.Add(new StateSyncOutput.Drop(from, message, reason));
                 break;
             case StateSyncInput.Found found:
                 foreach (var index in found.Chunks) missing.Remove(index);
@@ -136,10 +138,10 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
     }
 
     /// <returns>Why the message is dropped; null where it is used.</returns>
-    private DropReason? Receive(PeerId from, SyncMessage.Snapshot message)
+    private DropReason? Receive(PeerId from, SyncMessage.Snapshot message, bool isStranger)
     {
-        if (PeerOf(from) is not { } peer) return DropReason.NoRoom;
-        peer.HeardAtTick = ticks;
+        if (PeerOf(from, isStranger) is not { } peer) return DropReason.NoRoom;
+        (peer.HeardAtTick, peer.IsStranger) = (ticks, isStranger);
         if (peer.IsRefused) return DropReason.PeerRefused;
         switch (message)
         {
@@ -171,7 +173,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         }
 
         if (ticks - firstAnswer < ChoiceTicks) return;
-        var best = peers.Where(peer => !peer.Value.IsRefused)
+        var best = Askable()
             .SelectMany(peer => peer.Value.Offers.Select(offer => (Offer: offer, Name: peer.Key)))
             .Where(offered => offered.Offer.Height > height && offered.Offer.Height >= least)
             .GroupBy(offered => offered.Offer)
@@ -268,7 +270,7 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         }
 
         var id = Chosen.Offer.Id;
-        var able = peers.Where(peer => !peer.Value.IsRefused && peer.Value.Offers.Any(offer => offer.Id == id)).ToList();
+        var able = Askable().Where(peer => peer.Value.Offers.Any(offer => offer.Id == id)).ToList();
         if (able.Count == 0)
         {
             StartAgain();
@@ -344,13 +346,20 @@ public sealed class StateSyncCore(GenesisFile genesis, ulong height, ulong least
         outputs.Add(new StateSyncOutput.End(why));
     }
 
-    private Peer? PeerOf(PeerId id)
+    /// <summary>A liar comes back under a new id at once, so strangers count only while there is nobody else.</summary>
+    private List<KeyValuePair<string, Peer>> Askable()
+    {
+        var askable = peers.Where(peer => !peer.Value.IsRefused).ToList();
+        return askable.FindAll(peer => !peer.Value.IsStranger) is { Count: > 0 } known ? known : askable;
+    }
+
+    private Peer? PeerOf(PeerId id, bool isStranger)
     {
         if (peers.TryGetValue(id.Value, out var peer)) return peer;
-        if (peers.Count >= MaxPeers && !id.IsMember)
+        if (peers.Count >= MaxPeers && isStranger)
         {
             // Peers that have long gone must not keep a newcomer out.
-            var idle = peers.Where(known => known.Value.Open == 0 && known.Key != chosen?.Peer).ToList();
+            var idle = peers.Where(known => known.Value is { IsStranger: true, Open: 0 } && known.Key != chosen?.Peer).ToList();
             if (idle.Count == 0) return null;
             peers.Remove(idle.MinBy(known => known.Value.HeardAtTick).Key);
         }

@@ -38,7 +38,8 @@ public abstract record StateSyncInput
     public sealed record Tick : StateSyncInput;
 
     /// <summary>A message has come from a peer. Nothing about it is trusted.</summary>
-    public sealed record Received(PeerId From, SyncMessage.Snapshot Message) : StateSyncInput;
+    /// <param name="IsStranger">Strangers are asked only while no other peer has answered.</param>
+    public sealed record Received(PeerId From, SyncMessage.Snapshot Message, bool IsStranger = false) : StateSyncInput;
 
     /// <summary>The answer to <see cref="StateSyncOutput.Begin"/>: these chunks are here from before.</summary>
     public sealed record Found(IReadOnlyList<int> Chunks) : StateSyncInput;

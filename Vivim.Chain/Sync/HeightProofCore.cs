@@ -40,19 +40,18 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         return true;
     }
 
-    /// <returns>How the peer has lied, or null. A proof by validators that this node does not know yet is no lie.</returns>
-    public string? Take(PeerId peer, SyncMessage.Proof proof, ChainTip tip)
+    /// <param name="isStranger">A stranger's claim stays open if this node does not know the signers. Others are excused.</param>
+    /// <returns>How the peer has lied, or null.</returns>
+    public string? Take(PeerId peer, SyncMessage.Proof proof, ChainTip tip, bool isStranger)
     {
         if (asked.GetValueOrDefault(peer) is not { Claim: { } claim } question) return null;
+        var height = proof.Certificate.Height;
         asked[peer] = question with { Claim = null };
-        var (certificate, signers) = proof;
-        if (certificate.Height < claim && claim - certificate.Height > LagHeights)
-            return $"claimed the height {claim}, and proved only {certificate.Height}";
-        if (certificate.Height <= Proven) return null;
-        // Power first: a stranger could otherwise make this node verify a thousand signatures of made-up validators.
-        if (!tip.Validators.IsOneCorrect(KnownPower(certificate, signers, tip.Validators))) return null;
-        if (certificate.Verify(tip.ChainId, signers, scheme) is { } problem) return $"sent a false proof of its height: {problem}";
-        Proven = certificate.Height;
+        if (height < claim && claim - height > LagHeights) return $"claimed the height {claim}, and proved only {height}";
+        if (height <= Proven) return null;
+        if (KnownPower(proof, tip) is not { } power) return $"sent a false proof of the height {height}";
+        if (tip.Validators.IsOneCorrect(power)) Proven = height;
+        else if (isStranger) asked[peer] = question;
         return null;
     }
 
@@ -66,8 +65,20 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         return Proven > tip.Height + 1 ? [] : [.. over.Where(one => one.Value.Claim > tip.Height + 1).Select(one => one.Key)];
     }
 
-    private static ulong KnownPower(CommitCertificate certificate, ValidatorSet signers, ValidatorSet known) =>
-        certificate.Signatures.Select(signature => signature.ValidatorIndex).Distinct().Where(index => index < signers.Count)
-            .Select(index => known.IndexOf(signers[index].Key)).Where(index => index >= 0)
-            .Aggregate(0UL, (power, index) => power + known[index].Power);
+    /// <summary>Verifies only the signatures of known validators, and only as many as needed. Made-up validators cost nothing.</summary>
+    /// <returns>Their power, or null if a signature is wrong.</returns>
+    private ulong? KnownPower(SyncMessage.Proof proof, ChainTip tip)
+    {
+        var ((height, round, blockId, signatures), known, power) = (proof.Certificate, tip.Validators, 0UL);
+        var signed = Vote.SignedBytes(VoteType.Precommit, height, round, blockId, tip.ChainId);
+        foreach (var (index, signature) in signatures.DistinctBy(one => one.ValidatorIndex))
+        {
+            if (index >= proof.Validators.Count) return null;
+            if (known.IndexOf(proof.Validators[index].Key) is not (>= 0 and var own) || known.IsOneCorrect(power)) continue;
+            if (!scheme.Verifies(known[own].Key, signed, signature)) return null;
+            power += known[own].Power;
+        }
+
+        return power;
+    }
 }

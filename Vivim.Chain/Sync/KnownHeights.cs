@@ -33,7 +33,8 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
         {
             others = new Dictionary<PeerId, ulong>(heights);
             laggards.IntersectWith(others.Keys);
-            var highest = Highest;
+            // Entities need a home also while the whole cluster is behind other operators.
+            var highest = others.Where(other => other.Key.IsMember).Select(other => other.Value).Append(own.Current).Max();
             isLaggard = IsLaggard(isLaggard, own.Current, highest);
             foreach (var (peer, height) in others)
             {
@@ -43,7 +44,7 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
         }
     }
 
-    /// <summary>Whether a node's chain is about as long as the longest. One that has told nothing yet is believed to keep up.</summary>
+    /// <summary>Whether a node's chain is about as long as its cluster's longest. One that has told nothing keeps up.</summary>
     /// <param name="node">Null for this node.</param>
     public bool KeepsUp(PeerId? node)
     {

@@ -113,7 +113,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 peers.Send(from, new SyncMessage.Proof(certificate, tip.LastValidators));
                 return;
             case SyncMessage.Proof proof when tip is not null:
-                if (proofs.Take(from, proof, tip) is { } lie) Penalize(from, lie);
+                if (proofs.Take(from, proof, tip, peers.IsStranger(from)) is { } lie) peers.Penalize(from, Penalty.Major, lie);
                 Feed(new SyncInput.Proven(proofs.Proven));
                 return;
             case SyncMessage.Tip told when tip is not null && !from.IsMember && proofs.Doubts(from, told.Height, tip):
@@ -121,20 +121,14 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 break;
         }
 
-        Feed(new SyncInput.Received(from, message, IsStranger(from)));
-    }
-
-    private bool IsStranger(PeerId peer) => !peer.IsMember && peers.Outsiders?.IsProtected(peer) != true;
-
-    private void Penalize(PeerId peer, string reason)
-    {
-        if (!peer.IsMember) peers.Outsiders?.Penalize(peer, Penalty.Major, reason);
+        Feed(new SyncInput.Received(from, message, peers.IsStranger(from)));
     }
 
     private void OnTick(SyncInput.Tick tick)
     {
         Feed(tick);
-        foreach (var liar in tip is null ? [] : proofs.Tick(tip)) Penalize(liar, "claimed a height that it did not prove");
+        foreach (var liar in tip is null ? [] : proofs.Tick(tip))
+            peers.Penalize(liar, Penalty.Major, "claimed a height that it did not prove");
         known.Tell(core.PeerHeights);
         // Said again until it has helped: whoever is told begins once.
         if (core.Progress.IsCutOff) stateSync.Tell(new NeedSnapshot());
@@ -166,7 +160,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 break;
             case SyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 log.Warning("the peer {0} is not asked for a while: {1}", peer, reason);
-                Penalize(peer, $"sent a block that is not final: {reason}");
+                peers.Penalize(peer, Penalty.Major, $"sent a block that is not final: {reason}");
                 break;
         }
     }
@@ -174,8 +168,9 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     /// <summary>An outsider has one request under way at a time, and all strangers share one turn.</summary>
     private void Serve(PeerId to, ulong from)
     {
-        var served = to.IsMember ? Load() : beingServed.Add(to) ? reads.Run(IsStranger(to) ? "" : to.Value, Load, default) : null;
-        served?.PipeTo(Self, failure: e => new Served(to, Blocks: null, e));
+        if (!to.IsMember && !beingServed.Add(to)) return;
+        var served = to.IsMember ? Load() : reads.Run(peers.IsStranger(to) ? "" : to.Value, Load, CancellationToken.None);
+        served.PipeTo(Self, failure: e => new Served(to, Blocks: null, e));
 
         Task<Served> Load() => Task.Run(() => new Served(to, new SyncMessage.Blocks(Read(from)), Failure: null));
     }

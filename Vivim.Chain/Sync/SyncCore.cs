@@ -15,7 +15,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     /// <summary>How often <see cref="SyncInput.Tick"/> is to be fed.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Peers remembered at once. A further stranger is neither asked nor answered until another has fallen silent.</summary>
+    /// <summary>Peers remembered at once. A further peer displaces the stranger that has been silent for longest.</summary>
     private const int MaxPeers = 256;
 
     /// <summary>Ticks until an unanswered request goes to another peer.</summary>
@@ -32,6 +32,12 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
     /// <summary>Ticks after which a peer that has stopped telling its height counts no more. An outsider is then forgotten.</summary>
     private const int SilentTicks = 20;
+
+    /// <summary>Ticks for which a silent outsider that owes an answer is remembered. Its heights may wait behind that answer.</summary>
+    private const int OwingTicks = 240;
+
+    /// <summary>Ticks within which an answer with several blocks makes its peer the first choice.</summary>
+    private const int BriskTicks = 2;
 
     /// <summary>Requests of one peer answered in a tick.</summary>
     private const int MaxServed = 16;
@@ -112,6 +118,8 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
         public int MissedUntilTick { get; set; }
 
+        public bool IsBrisk { get; set; }
+
         public ulong Height { get; set; }
 
         /// <summary>The block that it was asked for last and did not have.</summary>
@@ -157,10 +165,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
     /// <returns>Why the message is dropped; null where it is used.</returns>
     private DropReason? Receive(PeerId from, SyncMessage message, bool isStranger) => (PeerOf(from, isStranger), message) switch
     {
-        (null, _) => DropReason.NoRoom,
-        ({ } peer, SyncMessage.Tip told) => OnPeerTip(peer, told.Height),
-        ({ } peer, SyncMessage.GetBlocks get) => Serve(from, peer, get.From),
-        ({ } peer, SyncMessage.Blocks blocks) => OnBlocks(from, peer, blocks.Items),
+        (var peer, SyncMessage.Tip told) => OnPeerTip(peer, told.Height),
+        (var peer, SyncMessage.GetBlocks get) => Serve(from, peer, get.From),
+        (var peer, SyncMessage.Blocks blocks) => OnBlocks(from, peer, blocks.Items),
         _ => DropReason.NotAsked,
     };
 
@@ -187,8 +194,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     {
         ticks++;
         foreach (var peer in peers.Values) peer.Served = 0;
-        foreach (var (name, _) in peers.Where(peer => !peer.Value.IsMember && ticks - peer.Value.HeardAtTick >= SilentTicks).ToList())
-            peers.Remove(name);
+        foreach (var (name, _) in peers.Where(peer => IsGone(peer.Value)).ToList()) peers.Remove(name);
         if (tip is null) return;
         heights.Enqueue(Tip.Height);
         if (heights.Count > PaceTicks) heights.Dequeue();
@@ -204,19 +210,28 @@ public sealed class SyncCore(ISignatureScheme scheme)
         behindAt = Tip.Height + 1;
     }
 
-    /// <summary>Asks a peer that claims the next block. Peers take turns, but strangers and silent peers stand back.</summary>
+    /// <summary>Asks a peer that claims the next block. Peers of one rank take turns.</summary>
     private void Ask()
     {
         if (isHeld || request is not null || received.Count > 0 || committing > Tip.Height) return;
         var able = peers.Where(peer =>
-            peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1))
-            .OrderBy(peer => (peer.Value.MissedUntilTick > ticks, peer.Value.IsStranger, peer.Value.AskedAtTick)).ToList();
+            peer.Value.Height > Tip.Height && peer.Value.BlamedUntilTick <= ticks && !IsLacking(peer.Value, Tip.Height + 1)
+            && !IsStillSending(peer.Value))
+            .OrderBy(peer => RankOf(peer.Value)).ToList();
         if (able.Count == 0) return;
         var (name, state) = able[0];
         (state.AskedAtTick, state.Owes) = (ticks, Tip.Height + 1);
         request = new Request(new PeerId(name), ticks);
         outputs.Add(new SyncOutput.Send(request.Peer, new SyncMessage.GetBlocks(state.Owes)));
     }
+
+    private (bool, bool, bool, bool, int) RankOf(Peer peer) =>
+        (peer.MissedUntilTick > ticks, peer.IsStranger, !peer.IsMember, !peer.IsBrisk, peer.AskedAtTick);
+
+    /// <summary>A peer's heights travel behind its answer. Until they come, a second request would only queue a second copy.</summary>
+    private bool IsStillSending(Peer peer) => !peer.IsMember && peer.Owes != 0 && ticks - peer.HeardAtTick >= AnswerTicks - 1;
+
+    private bool IsGone(Peer peer) => !peer.IsMember && ticks - peer.HeardAtTick >= (peer.Owes == 0 ? SilentTicks : OwingTicks);
 
     private bool IsLacking(Peer peer, ulong next) => peer.Lacks == next && ticks - peer.AskedAtTick < LackTicks;
 
@@ -235,7 +250,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
         if (request?.Peer == from) request = null;
         // It keeps no blocks that old: the next tick asks another.
         if (items.Count == 0) peer.Lacks = peer.Owes;
-        peer.Owes = 0;
+        else if (items[^1].Block.Header.Height < peer.Owes) peer.MissedUntilTick = ticks + MissTicks;
+        peer.IsBrisk = ticks - peer.AskedAtTick <= BriskTicks && items.Count > 1 && items[^1].Block.Header.Height > Tip.Height + 1;
+        (peer.Owes, peer.HeardAtTick) = (0, ticks);
         if (received.Count > 0) return DropReason.Duplicate;
         sender = from;
         foreach (var item in items.Take(SyncMessage.MaxBlocks)) received.Enqueue(item);
@@ -271,11 +288,14 @@ public sealed class SyncCore(ISignatureScheme scheme)
         return certificate.Verify(parent.ChainId, parent.Validators, scheme) ?? block.BodyProblem();
     }
 
-    private Peer? PeerOf(PeerId id, bool isStranger)
+    private Peer PeerOf(PeerId id, bool isStranger)
     {
         if (!peers.TryGetValue(id.Value, out var peer))
         {
-            if (peers.Count >= MaxPeers && isStranger) return null;
+            if (peers.Count >= MaxPeers
+                && peers.Where(known => known.Value.IsStranger).OrderBy(known => (known.Value.Owes != 0, known.Value.HeardAtTick))
+                    .Select(known => known.Key).FirstOrDefault() is { } stranger)
+                peers.Remove(stranger);
             peers[id.Value] = peer = new Peer { IsMember = id.IsMember, HeardAtTick = ticks };
         }
 

@@ -17,7 +17,7 @@ public sealed class SigningDomain
     /// <summary>For prevotes and precommits, and so for certificates.</summary>
     public static readonly SigningDomain Vote = new("vivim/vote/v1");
 
-    /// <summary>For a validator's word that a peer speaks for it (docs/spec/transport.md).</summary>
+    /// <summary>For a validator's word that a peer speaks for it (docs/spec/operators.md).</summary>
     public static readonly SigningDomain Delegation = new("vivim/delegation/v1");
 
     /// <summary>For an operator's entry in the founding of a network (docs/spec/files.md).</summary>

@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Peers;
 /// <summary>Names a waiting transaction. The id alone does not tell in which pool partition it waits.</summary>
 public readonly record struct PoolEntry(byte Partition, Hash256 Id);
 
-/// <summary>A message between the pools of two operators (docs/spec/transport.md).</summary>
+/// <summary>A message between the pools of two operators (docs/spec/operators.md).</summary>
 public abstract record PoolMessage
 {
     /// <summary>The most entries or transactions in one message.</summary>

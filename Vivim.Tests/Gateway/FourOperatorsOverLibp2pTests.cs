@@ -21,8 +21,6 @@ public sealed class FourOperatorsOverLibp2pTests() : FourOperatorsTests(network:
         }
     }
 
-    /// <summary>A first vote may overtake its delegation. Nothing else may count against an honest peer.</summary>
-    private protected override void AssertHonest() => Assert.All(
-        nodes.SelectMany(node => node.Peers.List()).SelectMany(peer => peer.Standing.Offences),
-        offence => Assert.EndsWith("without a delegation", offence.Reason, StringComparison.Ordinal));
+    private protected override void AssertHonest() =>
+        Assert.Empty(nodes.SelectMany(node => node.Peers.List()).SelectMany(peer => peer.Standing.Offences));
 }

@@ -122,7 +122,7 @@ public sealed class HostileInputTests
         }
 
         // The liars fall silent, and a peer comes that has what it says.
-        for (var tick = 0; tick < 20; tick++) core.Apply(new SyncInput.Tick());
+        for (var tick = 0; tick < 240; tick++) core.Apply(new SyncInput.Tick());
         core.Apply(new SyncInput.Received(new PeerId("honest"), new SyncMessage.Tip(1)));
         var ask = Enumerable.Range(0, 8).SelectMany(_ => core.Apply(new SyncInput.Tick())).OfType<SyncOutput.Send>().Last();
         Assert.IsType<SyncOutput.Commit>(Assert.Single(core.Apply(new SyncInput.Received(ask.To, new SyncMessage.Blocks([good])))));

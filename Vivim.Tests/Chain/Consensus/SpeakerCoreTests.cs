@@ -57,6 +57,19 @@ public sealed class SpeakerCoreTests
         Assert.Null(core.Hear(Of(Ann, PeerNetwork.IdOf(40), sequence: 40), null, 0));
     }
 
+    [Fact]
+    public void A_peer_is_an_impostor_only_if_it_speaks_for_a_while_and_shows_no_delegation_at_all()
+    {
+        Assert.False(core.IsImpostor(First) || core.IsImpostor(First) || core.IsImpostor(Second));
+        Pass(5);
+        Assert.Equal(DropReason.Expired, core.Hear(Of(Ann, Second), null, EndMs));
+        Assert.Equal((true, false), (core.IsImpostor(First), core.IsImpostor(Second)));
+    }
+
+    [Fact]
+    public void A_block_that_is_resent_at_every_tick_leaves_at_growing_gaps() => Assert.Equal(
+        [0, 500, 1_500, 3_500, 7_000], Enumerable.Range(0, 20).Select(tick => tick * 500).Where(ms => core.MaySend(First, default, ms)));
+
     private static Delegation Of(SigningKey key, PeerId peer, ulong sequence = 0) =>
         Delegation.Sign(peer, sequence, EndMs, TestChain.ChainId, key);
 

@@ -32,20 +32,21 @@ public sealed class HeightProofCoreTests
     public void A_certificate_proves_a_height_if_more_than_a_third_of_the_known_power_has_signed(int[] signers, ulong proven)
     {
         Assert.True(core.Doubts(Peer, Far, tip));
-        Assert.Null(core.Take(Peer, ProofOf(Far, signers), tip));
+        Assert.Null(core.Take(Peer, ProofOf(Far, signers), tip, isStranger: false));
         Assert.Equal(proven, core.Proven);
     }
 
     [Fact]
-    public void A_forged_proof_an_old_proof_and_silence_are_lies()
+    public void A_forged_an_old_and_an_invented_proof_and_silence_are_lies()
     {
-        PeerId[] liars = [new("forger"), new("replayer"), new("silent")];
+        PeerId[] liars = [new("forger"), new("replayer"), new("inventor"), new("silent")];
         Assert.All(liars, liar => Assert.True(core.Doubts(liar, Far, tip)));
         var old = ProofOf(7, 0, 1, 2);
 
-        Assert.Contains("false proof", core.Take(liars[0], old with { Certificate = old.Certificate with { Height = Far } }, tip));
-        Assert.Contains("proved only 7", core.Take(liars[1], old, tip));
-        Assert.Equal([liars[2]], Enumerable.Range(0, 40).SelectMany(_ => core.Tick(tip)));
+        Assert.Contains("false proof", core.Take(liars[0], old with { Certificate = old.Certificate with { Height = Far } }, tip, true));
+        Assert.Contains("proved only 7", core.Take(liars[1], old, tip, isStranger: true));
+        Assert.Null(core.Take(liars[2], ProofOf(Far, 7, 8, 9), tip, isStranger: true));
+        Assert.Equal(liars[2..], Enumerable.Range(0, 40).SelectMany(_ => core.Tick(tip)));
         Assert.Equal(0UL, core.Proven);
     }
 

@@ -7,8 +7,8 @@ namespace Vivim.Tests.Chain.Sync;
 /// <summary>A position that is good at one node is waited for at another, and who lags is known.</summary>
 public sealed class KnownHeightsTests
 {
-    private static readonly PeerId Ann = new("ann");
-    private static readonly PeerId Bob = new("bob");
+    private static readonly PeerId Ann = new("akka.tcp://vivim@ann:4053");
+    private static readonly PeerId Bob = new("akka.tcp://vivim@bob:4053");
 
     private readonly VirtualTime time = new();
     private readonly HeightSignal own = new();

@@ -28,7 +28,7 @@ public sealed class SyncCoreTests
         Assert.False(core.Progress.IsCutOff);
 
         // The second peer dies before it has answered.
-        for (var tick = 0; tick < 30; tick++) core.Apply(new SyncInput.Tick());
+        for (var tick = 0; tick < 20; tick++) core.Apply(new SyncInput.Tick());
         core.Apply(new SyncInput.Received(peer, new SyncMessage.Tip(247)));
         core.Apply(new SyncInput.Received(peer, new SyncMessage.Blocks([])));
         Assert.True(core.Progress.IsCutOff);
@@ -68,9 +68,11 @@ public sealed class SyncCoreTests
         for (var i = 0; i < 300; i++) core.Apply(new SyncInput.Received(new PeerId($"liar {i}"), new SyncMessage.Tip(9), IsStranger: true));
         core.Apply(new SyncInput.Received(honest, new SyncMessage.Tip(9)));
 
-        var asked = Enumerable.Range(0, 14).SelectMany(_ => core.Apply(new SyncInput.Tick())).OfType<SyncOutput.Send>().ToList();
+        // Half a minute, as a large answer takes on a slow link.
+        var asked = Enumerable.Range(0, 60).SelectMany(_ => core.Apply(new SyncInput.Tick())).OfType<SyncOutput.Send>().ToList();
 
-        Assert.Equal([true, false], asked.Select(ask => ask.To == honest));
+        Assert.Equal(honest, asked[0].To);
+        Assert.Single(asked, ask => ask.To == honest);
         var late = new SyncMessage.Blocks([.. chain.Stored().Select(one => new CertifiedBlock(one.Block, one.Certificate))]);
         Assert.IsType<SyncOutput.Commit>(Assert.Single(core.Apply(new SyncInput.Received(honest, late))));
     }

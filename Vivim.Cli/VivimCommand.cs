@@ -63,6 +63,7 @@ public sealed class VivimCommand
             ActorCommands.ClusterSharding(runner),
             WorkerCommands.Build(runner),
             PoolCommands.Build(runner),
+            PeerCommands.Build(runner),
             BackupCommands.Build(runner),
             ProofCommands.Build(runner),
             ChainVerifyCommand.Build(runner),

@@ -120,6 +120,9 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Administers the cluster's pool with an operator's key.</summary>
     public PoolOperator OperatePool(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Pool.PoolClient(channel));
 
+    /// <summary>Administers this node's connections to other operators with an operator's key.</summary>
+    public PeerOperator OperatePeers(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Peers.PeersClient(channel));
+
     /// <summary>Closes the connection, and ends the calls under way.</summary>
     public void Dispose() => channel.Dispose();
 

@@ -16,7 +16,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     /// <summary>The wings of a node, in the order in which they go through each stage.</summary>
     public static readonly IReadOnlyList<Wing> All =
     [
-        new(new TransportPart(), _ => { }),
+        new(new TransportPart(), app => app.MapGrpcService<PeersService>()),
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
     ];

@@ -38,7 +38,12 @@ public sealed class TransportPart : INodePart
         yield return NodeStage.Stores;
         var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
         List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers()];
-        if (settings.Listen.Count == 0 && configured.Count == 0) yield break;
+        if (settings.Listen.Count == 0 && configured.Count == 0)
+        {
+            node.Offers.Add(new TransportOff());
+            yield break;
+        }
+
         var (book, bans) = (new PeerBook(node.Clock), new BanFolder(Path.Combine(node.Folder.FullPath, "banned-peers")));
         foreach (var (peer, reason) in bans.Read()) book.Ban(peer, reason);
         var key = node.Own(folder.Key(node.Cluster.IsAlone ? null : node.Cluster.Name));
@@ -55,7 +60,7 @@ public sealed class TransportPart : INodePart
         var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
             wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
-        node.Offers.Add(new NodePeers(transport, book, wanted, bans) { Limits = settings.Limits });
+        node.Offers.Add(new NodePeers(transport, book, wanted, bans, node.Clock) { Limits = settings.Limits });
         TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
 
         yield return NodeStage.Workers;

@@ -31,6 +31,11 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} members"
+      - alert: PeerMissing
+        expr: vivim_peers_missing > 0
+        for: 2m
+        annotations:
+          summary: "{{ $labels.instance }} is not connected to {{ $value }} of the peers that it wants"
       - alert: PoolFilling
         expr: sum(vivim_pool_pending_transactions) > 50000
         for: 1m

@@ -117,11 +117,12 @@ internal static class SupervisionCommands
 
     private static Color ColorOf(SupervisionEvent e) => e.Kind switch
     {
-        SupervisionKind.Started or SupervisionKind.MemberUp or SupervisionKind.Reachable => Color.Green,
+        SupervisionKind.Started or SupervisionKind.MemberUp or SupervisionKind.Reachable or SupervisionKind.PeerConnected => Color.Green,
         SupervisionKind.Rebalanced or SupervisionKind.Passivated => Color.Blue,
         SupervisionKind.WorkerChanged when e.CauseType.Length == 0 => Color.Blue,
         SupervisionKind.Stopped or SupervisionKind.MemberRemoved when e.CauseType.Length == 0 => Color.Grey,
         SupervisionKind.Restarted or SupervisionKind.Resumed or SupervisionKind.BackedOff => Color.Yellow,
+        SupervisionKind.PeerDisconnected => Color.Yellow,
         _ => Color.Red,
     };
 }

@@ -14,11 +14,14 @@ const meanings = {
   unreachable: ["cannot be reached", "bad"],
   down: ["was declared dead", "bad"],
   "member-removed": ["has left", "faint"],
+  "peer-connected": ["is connected to a peer", "good"],
+  "peer-disconnected": ["has lost a peer", "warn"],
+  "peer-banned": ["has banned a peer", "bad"],
 };
 const subjects = {
   pool: "a part of the pool", "block-makers": "a block maker", validators: "a validator", workers: "a worker",
 };
-const ofMembers = ["member-up", "reachable", "unreachable", "down", "member-removed"];
+const ofNodes = ["member-up", "reachable", "unreachable", "down", "member-removed", "peer-connected", "peer-disconnected", "peer-banned"];
 const byId = id => document.getElementById(id);
 // Milliseconds since the page was opened: a clock that is set has no part in it.
 let changedAt = 0;
@@ -74,7 +77,7 @@ function describe(event) {
     return [`a worker is ${state}`, state === "failed" ? "bad" : state === "running" ? "good" : "move"];
   }
   const [words, tone] = meanings[event.kind] ?? [event.kind, ""];
-  return [ofMembers.includes(event.kind) ? words : `${subjects[event.region] ?? "a part of the node"} ${words}`, tone];
+  return [ofNodes.includes(event.kind) ? words : `${subjects[event.region] ?? "a part of the node"} ${words}`, tone];
 }
 
 function timeOf(at) {

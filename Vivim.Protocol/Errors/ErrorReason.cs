@@ -195,6 +195,10 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.NotFound, "it never was, or is over and no longer kept: ListTasks has the others");
     public static readonly ErrorReason TaskNotInDoubt =
         Row(StatusCode.FailedPrecondition, "there is nothing to decide: its phase is in the message");
+    public static readonly ErrorReason TransportOff =
+        Row(StatusCode.FailedPrecondition, "the node has no transport: set peers.listen or peers.connect, and restart it");
+    public static readonly ErrorReason PeerUnreachable =
+        Row(StatusCode.FailedPrecondition, "the message names each address with its cause; ShowPeer has a long one in full");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

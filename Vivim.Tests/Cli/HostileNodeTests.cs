@@ -17,6 +17,7 @@ public sealed class HostileNodeTests : IDisposable
     private const string Cid = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
     private const string CodeFile = "CODE-FILE";
     private const string Id = "0101010101010101010101010101010101010101010101010101010101010101";
+    private const string Peer = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
     /// <summary>Some commands go on asking, as they should, and are stopped.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
@@ -90,6 +91,12 @@ public sealed class HostileNodeTests : IDisposable
         ["block show"] = ["0"],
         ["pool senders"] = [],
         ["pool drop"] = [Examples.Bob.Did.ToString()],
+        ["peers list"] = [],
+        ["peers show"] = [Peer],
+        ["peers connect"] = [$"/ip4/192.0.2.1/tcp/4001/p2p/{Peer}"],
+        ["peers disconnect"] = [Peer],
+        ["peers ban"] = [Peer],
+        ["peers unban"] = [Peer],
         ["validators list"] = [],
         ["validators propose"] = ["--validator", Examples.Bob.KeyDid.ToString(), "--power", "1"],
         ["validators approve"] = [Examples.Bob.KeyDid.ToString(), Id],
@@ -129,7 +136,7 @@ public sealed class HostileNodeTests : IDisposable
         "supervision watch", "log tail", "actor hierarchy", "cluster-sharding region-stats", "workers list", "workers show",
         "workers restart", "workers crash", "workers scale",
         "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
-        "feed", "notifications", "why", "preferences list",
+        "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
     ];
 
     private readonly TemporaryFolder folder = new();
@@ -173,6 +180,7 @@ public sealed class HostileNodeTests : IDisposable
     [Theory]
     [InlineData("workers tasks gc-local", "tasks", 1_000)]
     [InlineData("pool senders", "senders", 50)]
+    [InlineData("peers list -n 50", "peers", 50)]
     [InlineData("content pins -n 50", "pins", 50)]
     public async Task A_list_ends_at_a_node_that_always_has_another_page(string command, string list, int most)
     {

@@ -72,7 +72,9 @@ public sealed partial class MetricsTests
         var named = texts.SelectMany(text => Figure().Matches(text)).Select(match => match.Value).ToHashSet();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(
-            files, $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"");
+            files,
+            $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"\n"
+                + "peers.listen = \"/ip4/127.0.0.1/tcp/0\"");
         await node.RegisterPeopleAsync(3);
 
         // Some are told when there is something to tell: two commits, a worker that has been probed.

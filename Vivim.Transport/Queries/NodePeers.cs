@@ -1,5 +1,6 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Bridge;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Scores;
 using Vivim.Transport.Workers;
@@ -27,14 +28,20 @@ public sealed class NodePeers
     /// <summary>The longest reason of a ban, in characters.</summary>
     public const int MaxReasonLength = 200;
 
+    private static readonly TimeSpan HelloPoll = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>How long <see cref="Connect"/> waits for the outcome of the hello.</summary>
+    private static readonly TimeSpan HelloWait = TimeSpan.FromSeconds(10);
+
     private readonly Lock gate = new();
     private readonly ITransport transport;
     private readonly PeerBook book;
     private readonly WantedPeers wanted;
     private readonly BanFolder bans;
+    private readonly TimeProvider clock;
 
-    internal NodePeers(ITransport transport, PeerBook book, WantedPeers wanted, BanFolder bans) =>
-        (this.transport, this.book, this.wanted, this.bans) = (transport, book, wanted, bans);
+    internal NodePeers(ITransport transport, PeerBook book, WantedPeers wanted, BanFolder bans, TimeProvider clock) =>
+        (this.transport, this.book, this.wanted, this.bans, this.clock) = (transport, book, wanted, bans, clock);
 
     /// <inheritdoc cref="ITransport.Self"/>
     public PeerId Self => transport.Self;
@@ -64,13 +71,13 @@ public sealed class NodePeers
     /// Dials a peer now, whatever the limits and pauses are, and lifts its ban.
     /// After a success, the node keeps that connection until it stops.
     /// </summary>
-    /// <exception cref="DialException">No address has led to the peer.</exception>
+    /// <exception cref="DialException">No address has led to the peer, or the hello has ended the connection.</exception>
     public async Task<PeerView> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation)
     {
         if (book.StandingOf(peer).Ban is not null) Unban(peer);
         if (peer != Self) book.Protect(peer);
         var known = wanted.All.GetValueOrDefault(peer) ?? [];
-        await transport.Connect(peer, addresses.Count > 0 ? addresses : known, cancellation);
+        await AwaitHello(await transport.Connect(peer, addresses.Count > 0 ? addresses : known, cancellation), cancellation);
         if (addresses.Count > 0) wanted.Want(peer, [.. addresses.Union(known)]);
         return Show(peer);
     }
@@ -78,6 +85,8 @@ public sealed class NodePeers
     /// <summary>Closes a peer's connections, and stops dialling it until the node restarts. The peer may dial again.</summary>
     public Task Disconnect(PeerId peer)
     {
+        // The supervision log takes only the events of protected peers, and must not miss this one.
+        if (book.IsProtected(peer)) book.Protect(peer);
         wanted.Forget(peer);
         return transport.Disconnect(peer, "disconnected by the operator");
     }
@@ -104,6 +113,22 @@ public sealed class NodePeers
             bans.Remove(peer);
             book.Unban(peer);
         }
+    }
+
+    /// <summary>A node of another chain, or one that has banned this node, completes the handshake and hangs up only then.</summary>
+    private async Task AwaitHello(IConnection connection, CancellationToken cancellation)
+    {
+        var (begun, hello) = (clock.GetTimestamp(), BridgeContext.ProtocolOf("hello"));
+        while (!connection.IsActive && !connection.Closed.IsCompleted && clock.GetElapsedTime(begun) < HelloWait)
+        {
+            // A plain libp2p node never says hello.
+            if (connection.Description?.Protocols.Contains(hello, StringComparer.Ordinal) == false) return;
+            await Task.Delay(HelloPoll, clock, cancellation);
+        }
+
+        if (transport.StateOf(connection.Peer) == ConnectionState.Connected) return;
+        var reason = await connection.Closed.WaitAsync(cancellation);
+        throw new DialException(connection.Peer, [new DialFailure(connection.Address, DialCause.Handshake, reason)]);
     }
 
     private PeerView ViewOf(PeerId peer, List<IConnection> open, IReadOnlyDictionary<PeerId, IReadOnlyList<Multiaddr>> addresses) => new(

@@ -50,7 +50,7 @@ setTimeout(() => assert.fail("no end after 15 minutes"), 15 * 60_000);
 
 async function startNode() {
   const args = [gateway, "--data", "data", "--http-port", "0", "--grpc-port", "0"];
-  const child = start("dotnet", args, { VIVIM_GENESIS_BLOCK_INTERVAL: "250ms" });
+  const child = start("dotnet", args, { VIVIM_GENESIS_BLOCK_INTERVAL: "250ms", VIVIM_PEERS_LISTEN: "/ip4/127.0.0.1/tcp/0" });
   child.stdout.on("data", data => log += data);
   child.on("exit", () => assert.fail("the node has ended"));
   let addresses;

@@ -9,6 +9,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
+using Vivim.Transport;
 
 namespace Vivim.Tests.Gateway.Configuration;
 
@@ -73,6 +74,13 @@ public sealed class SettingsTests : IDisposable
         ["cluster.tls.certificate"] = Reference,
         ["cluster.tls.key"] = Reference,
         ["cluster.tls.authority"] = Reference,
+        ["peers.listen"] = "/ip4/0.0.0.0/tcp/4001",
+        ["peers.announce"] = "/dns4/example.org/tcp/4001",
+        ["peers.connect"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
+        ["peers.high-water"] = "7",
+        ["peers.max-per-address"] = "7",
+        ["peers.max-streams"] = "77",
+        ["peers.perf"] = "true",
         ["database.provider"] = "postgresql",
         ["database.host"] = "db",
         ["database.port"] = "5433",
@@ -114,6 +122,9 @@ public sealed class SettingsTests : IDisposable
         ["workers.feedagg.priority"] = "7",
         ["workers.notifmgr.priority"] = "7",
         ["workers.messageidx.priority"] = "7",
+        ["workers.p2pconnect.retry.first-pause"] = "7s",
+        ["workers.p2pconnect.retry.longest-pause"] = "77s",
+        ["workers.p2pconnect.retry.jitter-percent"] = "7",
         ["moderation.labelers"] = $"{new Person("labeler").Did}",
         ["moderation.warn"] = "spam",
         ["workers.gc.priority"] = "7",
@@ -264,6 +275,8 @@ public sealed class SettingsTests : IDisposable
     [InlineData("cluster.seed-nodes", "node1:0", "host:port, separated by commas")]
     [InlineData("cluster.home-of", "0", "numbers of validators from 1 to 100")]
     [InlineData("cluster.tls.key", "nowhere.pem", "a PEM file that can be read")]
+    [InlineData("peers.listen", "0.0.0.0:4001", "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001")]
+    [InlineData("peers.connect", "/ip4/192.0.2.1/tcp/4001", "addresses that end in /p2p/ID")]
     [InlineData("database.provider", "mysql", "sqlite, postgresql")]
     [InlineData("operators", "alice", "did:keys (Ed25519), separated by commas, or nothing")]
     [InlineData(
@@ -391,7 +404,7 @@ public sealed class SettingsTests : IDisposable
         null => "null",
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
-            + Describe(FeedSettings.From(reader)),
+            + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
             value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties()

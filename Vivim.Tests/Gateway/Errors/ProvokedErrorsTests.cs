@@ -78,6 +78,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         ["TOKEN_NOT_YET_VALID"] = "TokenGateTests",
         ["MEMBER_IS_UP"] = "ClusterTests",
         ["TASK_NOT_IN_DOUBT"] = "WorkersTests",
+        ["PEER_UNREACHABLE"] = nameof(PeerOperatorTests),
     };
 
     /// <summary>The node's own faults, as the exceptions that stand for them.</summary>
@@ -149,6 +150,14 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
 
         var details = Convert.ToBase64String(failure.Trailers.GetValueBytes(RpcErrors.DetailsHeader)!);
         Assert.InRange(Uri.EscapeDataString(failure.Status.Detail).Length + details.Length, 1, 7_000);
+    }
+
+    [Fact]
+    public async Task A_node_without_a_transport_names_the_setting_that_turns_it_on()
+    {
+        var (_, _, error) = await fixture.RunAsync("peers", "list", "--key", fixture.OwnKeyFile);
+
+        Assert.StartsWith("This node has no transport, and so no peers: set peers.listen", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -238,6 +247,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
             ["TASK_UNKNOWN"] = () =>
                 SeenRefusal.OfAsync(async () => await workers.ResolveTaskAsync(
                     new V1.ResolveTaskRequest { WorkerId = "gc-local", TaskId = "none", Decision = V1.TaskDecision.Done }, own)),
+            ["TRANSPORT_OFF"] = () => SeenRefusal.OfAsync(async () => await new V1.Peers.PeersClient(channel).ListPeersAsync(new(), own)),
             ["TASK_ID_TAKEN"] = () => SeenRefusal.OfAsync(async () =>
             {
                 await workers.SubmitTaskAsync(

@@ -45,7 +45,7 @@ public sealed class ChainPart : INodePart
         yield return NodeStage.Stores;
         var stores = ChainStores.Open(node, settings);
         node.Offers.Add(new NetworkIdentity(stores.Network.Genesis, stores.Network.Operator));
-        var hello = Hello.Of(stores.Network.Genesis);
+        var hello = new Hello(Hello.CurrentVersion, stores.Network.Genesis.ChainId, stores.Network.Genesis.Hash);
         node.Offers.Add(new PeerGreeting(hello.ToBytes(), other => hello.RefusalOf(other.Span)));
 
         yield return NodeStage.Cluster;

@@ -1,5 +1,4 @@
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Peers;
@@ -11,9 +10,6 @@ public sealed record Hello(uint Version, string ChainId, Hash256 Genesis)
 {
     /// <summary>The version that this program speaks.</summary>
     public const uint CurrentVersion = 1;
-
-    /// <summary>The hello of a node of this genesis.</summary>
-    public static Hello Of(GenesisFile genesis) => new(CurrentVersion, genesis.ChainId, genesis.Hash);
 
     /// <summary>The version, the chain id and the hash.</summary>
     public byte[] ToBytes() => new CanonicalWriter().U32(Version).Text(ChainId).Hash(Genesis).ToArray();

@@ -107,7 +107,9 @@ public sealed record Multiaddr
             if (form != ValueForm.None) words.Add(ReadValue(form, ref reader));
         }
 
-        return new Multiaddr($"/{string.Join('/', words)}");
+        return $"/{string.Join('/', words)}" is { Length: <= MaxLength } text
+            ? new Multiaddr(text)
+            : throw new MalformedException($"it has more than {MaxLength} characters");
     }
 
     private static string ReadValue(ValueForm form, ref CanonicalReader reader) => form switch

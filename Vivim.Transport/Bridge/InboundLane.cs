@@ -16,6 +16,8 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
     /// <summary>A large message counts for several, so that a lane carries at most this many bytes a second.</summary>
     private const int BytesPerSecond = 64 << 20;
 
+    private static readonly TimeSpan ProtectionPoll = TimeSpan.FromMilliseconds(250);
+
     private readonly PeerId peer = stream.Connection.Peer;
 
     /// <param name="Handled">Ends when the listener is done with the message.</param>
@@ -35,8 +37,8 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
         {
             while (!done.IsCompleted && await stream.ReadLength(lane.MaxMessageBytes, cancellation) is { } length)
             {
-                if (length <= StrangerBudget.SmallBytes || context.Book.IsProtected(peer)) await Pass(length);
-                else await PassInTurn(length);
+                if (length > StrangerBudget.SmallBytes && await TakeTurn(cancellation)) await PassInTurn(length);
+                else await Pass(length);
             }
         }
         finally
@@ -47,13 +49,13 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
         async Task<Arrival> Pass(int length)
         {
             var arrival = new Arrival(await ReadBody(length, cancellation), new(TaskCreationOptions.RunContinuationsAsynchronously));
-            await Task.WhenAny(queue.OfferAsync(arrival), done).WaitAsync(cancellation);
+            // The offer outlives the connection, so its end must not free a stranger's turn while the message takes memory.
+            await Task.WhenAny(queue.OfferAsync(arrival), done);
             return arrival;
         }
 
         async Task PassInTurn(int length)
         {
-            await context.Strangers.Turns.WaitAsync(cancellation);
             try
             {
                 await Task.WhenAny((await Pass(length)).Handled.Task, done);
@@ -63,6 +65,18 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
                 context.Strangers.Turns.Release();
             }
         }
+    }
+
+    /// <summary>A validator's peer may prove itself on another lane while it waits here. Strangers must then not hold it up.</summary>
+    /// <returns>False if the peer is protected, and needs no turn.</returns>
+    private async Task<bool> TakeTurn(CancellationToken cancellation)
+    {
+        while (!context.Book.IsProtected(peer))
+        {
+            if (await context.Strangers.Turns.WaitAsync(ProtectionPoll, cancellation)) return true;
+        }
+
+        return false;
     }
 
     /// <summary>A message that has begun must go on arriving, because its memory is taken meanwhile.</summary>

@@ -24,10 +24,18 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
     private readonly Channel<(PeerEnvelope Envelope, bool IsBudgeted)> queue =
         Channel.CreateUnbounded<(PeerEnvelope, bool)>(new UnboundedChannelOptions { SingleReader = true });
 
+    private readonly int? maxMessageBytes = context.Router.Lanes.FirstOrDefault(lane => lane.Channel == channel)?.MaxMessageBytes;
     private long queuedBytes;
 
     public void Send(PeerEnvelope envelope)
     {
+        // Every recipient would penalize this node for such a message, and ban it for the fourth.
+        if (envelope.Bytes.Length > maxMessageBytes)
+        {
+            context.Router.Drop(envelope, "too-large");
+            return;
+        }
+
         var (before, size) = (Interlocked.Read(ref queuedBytes), envelope.Bytes.Length + OverheadBytes);
         var isBudgeted = before + size > OwnBytes && !context.Book.IsProtected(connection.Peer);
         if (before >= MaxQueuedBytes || (isBudgeted && !context.Strangers.HasRoom))
@@ -110,9 +118,11 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
             await InTime(token => stream.WriteAsync(rest[..Math.Min(rest.Length, BridgeContext.PieceBytes)], token));
     }
 
+    /// <summary>A protected peer may take any time. Closing its connection over one busy listener would also cut off its votes.</summary>
     private async Task InTime(Func<CancellationToken, ValueTask> step)
     {
-        using var deadline = new Deadline(context.StallLimit, context.Clock);
+        var limit = context.Book.IsProtected(connection.Peer) ? Timeout.InfiniteTimeSpan : context.StallLimit;
+        using var deadline = new Deadline(limit, context.Clock);
         await step(deadline.Token);
     }
 }

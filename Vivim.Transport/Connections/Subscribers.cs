@@ -22,11 +22,18 @@ internal sealed class Subscribers<T>(int capacity, ILogger log)
     /// <summary>Queues an event whose source cannot wait. If the queue is full, the event is lost.</summary>
     public void Post(T item)
     {
-        if (!events.Writer.TryWrite(item)) log.LogDebug("an event {Event} is lost, because no handler takes it", typeof(T).Name);
+        if (!TryQueue(item)) log.LogDebug("an event {Event} is lost, because no handler takes it", typeof(T).Name);
     }
 
-    /// <summary>Waits until the queue has room for an event.</summary>
-    public ValueTask Queue(T item, CancellationToken cancellation) => events.Writer.WriteAsync(item, cancellation);
+    /// <returns>False if the queue is full.</returns>
+    public bool TryQueue(T item) => events.Writer.TryWrite(item);
+
+    /// <summary>Waits until the queue has room. Another event may take that room first.</summary>
+    /// <exception cref="IOException">The queue takes no more events.</exception>
+    public async Task WaitForRoom(CancellationToken cancellation)
+    {
+        if (!await events.Writer.WaitToWriteAsync(cancellation)) throw new IOException("the transport has stopped");
+    }
 
     /// <summary>The handlers still get the events that wait.</summary>
     public void Complete() => events.Writer.TryComplete();

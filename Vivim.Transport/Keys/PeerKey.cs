@@ -18,6 +18,9 @@ internal sealed class PeerKey
     /// <summary>Larger keys would let a stranger buy much processor time with one handshake.</summary>
     private const int MaxRsaBits = 8_192;
 
+    /// <summary>The usual exponent has 3 bytes. One as long as the modulus makes a check about a hundred times dearer.</summary>
+    private const int MaxRsaExponentBytes = 4;
+
     /// <summary>The prime of secp256k1 (SEC 2 §2.4.1).</summary>
     private static readonly BigInteger Secp256k1Prime = BigInteger.Pow(2, 256) - BigInteger.Pow(2, 32) - 977;
 
@@ -73,6 +76,7 @@ internal sealed class PeerKey
         using var rsa = RSA.Create();
         rsa.ImportSubjectPublicKeyInfo(key.Data.Span, out _);
         return rsa.KeySize is >= MinRsaBits and <= MaxRsaBits
+            && rsa.ExportParameters(includePrivateParameters: false).Exponent is { Length: <= MaxRsaExponentBytes }
             && rsa.VerifyData(message, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
     }
 

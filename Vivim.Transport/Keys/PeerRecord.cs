@@ -13,6 +13,9 @@ public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multi
     /// <summary>Further addresses of a peer are ignored.</summary>
     public const int MaxAddresses = 32;
 
+    /// <summary>An address that cannot be read costs an exception, and one message could hold thousands of them.</summary>
+    private const int MaxTried = 4 * MaxAddresses;
+
     private static ReadOnlySpan<byte> Domain => "libp2p-peer-record"u8;
 
     private static ReadOnlySpan<byte> PayloadType => [0x03, 0x01];
@@ -47,9 +50,17 @@ public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multi
             : throw new MalformedException("a peer record is not signed by its peer");
     }
 
+    /// <summary>Whether an envelope has the payload type of a peer record. It verifies nothing.</summary>
+    /// <exception cref="MalformedException">The bytes are no envelope.</exception>
+    internal static bool IsIn(ReadOnlySpan<byte> envelope) =>
+        V1.SignedEnvelope.Parser.Read(envelope).PayloadType.Span.SequenceEqual(PayloadType);
+
     /// <summary>Skips the addresses of transports that this program does not know.</summary>
     internal static List<Multiaddr> KnownAddresses(IEnumerable<ByteString> addresses) =>
-        [.. addresses.Select(bytes => Multiaddr.TryFromBytes(bytes.Span, out var one) ? one : null).OfType<Multiaddr>().Take(MaxAddresses)];
+    [
+        .. addresses.Take(MaxTried).Select(bytes => Multiaddr.TryFromBytes(bytes.Span, out var one) ? one : null)
+            .OfType<Multiaddr>().Take(MaxAddresses),
+    ];
 
     private static byte[] Signed(ByteString payload) =>
         [.. Varint.Prefixed(Domain), .. Varint.Prefixed(PayloadType), .. Varint.Prefixed(payload.Span)];

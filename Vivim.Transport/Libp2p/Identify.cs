@@ -25,6 +25,7 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
     private const int MaxNameLength = 128;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PushPause = TimeSpan.FromSeconds(1);
 
     /// <summary>The addresses do not change while the process runs, so one record serves all peers.</summary>
     private readonly Lazy<ByteString> record = new(() =>
@@ -35,7 +36,8 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
     public static PeerDescription Read(PeerId peer, ReadOnlySpan<byte> bytes, PeerDescription? before)
     {
         var message = V1.Identify.Parser.Read(bytes);
-        var signed = message.SignedPeerRecord.IsEmpty ? null : PeerRecord.Open(message.SignedPeerRecord.Span);
+        // rust-libp2p signs another payload type by default (github.com/libp2p/rust-libp2p/issues/6204). That is no fault.
+        var signed = PeerRecord.IsIn(message.SignedPeerRecord.Span) ? PeerRecord.Open(message.SignedPeerRecord.Span) : null;
         if ((signed?.Peer ?? peer) != peer || (!message.PublicKey.IsEmpty && PeerKey.FromBytes(message.PublicKey.Span).Id != peer))
             throw new MalformedException("the description is that of another peer");
         List<string> protocols = [.. message.Protocols.Take(MaxProtocols).Select(name => PrintableText.Of(name, MaxNameLength))];
@@ -63,7 +65,15 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
         await stream.WriteFrame(message.ToByteArray(), cancellation);
     }
 
-    /// <summary>Reads the answer to <see cref="ProtocolId"/>, or handles <see cref="PushProtocolId"/>.</summary>
+    /// <summary>Handles <see cref="PushProtocolId"/>. Each push costs a signature check, so it keeps its place for a second.</summary>
+    public async Task HearPush(PeerStream stream, CancellationToken cancellation)
+    {
+        await Hear(stream, cancellation);
+        stream.CloseWrite();
+        await Task.Delay(PushPause, clock, cancellation);
+    }
+
+    /// <summary>Reads the answer to <see cref="ProtocolId"/>.</summary>
     public async Task Hear(PeerStream stream, CancellationToken cancellation)
     {
         using var deadline = new Deadline(Limit, clock, cancellation);

@@ -182,6 +182,13 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
 
     private async Task Hand(YamuxStream stream, string protocol, CancellationToken ended)
     {
+        if (protocol != GoodbyeProtocol && Volatile.Read(ref closing) is not null)
+        {
+            // A banned peer must not be served during its goodbye. A reset could hide the goodbye's reason from an honest peer.
+            await Closed;
+            return;
+        }
+
         var handler = context.Handlers[protocol];
         try
         {

@@ -53,7 +53,7 @@ public sealed class Libp2pTransport : ITransport
         identify = new Identify(key, Describe, clock);
         messenger = new Messenger(this, messages, clock);
         Handle(Identify.ProtocolId, 4, identify.Tell);
-        Handle(Identify.PushProtocolId, 4, identify.Hear);
+        Handle(Identify.PushProtocolId, 8, identify.HearPush);
         Handle(Ping.ProtocolId, 4, Ping.Answer);
         Handle(Messenger.ProtocolId, 4, messenger.Receive);
         Handle(Libp2pConnection.GoodbyeProtocol, 1, Libp2pConnection.HearGoodbye);

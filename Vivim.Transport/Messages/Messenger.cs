@@ -56,19 +56,7 @@ internal sealed class Messenger(ITransport transport, Subscribers<TransportMessa
     {
         using var deadline = new Deadline(AckLimit, clock, cancellation);
         var message = Decode(stream.Connection.Peer, await stream.ReadFrame(MaxFrameBytes, deadline.Token));
-        if (Remember(message))
-        {
-            try
-            {
-                await received.Queue(message, deadline.Token);
-            }
-            catch
-            {
-                lock (gate) seen.GetValueOrDefault(message.Peer)?.Remove(message.Id);
-                throw;
-            }
-        }
-
+        while (!TryTake(message)) await received.WaitForRoom(deadline.Token);
         await stream.WriteFrame([], deadline.Token);
     }
 
@@ -81,18 +69,22 @@ internal sealed class Messenger(ITransport transport, Subscribers<TransportMessa
     {
         var reader = new CanonicalReader(frame);
         var (id, topic) = (new Guid(reader.Raw(IdBytes), bigEndian: true), reader.Text(TransportMessage.MaxTopicBytes));
-        return new TransportMessage(from, topic, frame.AsMemory(reader.Position)) { Id = id };
+        return reader.Remaining <= TransportMessage.MaxPayloadBytes
+            ? new TransportMessage(from, topic, frame.AsMemory(reader.Position)) { Id = id }
+            : throw new MalformedException($"a payload of {reader.Remaining} bytes, at most {TransportMessage.MaxPayloadBytes} allowed");
     }
 
-    /// <returns>False for a repeat.</returns>
-    private bool Remember(TransportMessage message)
+    /// <summary>Queues and remembers a message in one step, so no repeat is acknowledged while the message can still be lost.</summary>
+    /// <returns>False if the message is new and the queue is full.</returns>
+    private bool TryTake(TransportMessage message)
     {
         lock (gate)
         {
             if (!seen.Remove(message.Peer, out var ids)) ids = [];
             if (seen.Count >= RememberedPeers) seen.RemoveAt(0);
             seen.Add(message.Peer, ids);
-            if (ids.Contains(message.Id)) return false;
+            if (ids.Contains(message.Id)) return true;
+            if (!received.TryQueue(message)) return false;
             if (ids.Count >= RememberedIds) ids.RemoveAt(0);
             ids.Add(message.Id);
             return true;

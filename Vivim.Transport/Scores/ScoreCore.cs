@@ -57,6 +57,8 @@ internal sealed class ScoreCore
         if (entry.Offences.Count > MaxOffences) entry.Offences.RemoveAt(0);
         entry.RecoversAt = (entry.RecoversAt > now ? entry.RecoversAt : now) + (points * PointRecovery);
         if (entry.ScoreAt(now) > BanScore) return null;
+        // A debt beyond the ban would outlast a short ban, and the next small fault would begin another.
+        entry.RecoversAt = now + (-BanScore * PointRecovery);
         return entry.Ban = new Ban(reason, now + (entry.IsProtectedAt(now) ? ProtectedBan : StrangerBan));
     }
 

@@ -23,6 +23,9 @@ internal sealed class StreamState(uint id, bool isInbound)
     /// <summary>The limit on <see cref="ReceiveCredit"/> and <see cref="Unread"/> together.</summary>
     public int WindowBytes { get; set; } = InitialWindowBytes;
 
+    /// <summary>The room in the window that the peer has not been told of. It is 0 if no reader expects more bytes.</summary>
+    public int CreditOwed => IsOver || HasReceivedFin || ReleasedAtTick is not null ? 0 : WindowBytes - ReceiveCredit - Unread.Length;
+
     /// <summary>When this side last gave credit, or null if it has given none.</summary>
     public TimeSpan? CreditedAt { get; set; }
 

@@ -13,6 +13,9 @@ internal sealed partial class YamuxCore
     private YamuxHeader frame;
     private uint bodyBytesLeft;
 
+    /// <summary>The stream whose window the frame's header was checked against. A stream opened since then must not get the body.</summary>
+    private StreamState? addressed;
+
     /// <summary>The number of frames received so far.</summary>
     public long Frames { get; private set; }
 
@@ -56,8 +59,9 @@ internal sealed partial class YamuxCore
         if (frame.Type == FrameType.Data) bodyBytesLeft = frame.Length;
         if (bodyBytesLeft > MaxWindowBytes) throw new MalformedException($"a frame of {bodyBytesLeft} bytes exceeds every window");
         if (frame.Flags.HasFlag(FrameFlags.Syn)) Accept();
+        addressed = streams.GetValueOrDefault(frame.StreamId) is { IsAnnounced: true } known ? known : null;
         // Frames of a stream that this side has reset may still be under way.
-        if (Addressed() is not { } stream) return;
+        if (addressed is not { IsOver: false } stream) return;
         if (frame.Flags.HasFlag(FrameFlags.Ack)) Acknowledge(stream);
         if (bodyBytesLeft > stream.ReceiveCredit)
             throw new MalformedException($"a frame of {bodyBytesLeft} bytes exceeds the window of {stream.ReceiveCredit}");
@@ -90,7 +94,7 @@ internal sealed partial class YamuxCore
     {
         var count = (int)Math.Min(bytes.Length, bodyBytesLeft);
         bodyBytesLeft -= (uint)count;
-        if (Addressed() is not { } stream) return count;
+        if (addressed is not { IsOver: false } stream) return count;
         stream.ReceiveCredit -= count;
         if (stream.HasReceivedFin)
         {
@@ -122,7 +126,4 @@ internal sealed partial class YamuxCore
             ForgetIfOver(stream);
         }
     }
-
-    private StreamState? Addressed() =>
-        streams.GetValueOrDefault(frame.StreamId) is { IsOver: false, IsAnnounced: true } stream ? stream : null;
 }

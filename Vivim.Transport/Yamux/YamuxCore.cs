@@ -141,6 +141,8 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
         ticks++;
         foreach (var stream in streams.Values.Where(stream => ticks - stream.ReleasedAtTick > LingerTicks).ToList())
             Reset(stream, "the peer has not closed its side");
+        // A slow reader may take minutes for half a window. Without credit meanwhile, the peer would take it for stalled.
+        foreach (var stream in streams.Values.Where(stream => stream.ReceiveCredit == 0 && stream.CreditOwed > 0)) SendCreditOwed(stream);
         if (ping is { } open) return ticks - open.Tick >= PongTicks ? $"the peer has not answered a ping for {PongTicks} s" : null;
         if (ticks < nextPingTick) return null;
         ping = ((uint)ticks, ticks, now);
@@ -219,7 +221,7 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
     /// </summary>
     private void GiveCredit(StreamState stream, TimeSpan now)
     {
-        if (stream.IsOver || stream.HasReceivedFin || Free() < stream.WindowBytes / 2) return;
+        if (stream.CreditOwed < stream.WindowBytes / 2) return;
         if (now - stream.CreditedAt < 4 * RoundTrip)
         {
             var room = Math.Min(MaxWindowBytes - stream.WindowBytes, (MaxUnreadBytes / 2) - grownBytes);
@@ -228,11 +230,14 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
             grownBytes += growth;
         }
 
-        control.Enqueue(new YamuxHeader(FrameType.WindowUpdate, FrameFlags.None, stream.Id, (uint)Free()));
-        stream.ReceiveCredit += Free();
+        SendCreditOwed(stream);
         stream.CreditedAt = now;
+    }
 
-        int Free() => stream.WindowBytes - stream.ReceiveCredit - stream.Unread.Length;
+    private void SendCreditOwed(StreamState stream)
+    {
+        control.Enqueue(new YamuxHeader(FrameType.WindowUpdate, FrameFlags.None, stream.Id, (uint)stream.CreditOwed));
+        stream.ReceiveCredit += stream.CreditOwed;
     }
 
     private void Break(StreamState stream, string why)

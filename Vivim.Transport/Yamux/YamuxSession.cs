@@ -17,7 +17,7 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
 {
     private const int ReadBytes = 64 << 10;
 
-    /// <summary>What a frame and a new stream count for in a tick's allowance. Both cost more than their bytes.</summary>
+    /// <summary>What a read, a frame and a new stream count for in a tick's allowance. Each costs more than its bytes.</summary>
     private const int FrameCostBytes = 512, StreamCostBytes = 8_192;
 
     private readonly Lock gate = new();
@@ -191,7 +191,7 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
             StreamState[] opened = [.. core.Accepted];
             core.Accepted.Clear();
             bytesReceived += bytes.Length;
-            allowance -= bytes.Length + ((core.Frames - frames) * FrameCostBytes) + (opened.Length * StreamCostBytes);
+            allowance -= bytes.Length + ((1 + core.Frames - frames) * FrameCostBytes) + (opened.Length * StreamCostBytes);
             Wake();
             return (opened, allowance > 0 ? Task.CompletedTask : (pausedReader = NewSignal()).Task);
         }

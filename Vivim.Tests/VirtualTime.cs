@@ -39,16 +39,20 @@ internal sealed class VirtualTime : TimeProvider
         {
             now += by;
             due = [.. timers.Where(timer => timer.DueAt <= now)];
-            foreach (var timer in due) timers.Remove(timer);
+            foreach (var timer in due) timer.Rearm();
         }
 
         foreach (var timer in due) timer.Fire();
     }
 
-    /// <summary>Fires once; nothing here needs a period.</summary>
+    /// <summary>A periodic timer fires once in each step, however many periods the step spans.</summary>
     private sealed class VirtualTimer(VirtualTime time, Action callback) : ITimer
     {
+        private TimeSpan interval;
+
         public DateTimeOffset DueAt { get; private set; }
+
+        public void Rearm() => Change(interval > TimeSpan.Zero ? interval : Timeout.InfiniteTimeSpan, interval);
 
         public void Fire() => callback();
 
@@ -58,7 +62,7 @@ internal sealed class VirtualTime : TimeProvider
             {
                 time.timers.Remove(this);
                 if (dueTime == Timeout.InfiniteTimeSpan) return true;
-                DueAt = time.now + dueTime;
+                (DueAt, interval) = (time.now + dueTime, period);
                 time.timers.Add(this);
                 return true;
             }

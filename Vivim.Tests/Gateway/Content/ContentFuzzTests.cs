@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
@@ -15,10 +14,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Content;
 
-/// <summary>
-/// Replays the corpus in tests/corpus. With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
-/// It then adds each input that ends in a new way. A decoder must refuse with its documented exception, or accept only the truth.
-/// </summary>
+/// <summary>Runs the <see cref="Fuzzer"/>. A decoder must refuse with its documented exception, or accept only the truth.</summary>
 public sealed partial class ContentFuzzTests(ITestOutputHelper output)
 {
     private static readonly byte[] Last = [.. "the last leaf"u8];
@@ -48,46 +44,10 @@ public sealed partial class ContentFuzzTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public async Task No_input_makes_a_decoder_fail_in_another_way_than_it_documents()
-    {
-        var time = TimeSpan.FromSeconds(int.Parse(Environment.GetEnvironmentVariable("FUZZ_SECONDS") ?? "0"));
-        await Task.WhenAll(Decoders.Keys.Select(name =>
-            Task.Factory.StartNew(() => Fuzz(name, time), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
-    }
+    public Task No_input_makes_a_decoder_fail_in_another_way_than_it_documents() => new Fuzzer(output, RefusalOf).Run(Decoders);
 
-    private void Fuzz(string name, TimeSpan time)
-    {
-        var (path, (valid, decode)) = (Repository.PathOf("tests", "corpus", $"{name}.txt"), Decoders[name]);
-        List<byte[]> corpus = [.. valid, .. File.ReadLines(path).Select(Convert.FromBase64String)];
-        var (outcomes, clock, random) = (corpus.Select(input => Outcome(decode, input)).ToHashSet(), Stopwatch.StartNew(), new Random());
-        var tried = 0L;
-        for (; clock.Elapsed < time; tried++)
-        {
-            var input = Mutation.Of(corpus[random.Next(corpus.Count)], random);
-            if (!outcomes.Add(Outcome(decode, input))) continue;
-            corpus.Add(input);
-            File.AppendAllLines(path, [Convert.ToBase64String(input)]);
-        }
-
-        output.WriteLine($"{name}: {tried} inputs, {outcomes.Count} outcomes");
-        Assert.True(outcomes.Count > 1, $"the corpus of {name} has only one outcome");
-    }
-
-    private static string Outcome(Func<byte[], string> decode, byte[] input)
-    {
-        try
-        {
-            return decode(input);
-        }
-        catch (Exception e) when (e is MalformedException or InvalidProtocolBufferException or CallRefusedException)
-        {
-            return Variable().Replace(e.Message, "");
-        }
-        catch (Exception e)
-        {
-            throw new InvalidOperationException($"this input breaks the decoder: {Convert.ToBase64String(input)}", e);
-        }
-    }
+    private static string? RefusalOf(Exception e) =>
+        e is MalformedException or InvalidProtocolBufferException or CallRefusedException ? Variable().Replace(e.Message, "") : null;
 
     private static string DecodeTree(byte[] bytes)
     {

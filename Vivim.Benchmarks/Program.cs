@@ -7,6 +7,12 @@ if (args is ["bare-content"])
     return 0;
 }
 
+if (args is ["transport-peer"])
+{
+    await TransportPeer.Serve();
+    return 0;
+}
+
 object? report = args switch
 {
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
@@ -15,6 +21,7 @@ object? report = args switch
     ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
         await FeedBenchmark.Run(graph, count, CancellationToken.None),
+    ["transport"] => await TransportBenchmark.Run(),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
     ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] =>
@@ -27,7 +34,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|"
-        + "content|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+        + "content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

@@ -8,6 +8,9 @@ internal static class Interop
 {
     public static string Node { get; } = Repository.PathOf("tests", "interop", "node_modules", ".bin", "node");
 
+    /// <summary>Why the tests are skipped, or null.</summary>
+    public static string? Missing => File.Exists(Node) ? null : "it needs Node.js: run tests/interop/install.sh";
+
     public static async Task<JsonElement> RunAsync(string script, params IEnumerable<string> arguments) =>
         JsonDocument.Parse(await SystemProgram.RunAsync([Node, Repository.PathOf("tests", "interop", script), .. arguments])).RootElement;
 }
@@ -15,5 +18,11 @@ internal static class Interop
 /// <summary>A test that uses <see cref="Interop"/>. It is skipped if the packages are not installed.</summary>
 internal sealed class InteropFactAttribute : FactAttribute
 {
-    public InteropFactAttribute() => Skip = File.Exists(Interop.Node) ? null! : "it needs Node.js: run tests/interop/install.sh";
+    public InteropFactAttribute() => Skip = Interop.Missing!;
+}
+
+/// <inheritdoc cref="InteropFactAttribute"/>
+internal sealed class InteropTheoryAttribute : TheoryAttribute
+{
+    public InteropTheoryAttribute() => Skip = Interop.Missing!;
 }

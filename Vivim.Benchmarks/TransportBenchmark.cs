@@ -44,7 +44,7 @@ internal sealed record TransportReport(
 internal static class TransportBenchmark
 {
     private const int Mb = 1_000_000, RoundMb = 200, FarMb = 50, Rounds = 3;
-    private const int Pings = 1_000, Dials = 15, IdleConnections = 2_000, Waves = 3;
+    private const int Pings = 1_000, Dials = 15, IdleConnections = 2_000, Waves = 2;
     private const string Node = "tests/interop/node_modules/.bin/node";
 
     /// <summary>So long that the work of both sides adds less than one round trip.</summary>
@@ -55,6 +55,7 @@ internal static class TransportBenchmark
     public static async Task<TransportReport> Run()
     {
         if (!File.Exists(Node)) throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+        var memory = await MeasureMemory();
         using PeerProcess ourDialer = StartOurs(), ourListener = StartOurs(), jsDialer = StartJs(), jsListener = StartJs();
         var (ours, js) = (await Pair.Start(ourDialer, ourListener), await Pair.Start(jsDialer, jsListener));
         await ourDialer.Ask("protect", new { address = $"{ours.Listening}" });
@@ -72,7 +73,7 @@ internal static class TransportBenchmark
             Compare(await Interleave(Dials, pair => pair.Once("dial", pair.Listening)), ms => ms),
             Compare(await Interleave(Rounds, pair => pair.RoundTripsToFirstByte()), count => count),
             Compare(await Interleave(1, pair => pair.FarDownload()), rate => rate),
-            await MeasureMemory(),
+            memory,
             Environment.ProcessorCount);
 
         async Task<List<(T Ours, T Js)>> Interleave<T>(int count, Func<Pair, Task<T>> measure)
@@ -121,7 +122,8 @@ internal static class TransportBenchmark
         {
             var crowd = Enumerable.Range(0, count).Select(_ => new TransportPeer()).ToList();
             var some = new ParallelOptions { MaxDegreeOfParallelism = 16 };
-            await Parallel.ForEachAsync(crowd, some, async (peer, _) => await peer.Dial(address));
+            // A dial ends before the listener's handshake does. The ping keeps the crowd from outrunning the listener.
+            await Parallel.ForEachAsync(crowd, some, async (peer, _) => await TransportPeer.MedianPing(await peer.Dial(address), count: 1));
             await UntilConnected(count);
             var resident = ResidentMb();
             await Parallel.ForEachAsync(crowd, some, (peer, _) => peer.DisposeAsync());

@@ -45,6 +45,14 @@ internal sealed class TransportPeer : IAsyncDisposable
         }
     }
 
+    public static async Task<double> MedianPing(IConnection connection, int count)
+    {
+        await using var stream = await connection.OpenStream(Ping.ProtocolId, default);
+        var times = new List<TimeSpan>();
+        while (times.Count < count) times.Add(await Ping.Measure(stream, TimeProvider.System, default));
+        return times.Order().ElementAt(count / 2).TotalMilliseconds;
+    }
+
     public Task<IConnection> Dial(Multiaddr address) => Transport.Connect(address.Peer!.Value, [address], default);
 
     public async ValueTask DisposeAsync()
@@ -104,14 +112,6 @@ internal sealed class TransportPeer : IAsyncDisposable
     {
         book.SetWanted(address.Peer!.Value, isWanted: true);
         return true;
-    }
-
-    private static async Task<double> MedianPing(IConnection connection, int count)
-    {
-        await using var stream = await connection.OpenStream(Ping.ProtocolId, default);
-        var times = new List<TimeSpan>();
-        while (times.Count < count) times.Add(await Ping.Measure(stream, TimeProvider.System, default));
-        return times.Order().ElementAt(count / 2).TotalMilliseconds;
     }
 
     private Task<double> TimeStream(string protocol, Func<PeerStream, Task> work) => MillisecondsOf(async () =>

@@ -255,8 +255,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
     {
         var connection = await Connect(Side.Vivim, await Start());
         await using var stream = await connection.OpenStream("/vivim/hello/1", default);
-        await stream.WriteFrame(new byte[100], default);
-        var refusal = await Assert.ThrowsAsync<ProtocolRefusedException>(() => CountToEnd(stream));
+        var refusal = await Assert.ThrowsAsync<ProtocolRefusedException>(() => stream.Confirm(default).AsTask());
         Assert.Equal("the peer does not speak /vivim/hello/1", refusal.Message);
         await Echo(connection, Mib);
     }

@@ -58,6 +58,7 @@ public sealed class TransportPart : INodePart
         if (settings.ServesPerf) transport.Handle(Perf.ProtocolId, maxPerConnection: 4, Perf.Answer);
         Listen(transport, settings, log);
         var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
+        node.Own(node.Stopping.Register(wanted.Dispose));
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
             wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
         node.Offers.Add(new NodePeers(transport, book, wanted, bans, node.Clock) { Limits = settings.Limits });

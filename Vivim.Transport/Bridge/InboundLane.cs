@@ -20,8 +20,11 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
 
     private readonly PeerId peer = stream.Connection.Peer;
 
-    /// <param name="Handled">Ends when the listener is done with the message.</param>
-    private sealed record Arrival(byte[] Bytes, TaskCompletionSource Handled);
+    private sealed record Arrival(byte[] Bytes)
+    {
+        /// <summary>Ends when the listener is done with the message.</summary>
+        public TaskCompletionSource Handled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
 
     /// <summary>Reads until the stream ends.</summary>
     /// <exception cref="Protocol.Encoding.MalformedException">A message exceeds the lane's limit.</exception>
@@ -38,7 +41,7 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
             while (!done.IsCompleted && await stream.ReadLength(lane.MaxMessageBytes, cancellation) is { } length)
             {
                 if (length > StrangerBudget.SmallBytes && await TakeTurn(cancellation)) await PassInTurn(length);
-                else await Pass(length);
+                else await Pass(length, BridgeContext.PieceBytes);
             }
         }
         finally
@@ -46,9 +49,9 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
             queue.Complete();
         }
 
-        async Task<Arrival> Pass(int length)
+        async Task<Arrival> Pass(int length, int pieceBytes)
         {
-            var arrival = new Arrival(await ReadBody(length, cancellation), new(TaskCreationOptions.RunContinuationsAsynchronously));
+            var arrival = new Arrival(await ReadBody(length, pieceBytes, cancellation));
             // The offer outlives the connection, so its end must not free a stranger's turn while the message takes memory.
             await Task.WhenAny(queue.OfferAsync(arrival), done);
             return arrival;
@@ -58,7 +61,8 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
         {
             try
             {
-                await Task.WhenAny((await Pass(length)).Handled.Task, done);
+                // One piece, so that a stranger cannot keep its turn by trickling.
+                await Task.WhenAny((await Pass(length, pieceBytes: length)).Handled.Task, done);
             }
             finally
             {
@@ -80,15 +84,15 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
     }
 
     /// <summary>A message that has begun must go on arriving, because its memory is taken meanwhile.</summary>
-    private async Task<byte[]> ReadBody(int length, CancellationToken cancellation)
+    private async Task<byte[]> ReadBody(int length, int pieceBytes, CancellationToken cancellation)
     {
         var body = GC.AllocateUninitializedArray<byte>(length);
-        for (var at = 0; at < length; at += BridgeContext.PieceBytes)
+        for (var at = 0; at < length; at += pieceBytes)
         {
             using var deadline = new Deadline(context.StallLimit, context.Clock, cancellation);
             try
             {
-                await stream.ReadExactlyAsync(body.AsMemory(at, Math.Min(length - at, BridgeContext.PieceBytes)), deadline.Token);
+                await stream.ReadExactlyAsync(body.AsMemory(at, Math.Min(length - at, pieceBytes)), deadline.Token);
             }
             catch (OperationCanceledException) when (deadline.HasPassed)
             {

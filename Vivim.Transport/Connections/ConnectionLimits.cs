@@ -35,11 +35,17 @@ public sealed record ConnectionLimits
     /// <summary>How fast the node reads one connection of a stranger. Each frame and each new stream counts for extra bytes.</summary>
     public long StrangerBytesPerSecond { get; init; } = 16 << 20;
 
+    /// <summary>A connection that is read faster than this counts as busy.</summary>
+    public const int BusyBytesPerSecond = 32 << 10;
+
     /// <summary>How fast the node reads one connection of a protected peer.</summary>
     public long ProtectedBytesPerSecond { get; init; } = 256 << 20;
 
     /// <summary>The time for a dial with its handshake, for an inbound handshake, and for a new stream to name its protocol.</summary>
     public TimeSpan HandshakeLimit { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The rate for each stranger while so many are busy. Together they get the full rate of four.</summary>
+    public long StrangerShare(int busy) => Math.Max(2 * BusyBytesPerSecond, StrangerBytesPerSecond / Math.Max(4, busy) * 4);
 
     /// <summary>As many strangers as a quarter of the memory holds if each fills its buffers, from 16 to 1,024.</summary>
     public static int HighWaterFor(long memoryBytes) => (int)Math.Clamp(memoryBytes / 4 / StrangerUnreadBytes, 16, 1_024);

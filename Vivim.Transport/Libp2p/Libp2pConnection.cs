@@ -77,21 +77,25 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     /// <summary>False from the moment at which either side begins to close.</summary>
     public bool IsOpen => Volatile.Read(ref closing) is null && !session.Ended.IsCompleted;
 
+    public bool IsBusyStranger => session.SpentBytes > ConnectionLimits.BusyBytesPerSecond && !context.Book.IsProtected(Peer);
+
     /// <summary>Serves the peer until the connection has ended and its socket is closed.</summary>
-    public async Task Run()
+    /// <inheritdoc cref="Tick" path="/param"/>
+    public async Task Run(int busyStrangers)
     {
         using var ended = new CancellationTokenSource();
         var token = ended.Token;
-        Tick();
+        Tick(busyStrangers);
         await session.Run(stream => _ = Task.Run(() => Serve(stream, token), CancellationToken.None));
         await ended.CancelAsync();
     }
 
     /// <summary>To be called every <see cref="YamuxCore.TickInterval"/>. A peer may gain or lose its protection at any time.</summary>
-    public void Tick()
+    /// <param name="busyStrangers">The connections that were <see cref="IsBusyStranger"/> at the last tick.</param>
+    public void Tick(int busyStrangers)
     {
         if (context.Book.IsProtected(Peer)) session.Tick(context.Limits.ProtectedBytesPerSecond, ConnectionLimits.ProtectedUnreadBytes);
-        else session.Tick(context.Limits.StrangerBytesPerSecond, ConnectionLimits.StrangerUnreadBytes);
+        else session.Tick(context.Limits.StrangerShare(busyStrangers), ConnectionLimits.StrangerUnreadBytes);
         var refused = session.Counts.RefusedStreams;
         if (refused - Interlocked.Exchange(ref penalizedStreams, refused) is > 0 and var times)
             context.Book.Penalize(Peer, Penalty.Minor, $"opened more than {context.Limits.MaxStreams} streams (peers.max-streams)", times);

@@ -38,6 +38,7 @@ public sealed class Libp2pTransport : ITransport
     private readonly Subscribers<Disconnection> ended;
     private readonly Task ticking;
     private (long Received, long Sent) bytesOfEnded;
+    private volatile int busyStrangers;
 
     /// <summary>Makes a transport that can dial. It accepts connections after <see cref="Listen"/>.</summary>
     /// <param name="key">The node's identity. The caller disposes of it after the transport.</param>
@@ -198,7 +199,7 @@ public sealed class Libp2pTransport : ITransport
 
     private async Task Run(Libp2pConnection connection, bool isAdmitted)
     {
-        await connection.Run();
+        await connection.Run(busyStrangers);
         var (reason, counts) = (await connection.Closed, connection.Counts);
         lock (gate)
         {
@@ -237,7 +238,9 @@ public sealed class Libp2pTransport : ITransport
         while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
             listener.Tick();
-            foreach (var connection in Open()) connection.Tick();
+            var open = Open();
+            busyStrangers = open.Count(connection => connection.IsBusyStranger);
+            foreach (var connection in open) connection.Tick(busyStrangers);
         }
     }
 }

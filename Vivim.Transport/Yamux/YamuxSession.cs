@@ -38,6 +38,9 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
         }
     }
 
+    /// <summary>What the session has used of this tick's allowance, with its debt from the tick before.</summary>
+    public long SpentBytes { get; private set; }
+
     /// <summary>Ends as soon as the session is of no more use.</summary>
     public Task<SessionEnd> Ended => end.Task;
 
@@ -73,7 +76,8 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
     {
         lock (gate)
         {
-            (allowance, core.MaxUnreadBytes) = (Math.Min(allowance, 0) + readBytes, maxUnreadBytes);
+            SpentBytes = -Math.Min(allowance, 0);
+            (allowance, core.MaxUnreadBytes) = (readBytes - SpentBytes, maxUnreadBytes);
             if (allowance > 0) Release(ref pausedReader);
             if (core.Tick(Now) is { } death) End(new SessionEnd(death));
             Wake();
@@ -191,7 +195,8 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
             StreamState[] opened = [.. core.Accepted];
             core.Accepted.Clear();
             bytesReceived += bytes.Length;
-            allowance -= bytes.Length + ((1 + core.Frames - frames) * FrameCostBytes) + (opened.Length * StreamCostBytes);
+            var cost = bytes.Length + ((1 + core.Frames - frames) * FrameCostBytes) + (opened.Length * StreamCostBytes);
+            (allowance, SpentBytes) = (allowance - cost, SpentBytes + cost);
             Wake();
             return (opened, allowance > 0 ? Task.CompletedTask : (pausedReader = NewSignal()).Task);
         }

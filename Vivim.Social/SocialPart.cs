@@ -48,7 +48,8 @@ public sealed class SocialPart : INodePart
 
         yield return NodeStage.Cluster;
         var channel = new PeerChannel<ContentMessage>(node.Peers, ContentPeers.Lane, sent => sent.ToBytes(), ContentMessage.FromBytes);
-        var peers = node.Own(new ContentPeers(channel.Send, () => Members(node.System), () => node.Peers.Outsiders, node.Clock, node.Loggers));
+        var peers = node.Own(
+            new ContentPeers(channel.Send, () => Members(node.System), () => node.Peers.Outsiders, node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.ListenAndHold(peers.Receive);
         await content.Uploads.DeleteUnfinishedJoins(cancellation);

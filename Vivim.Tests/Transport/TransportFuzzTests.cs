@@ -188,7 +188,7 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
         }
         catch (FormatException e) when (e.InnerException is MalformedException cause)
         {
-            throw cause;
+            throw new MalformedException(cause.Message);
         }
 
         return DecodeAddress(address.ToBytes());

@@ -53,7 +53,7 @@ internal sealed class InboundLane(PeerStream stream, PeerLane lane, BridgeContex
         {
             var arrival = new Arrival(await ReadBody(length, pieceBytes, cancellation));
             // The offer outlives the connection, so its end must not free a stranger's turn while the message takes memory.
-            await Task.WhenAny(queue.OfferAsync(arrival), done);
+            await Task.WhenAny(queue.OfferAsync(arrival, CancellationToken.None), done);
             return arrival;
         }
 

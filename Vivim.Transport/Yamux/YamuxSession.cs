@@ -105,26 +105,25 @@ internal sealed class YamuxSession(Stream connection, YamuxCore core, int writeB
         }
     }
 
-    /// <returns>Null if the read is done, or else what to wait for before the next try.</returns>
-    internal Task? Read(StreamState stream, Span<byte> into, out int count)
+    /// <returns>The bytes read, or else what to wait for before the next try.</returns>
+    internal (int Count, Task? Change) Read(StreamState stream, Span<byte> into)
     {
         lock (gate)
         {
             var read = core.Read(stream, into, Now);
-            count = read ?? 0;
             Wake();
-            return read is null ? NextChange(stream) : null;
+            return read is { } count ? (count, null) : (0, NextChange(stream));
         }
     }
 
-    /// <returns>Null if all bytes are taken, or else what to wait for before the rest.</returns>
-    internal Task? Write(StreamState stream, ReadOnlySpan<byte> bytes, out int count)
+    /// <returns>The bytes taken and, unless those are all, what to wait for before the rest.</returns>
+    internal (int Count, Task? Change) Write(StreamState stream, ReadOnlySpan<byte> bytes)
     {
         lock (gate)
         {
-            count = core.Write(stream, bytes);
+            var count = core.Write(stream, bytes);
             Wake();
-            return count < bytes.Length ? NextChange(stream) : null;
+            return (count, count < bytes.Length ? NextChange(stream) : null);
         }
     }
 

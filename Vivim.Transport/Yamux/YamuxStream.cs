@@ -10,7 +10,8 @@ internal sealed class YamuxStream(YamuxSession session, StreamState state) : Asy
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (session.Read(state, buffer.Span, out var count) is not { } change) return count;
+            var (count, change) = session.Read(state, buffer.Span);
+            if (change is null) return count;
             await change.WaitAsync(cancellationToken);
         }
     }
@@ -19,7 +20,7 @@ internal sealed class YamuxStream(YamuxSession session, StreamState state) : Asy
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        while (session.Write(state, buffer.Span, out var count) is { } change)
+        while (session.Write(state, buffer.Span) is (var count, { } change))
         {
             buffer = buffer[count..];
             await change.WaitAsync(cancellationToken);

@@ -40,7 +40,9 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         return Task.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await ours.DisposeAsync();
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync() => await ours.DisposeAsync();
 
     [InteropTheory]
     [InlineData(Side.Vivim, "Ed25519")]

@@ -5,13 +5,15 @@ using Vivim.Transport.Libp2p;
 namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Two transports over loopback.</summary>
-public sealed class Libp2pTransportTests : IAsyncLifetime
+public sealed class Libp2pTransportTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly TestPeer dialer = new(), listener = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await dialer.DisposeAsync();
         await listener.DisposeAsync();

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Our transport against js-libp2p (docs/interop.md). Each test has a new node on either side.</summary>
 [Slow]
-public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyncLifetime
+public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyncLifetime, IAsyncDisposable
 {
     private const string Held = "/held/1.0.0";
     private const int Mib = 1 << 20;

@@ -5,79 +5,23 @@
 #   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
-# Uses the engine that answers, if it has the base images or can get them. Otherwise, as root, starts one of its own with
-# ../shared/tools/docker, and keeps its images in ${XDG_CACHE_HOME:-~/.cache}/vivim-tests, for the next time.
-# Prints PASS and FAIL lines with the seconds each took. Exits with 77 when it had to be skipped, saying why.
+# tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+. tests/tools/engine.sh
 
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests
-tools=$(realpath -m ../shared/tools/docker)
-cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 with_faults=
 if [ "${1:-}" = --faults ]; then with_faults=yes; shift; fi
 build_only=
 if [ "${1:-}" = --build-only ]; then build_only=yes; shift; fi
 graph=${1:-}
-# Never a cluster that somebody works with.
-export COMPOSE_PROJECT_NAME=vivim-test
-work=$(mktemp -d)
-# The keys of the people the load makes.
-export XDG_CONFIG_HOME=$work
-own_engine=
-failed=0
 # One worker has something to do while the test runs: otherwise it is once an hour.
 export COMPOSE_FILE=docker-compose.yml:$work/busy.yml
 echo 'services: { node2: { environment: { VIVIM_WORKERS_GC_SCHEDULE: every 5s } } }' > "$work/busy.yml"
 
-skip() {
-  echo "SKIPPED: $*"
-  exit 77
-}
+logs() { docker compose logs --tail 40; }
 
-clean_up() {
-  [ $failed -eq 0 ] || docker compose logs --tail 40 > "$cache/compose.log" 2>&1 || true
-  docker compose down --volumes --timeout 5 > /dev/null 2>&1 || true
-  [ -z "$own_engine" ] || "$tools/dockerd-stop.sh" "$cache/engine"
-  rm -rf "$work"
-}
-
-# check NAME COMMAND...: one line of the result. After a failure the rest would say nothing new.
-check() {
-  local start=$SECONDS status=0
-  # Not as a condition: within one, bash would go on after errors.
-  set +e
-  (set -e; "${@:2}") > "$work/said" 2>&1
-  status=$?
-  set -e
-  if [ $status -eq 0 ]; then
-    echo "PASS  $1 ($((SECONDS - start)) s)"
-  else
-    echo "FAIL  $1 ($((SECONDS - start)) s)"
-    tail -30 "$work/said"
-    failed=1
-    exit 1
-  fi
-}
-
-has_images() { docker image inspect postgres:17 prom/prometheus:v2.53.0 mcr.microsoft.com/dotnet/{aspnet,sdk}:10.0 > /dev/null 2>&1; }
-
-# An engine that answers but can get no images is of no use.
-engine_answers() { docker info > /dev/null 2>&1 && docker compose version > /dev/null 2>&1 && { has_images || timeout 60 docker pull -q postgres:17 > /dev/null 2>&1; }; }
-
-find_engine() {
-  engine_answers && return
-  [ -d "$tools" ] || skip "no Docker engine with images answers, and $tools is not there"
-  [ "$(id -u)" -eq 0 ] || skip "no Docker engine with images answers, and only root can start one"
-  for program in dockerd mmdebstrap iptables; do command -v $program > /dev/null || skip "$program is missing (apt-get install docker.io mmdebstrap iptables)"; done
-  DOCKER_HOST=unix://$cache/engine/docker.sock docker version > /dev/null 2>&1 || own_engine=yes
-  "$tools/dockerd-start.sh" "$cache/engine" > "$work/variables"
-  "$tools/compose-v2.sh" "$cache/docker-config" >> "$work/variables"
-  . "$work/variables"
-  check "base images" "$tools/base-images.sh" "$cache/images"
-}
-
-vivim() { dotnet "$cli" --node "http://127.0.0.1:808$1" "${@:2}"; }
+down() { docker compose down --volumes --timeout 5; }
 
 up() { docker compose up --detach --wait --wait-timeout 240; }
 
@@ -220,11 +164,7 @@ nothing_left() {
   [ -z "$(docker ps -aq --filter $label)$(docker volume ls -q --filter $label)$(docker network ls -q --filter $label)" ]
 }
 
-trap clean_up EXIT
-mkdir -p "$cache"
-find_engine
-[ -e "$cli" ] || check "the command line builds" dotnet build Vivim.Cli -c Release --nologo -v quiet
-docker compose down --volumes --timeout 5 > /dev/null 2>&1
+prepare
 check "the image builds" docker compose build
 [ -z "$build_only" ] || exit 0
 check "up" up

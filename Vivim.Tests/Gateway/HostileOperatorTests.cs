@@ -85,7 +85,7 @@ public sealed class HostileOperatorTests : IAsyncLifetime
         var bridge = new PeerBridge(peer.Transport, peer.Book, (_, _) => { });
         var materializer = node.Node.ActorSystem().Materializer();
         bridge.Start(
-            new PeerGreeting(Hello.Of(genesis).ToBytes(), _ => null),
+            new PeerGreeting(new Hello(Hello.CurrentVersion, genesis.ChainId, genesis.Hash).ToBytes(), _ => null),
             new BridgeContext(new PeerRouter(), peer.Book, materializer, TimeSpan.FromSeconds(60), TimeProvider.System));
         var connection = await peer.Transport.Connect(node.Peers.Self, node.Peers.Addresses, default);
         await Eventually.Async(() =>

@@ -146,9 +146,9 @@ public sealed class BlockMaker : JournaledActor
         catch (AskTimeoutException)
         {
             log.Info(
-                "pool partition {0} did not answer within {1}: its transactions wait for the next block",
+                "pool partition {0} did not answer within {1} ms: its transactions wait for the next block",
                 reap.Partition,
-                settings.ReapDeadline);
+                settings.ReapDeadline.TotalMilliseconds);
             return new Reaped([]);
         }
     }

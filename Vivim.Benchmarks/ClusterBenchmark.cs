@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Vivim.Client;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
@@ -47,9 +46,6 @@ internal sealed record ClusterLimits(
 /// <summary>Four nodes that share a PostgreSQL, a validator each, over loopback: throughput, latency, what a killed node costs.</summary>
 internal static class ClusterBenchmark
 {
-    /// <summary>A multiple of the nodes, so that everybody sends all to one node and in order.</summary>
-    private const int People = 1_000;
-
     private const int WarmUpTransactions = 4_000;
     private const int SaturatingTransactions = 20_000;
     private const double PerSecondAtKill = 50;
@@ -57,7 +53,6 @@ internal static class ClusterBenchmark
     private static readonly TimeSpan PacedWarmUp = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PacedDuration = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan KillDuration = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     /// <param name="pacedPerSecond">The rate at which latency is measured; null for half of saturation.</param>
     public static async Task<ClusterReport> Run(double? pacedPerSecond, CancellationToken cancellation)
@@ -69,13 +64,13 @@ internal static class ClusterBenchmark
         await using var database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [network.HostAddress], cancellation);
         await using var cluster = await GatewayCluster.CreateAsync(shape, folder, network, database, cancellation);
         var formation = await cluster.StartAsync(cancellation);
-        var nodes = cluster.Nodes.Select(node => node.Client).ToList();
+        var nodes = cluster.Clients;
         var genesis = await nodes[0].GetGenesisAsync(cancellation);
 
-        var perSecond = await Saturate(nodes, cancellation);
+        var perSecond = await NetworkLoad.Saturate(nodes, WarmUpTransactions, SaturatingTransactions, cancellation);
         await using var watch = new BlockWatch(nodes);
-        await watch.ReachesAsync((await nodes[0].GetStatusAsync(cancellation)).Height, Limit, cancellation);
-        var (p50, p99, coldP50) = await Paced(nodes, watch, genesis.ChainId, pacedPerSecond ?? perSecond / 2, cancellation);
+        var (p50, p99, coldP50) =
+            await NetworkLoad.Paced(nodes, watch, pacedPerSecond ?? perSecond / 2, PacedWarmUp, PacedDuration, cancellation);
         var rss = cluster.Nodes.Max(node => ChainBenchmark.PeakRssMb(node.ProcessId));
         var (pause, failover) = await Kill(cluster, watch, genesis, cancellation);
         return new ClusterReport(
@@ -83,64 +78,11 @@ internal static class ClusterBenchmark
             Environment.ProcessorCount);
     }
 
-    /// <summary>
-    /// Submits a quarter of the load to each node at full speed. The rate counts from the load's first block to its last.
-    /// </summary>
-    private static async Task<double> Saturate(IReadOnlyList<VivimClient> nodes, CancellationToken cancellation)
-    {
-        using var crowd = await Crowd.RegisterAsync(nodes[0], People, cancellation);
-        await using var watch = new CommitWatch(nodes[0], (await nodes[0].GetStatusAsync(cancellation)).Height + 1);
-        await Submit(WarmUpTransactions);
-        await watch.WaitFor(WarmUpTransactions, Limit);
-        var blocksBefore = watch.Blocks.Count;
-        await Submit(SaturatingTransactions);
-        await watch.WaitFor(WarmUpTransactions + SaturatingTransactions, Limit);
-        var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
-        return blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds;
-
-        Task Submit(int count)
-        {
-            var follows = crowd.NextFollows(count);
-            return Task.WhenAll(nodes.Select(async (node, own) =>
-            {
-                await foreach (var answer in node.SubmitManyAsync(
-                    follows.Where((_, i) => i % nodes.Count == own).ToAsyncEnumerable(), cancellation))
-                {
-                    if (answer.Refused is { } refused)
-                        throw new InvalidOperationException($"a transaction was refused: {refused.Reason}: {refused.Message}");
-                }
-            }));
-        }
-    }
-
-    /// <summary>
-    /// Measures latency at a steady rate, after a warm-up.
-    /// Single calls run other code than the saturating streams, and optimizing it takes up to a third of two cores.
-    /// </summary>
-    private static async Task<(double P50, double P99, double ColdP50)> Paced(
-        IReadOnlyList<VivimClient> nodes, BlockWatch watch, string chainId, double perSecond, CancellationToken cancellation)
-    {
-        await using var traffic = await SteadyTraffic.StartAsync(nodes, watch, chainId, People, perSecond, cancellation);
-        var start = Stopwatch.GetTimestamp();
-        await Task.Delay(PacedWarmUp + PacedDuration, cancellation);
-        await traffic.StopAsync(Limit);
-        await watch.CommittedAsync(traffic.Acknowledged, Limit, cancellation);
-        return (Percentile(50, PacedWarmUp), Percentile(99, PacedWarmUp), Percentile(50, TimeSpan.Zero));
-
-        double Percentile(int percent, TimeSpan from)
-        {
-            var latencies = traffic.Submitted
-                .Where(s => Stopwatch.GetElapsedTime(start, s.At) is var sent && sent >= from && sent < from + PacedDuration)
-                .Select(s => Stopwatch.GetElapsedTime(s.At, watch.CommittedAt(s.Id)!.Value).TotalMilliseconds).Order().ToList();
-            return Math.Round(latencies[latencies.Count * percent / 100]);
-        }
-    }
-
     private static async Task<(double Pause, double? Failover)> Kill(
         GatewayCluster cluster, BlockWatch watch, GenesisFile genesis, CancellationToken cancellation)
     {
         await using var traffic = await SteadyTraffic.StartAsync(
-            [.. cluster.Nodes.Select(node => node.Client)], watch, genesis.ChainId, People, PerSecondAtKill, cancellation);
+            cluster.Clients, watch, genesis.ChainId, NetworkLoad.People, PerSecondAtKill, cancellation);
         await Task.Delay(TimeSpan.FromSeconds(5), cancellation);
         // The votes for the next height may have been sent already.
         var first = watch.Height + 2;

@@ -21,12 +21,13 @@ object? report = args switch
         await ClusterStateSyncBenchmark.Run(graph, keep.FirstOrDefault(), CancellationToken.None),
     ["cluster"] => await ClusterBenchmark.Run(null, CancellationToken.None),
     ["cluster", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ClusterBenchmark.Run(paced, CancellationToken.None),
+    ["operators"] => await OperatorsBenchmark.Run(CancellationToken.None),
     _ => null,
 };
 if (report is null)
 {
     await Console.Error.WriteLineAsync(
-        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|"
+        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|"
         + "content|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

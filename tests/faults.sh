@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# usage: faults.sh [N…] [--json]     e.g. faults.sh 1a 3 10; all faults without a number, about 25 minutes
-# Runs clusters of four real nodes on one PostgreSQL under load, breaks them (docs/reliability.md), and shows from outside that
+# usage: faults.sh [N…] [--json]     e.g. faults.sh 1a 3 10; all faults without a number, about 35 minutes
+# Runs four real nodes under load, as one cluster or as four operators, breaks them (docs/reliability.md), and shows from outside that
 # nothing acknowledged was lost, doubled or contradicted. As root on Debian it installs what is missing; elsewhere it says so, and
 # faults that need what is not there are skipped. Exits 1 if a promise was broken.
 set -eu
@@ -19,5 +19,5 @@ if [ ${#missing[@]} -gt 0 ]; then
   fi
 fi
 
-for project in Vivim.Gateway Vivim.Faults; do dotnet build "$project" -c Release --nologo -v quiet >&2; done
+for project in Vivim.Gateway Vivim.Cli Vivim.Faults; do dotnet build "$project" -c Release --nologo -v quiet >&2; done
 exec dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "$@"

@@ -7,6 +7,8 @@ namespace Vivim.Faults.Cluster;
 /// <summary>One gateway process of a cluster. A supervisor restarts the process 1 s after any exit.</summary>
 internal sealed class ClusterNode : IAsyncDisposable
 {
+    private const int ScrapeAttempts = 5;
+
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
 
@@ -74,6 +76,23 @@ internal sealed class ClusterNode : IAsyncDisposable
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
+        }
+    }
+
+    /// <summary>The text at /metrics. A busy node gets several attempts.</summary>
+    /// <exception cref="FaultsException">The node does not answer.</exception>
+    public async Task<string> ScrapeAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await http.GetStringAsync(Address.Metrics, cancellationToken);
+            }
+            catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            {
+                if (attempt == ScrapeAttempts) throw new FaultsException($"{Name} serves no metrics: {e.Message}", e);
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vivim.Client;
 using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
@@ -6,24 +7,27 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Faults.Cluster;
 
-/// <summary>Gateway processes that share one PostgreSQL; each is at home to one validator and supervised.</summary>
-internal sealed class GatewayCluster : IAsyncDisposable
+/// <summary>
+/// Supervised gateway processes of one chain. They share one PostgreSQL, or they are the lone nodes of an <see cref="OperatorNetwork"/>.
+/// </summary>
+/// <param name="networkFolder">Holds all keys. Null if each node keeps its own.</param>
+internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? networkFolder) : IAsyncDisposable
 {
     /// <summary>Formation, or recovery, must be over by then.</summary>
     public static readonly TimeSpan ReadyLimit = TimeSpan.FromMinutes(4);
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
-    private readonly string networkFolder;
+    /// <summary>The honest nodes, in order of their numbers.</summary>
+    public IReadOnlyList<ClusterNode> Nodes => nodes;
 
-    private GatewayCluster(IReadOnlyList<ClusterNode> nodes, string networkFolder)
-    {
-        Nodes = nodes;
-        this.networkFolder = networkFolder;
-    }
+    public IReadOnlyList<VivimClient> Clients => [.. Nodes.Select(node => node.Client)];
 
-    /// <summary>In order of their numbers.</summary>
-    public IReadOnlyList<ClusterNode> Nodes { get; }
+    /// <summary>The nodes of a Byzantine operator, which all run one validator. They promise nothing, so nobody asks them.</summary>
+    public IReadOnlyList<ClusterNode> Twins { get; init; } = [];
+
+    /// <summary>The validator of the <see cref="Twins"/>, or null.</summary>
+    public PublicKey? Equivocator => Twins is [var twin, ..] ? ValidatorIn(twin.Data, 1) : null;
 
     /// <param name="number">From 1.</param>
     public ClusterNode this[int number] => Nodes[number - 1];
@@ -32,7 +36,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
     public static async Task<GatewayCluster> CreateAsync(
         ClusterShape shape, WorkFolder folder, INodeNetwork network, PostgresServer database, CancellationToken cancellationToken)
     {
-        var gateway = GatewayProgram.Command();
+        var gateway = BuiltProgram.Gateway();
         var shared = folder.PathOf("network");
         var logs = folder.Folder("logs");
         var addresses = Enumerable.Range(1, shape.Nodes).Select(network.AddressOf).ToList();
@@ -61,7 +65,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
     public async Task<TimeSpan> StartAsync(CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
-        foreach (var node in Nodes) node.Start();
+        foreach (var node in Nodes.Concat(Twins)) node.Start();
         await ReadyAsync(cancellationToken);
         return clock.Elapsed;
     }
@@ -83,14 +87,10 @@ internal sealed class GatewayCluster : IAsyncDisposable
     }
 
     /// <summary>The public key of the validator at home on a node.</summary>
-    public PublicKey ValidatorOf(int node)
-    {
-        using var key = SigningKey.ReadFrom(Path.Combine(networkFolder, "keys", node == 1 ? "validator.key" : $"validator-{node}.key"));
-        return key.PublicKey;
-    }
+    public PublicKey ValidatorOf(int node) => networkFolder is null ? ValidatorIn(this[node].Data, 1) : ValidatorIn(networkFolder, node);
 
-    /// <summary>The key that may administer the cluster.</summary>
-    public SigningKey OperatorKey() => SigningKey.ReadFrom(Path.Combine(networkFolder, "keys", "operator.key"));
+    /// <summary>The key that may administer the cluster, or else the first node.</summary>
+    public SigningKey OperatorKey() => SigningKey.ReadFrom(Path.Combine(networkFolder ?? this[1].Data, "keys", "operator.key"));
 
     /// <summary>The node at home to the validator that proposes the next block, as one of them says.</summary>
     public async Task<ClusterNode> NextProposerAsync(CancellationToken cancellationToken)
@@ -102,6 +102,12 @@ internal sealed class GatewayCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in Nodes) await node.DisposeAsync();
+        foreach (var node in Nodes.Concat(Twins)) await node.DisposeAsync();
+    }
+
+    private static PublicKey ValidatorIn(string folder, int number)
+    {
+        using var key = SigningKey.ReadFrom(Path.Combine(folder, "keys", number == 1 ? "validator.key" : $"validator-{number}.key"));
+        return key.PublicKey;
     }
 }

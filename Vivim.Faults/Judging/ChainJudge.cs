@@ -2,6 +2,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Faults.Judging;
 
@@ -24,11 +25,13 @@ internal static class ChainJudge
 {
     /// <param name="dropped">Acknowledged transactions that a node says its pool has dropped, with the reason.</param>
     /// <param name="chains">Of all nodes. They may differ in length; the longest is the chain.</param>
+    /// <param name="equivocator">A validator that was made to vote twice. Proofs against it are no finding.</param>
     public static Verdict Judge(
         GenesisFile genesis,
         IReadOnlyCollection<Hash256> acknowledged,
         IReadOnlyDictionary<Hash256, string> dropped,
-        IReadOnlyList<NodeChain> chains)
+        IReadOnlyList<NodeChain> chains,
+        PublicKey? equivocator = null)
     {
         var findings = new List<string>();
         var included = chains.MaxBy(chain => chain.Blocks.Count)?.Blocks.SelectMany(b => b.Block.Transactions)
@@ -42,7 +45,7 @@ internal static class ChainJudge
         var duplicated = included.CountBy(id => id).Where(c => c.Value > 1).ToList();
         if (duplicated.Count > 0)
             findings.Add($"{duplicated.Count} transactions are in the chain more than once, the first {duplicated[0].Key}");
-        var conflicting = Forks(chains, findings) + Unverified(genesis, chains, findings) + DoubleVotes(chains, findings);
+        var conflicting = Forks(chains, findings) + Unverified(genesis, chains, findings) + DoubleVotes(chains, equivocator, findings);
         return new Verdict(acknowledged.Count, lost.Count, missing[true].Count(), duplicated.Count, conflicting, findings);
     }
 
@@ -91,9 +94,10 @@ internal static class ChainJudge
     }
 
     /// <summary>A correct validator never signs twice, so that no honest run has evidence in a block.</summary>
-    private static int DoubleVotes(IReadOnlyList<NodeChain> chains, List<string> findings)
+    private static int DoubleVotes(IReadOnlyList<NodeChain> chains, PublicKey? equivocator, List<string> findings)
     {
-        var evidence = chains.MaxBy(chain => chain.Blocks.Count)?.Blocks.Sum(b => b.Block.Evidence.Count) ?? 0;
+        var evidence = chains.MaxBy(chain => chain.Blocks.Count)?.Blocks.SelectMany(b => b.Block.Evidence)
+            .Count(proof => proof.First.Validator != equivocator) ?? 0;
         if (evidence > 0) findings.Add($"{evidence} proofs of a validator that has signed twice are in the chain");
         return evidence;
     }

@@ -6,6 +6,8 @@ internal sealed record NodeAddress(string Host, int HttpPort, int GrpcPort, int 
     public Uri Grpc => new($"http://{Host}:{GrpcPort}");
 
     public Uri Ready => new($"http://{Host}:{HttpPort}/readyz");
+
+    public Uri Metrics => new($"http://{Host}:{HttpPort}/metrics");
 }
 
 /// <summary>What connects the nodes of a cluster, the database and the client. Nodes are numbered from 1.</summary>

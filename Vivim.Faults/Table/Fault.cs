@@ -8,8 +8,8 @@ namespace Vivim.Faults.Table;
 /// <summary>What a fault takes beside processes and signals.</summary>
 internal enum FaultNeeds
 {
-    /// <summary>PostgreSQL, as every cluster.</summary>
-    Database,
+    /// <summary>Only PostgreSQL, if the nodes are a cluster.</summary>
+    Nothing,
 
     /// <summary>Network namespaces and iptables.</summary>
     Network,
@@ -26,8 +26,11 @@ internal sealed record Fault(string Number, string Name, FaultNeeds Needs, Func<
 {
     public ClusterShape Shape { get; init; } = new();
 
+    /// <summary>If set, several operators run the chain, and <see cref="Shape"/> does not apply.</summary>
+    public Operators? Operators { get; init; }
+
     /// <summary>Why it cannot be made here; null when it can.</summary>
-    public string? Missing => PostgresServer.Missing ?? Needs switch
+    public string? Missing => (Operators is null ? PostgresServer.Missing : null) ?? Needs switch
     {
         FaultNeeds.Network => NamespaceNetwork.Missing,
         FaultNeeds.Root => SystemProgram.IsRoot ? null : "mounting a small disk needs root",

@@ -26,6 +26,7 @@ internal sealed class FaultRun : IAsyncDisposable
 
     private readonly WorkFolder folder;
     private readonly INodeNetwork network;
+    private readonly PostgresServer? database;
     private readonly Action<string> say;
     private readonly List<string> notes = [];
     private readonly List<string> failures = [];
@@ -35,7 +36,7 @@ internal sealed class FaultRun : IAsyncDisposable
     private FaultRun(
         WorkFolder folder,
         INodeNetwork network,
-        PostgresServer database,
+        PostgresServer? database,
         GatewayCluster cluster,
         BlockWatch watch,
         SteadyTraffic traffic,
@@ -47,14 +48,14 @@ internal sealed class FaultRun : IAsyncDisposable
         this.network = network;
         this.genesis = genesis;
         this.say = say;
-        Database = database;
+        this.database = database;
         Cluster = cluster;
         Watch = watch;
         Traffic = traffic;
         Cancellation = cancellation;
     }
 
-    public PostgresServer Database { get; }
+    public PostgresServer Database => database ?? throw new InvalidOperationException("lone nodes have no database server");
 
     public GatewayCluster Cluster { get; }
 
@@ -70,26 +71,37 @@ internal sealed class FaultRun : IAsyncDisposable
     /// <summary>Makes the cluster, registers the people and starts the load.</summary>
     /// <param name="folder">Becomes the run's own.</param>
     public static async Task<FaultRun> StartAsync(
-        ClusterShape shape, Load load, WorkFolder folder, Action<string> say, CancellationToken cancellation)
+        Fault fault, Load load, WorkFolder folder, Action<string> say, CancellationToken cancellation)
     {
         var made = new Stack<IAsyncDisposable>([folder]);
         try
         {
+            var nodes = fault.Operators is { } kind ? OperatorNetwork.NodesOf(kind) : fault.Shape.Nodes;
             INodeNetwork between = NamespaceNetwork.Missing is null
-                ? await NamespaceNetwork.CreateAsync(shape.Nodes, cancellation)
-                : new LoopbackNetwork(shape.Nodes);
+                ? await NamespaceNetwork.CreateAsync(nodes, cancellation)
+                : new LoopbackNetwork(nodes);
             made.Push(between);
-            var database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
-            made.Push(database);
-            var cluster = await GatewayCluster.CreateAsync(shape, folder, between, database, cancellation);
+            PostgresServer? database = null;
+            GatewayCluster cluster;
+            if (fault.Operators is { } operators)
+            {
+                cluster = await OperatorNetwork.FoundAsync(operators, folder, between, cancellation);
+            }
+            else
+            {
+                database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
+                made.Push(database);
+                cluster = await GatewayCluster.CreateAsync(fault.Shape, folder, between, database, cancellation);
+            }
+
             made.Push(cluster);
             var formation = await cluster.StartAsync(cancellation);
-            var clients = cluster.Nodes.Select(node => node.Client).ToList();
+            var clients = cluster.Clients;
             var watch = new BlockWatch(clients);
             made.Push(watch);
             var chain = await clients[0].GetGenesisAsync(cancellation);
             var traffic = await SteadyTraffic.StartAsync(clients, watch, chain.ChainId, load.People, load.PerSecond, cancellation);
-            say($"{shape.Nodes} nodes ready after {formation.TotalSeconds:N1} s, {load.PerSecond:N0} transactions/s");
+            say($"{nodes} nodes ready after {formation.TotalSeconds:N1} s, {load.PerSecond:N0} transactions/s");
             return new FaultRun(folder, between, database, cluster, watch, traffic, chain, say, cancellation);
         }
         catch
@@ -130,9 +142,10 @@ internal sealed class FaultRun : IAsyncDisposable
         var (pause, pausedBefore) = Watch.LongestPause(start, Stopwatch.GetTimestamp());
         await AttemptAsync(EveryoneCatchesUpAsync);
         var dropped = await DroppedAsync(acknowledged.Where(id => Watch.CommittedAt(id) is null));
-        var verdict = ChainJudge.Judge(genesis, acknowledged, dropped, await ChainsAsync());
+        var verdict = ChainJudge.Judge(genesis, acknowledged, dropped, await ChainsAsync(), Cluster.Equivocator);
         failures.AddRange(verdict.Findings);
         NoteWhatWasSeen();
+        if (fault.Operators is not null) await AttemptAsync(JudgePeersAsync);
         notes.Add($"longest pause before height {pausedBefore} of {Watch.Height}");
         return new FaultReport(
             fault.Number,
@@ -150,7 +163,7 @@ internal sealed class FaultRun : IAsyncDisposable
         await Traffic.DisposeAsync();
         await Watch.DisposeAsync();
         await Cluster.DisposeAsync();
-        await Database.DisposeAsync();
+        if (database is not null) await database.DisposeAsync();
         await network.DisposeAsync();
         await folder.DisposeAsync();
     }
@@ -208,7 +221,8 @@ internal sealed class FaultRun : IAsyncDisposable
     /// <summary>Whether a line of a node's log says that a validator has signed twice.</summary>
     internal static bool TellsOfDoubleSigning(string line) => line.Contains(LogEvents.DoubleSigning, StringComparison.Ordinal);
 
-    private async Task<ulong> HeightOfAsync(ClusterNode node)
+    /// <summary>The height of a node, or 0 if it does not answer.</summary>
+    public async Task<ulong> HeightOfAsync(ClusterNode node)
     {
         try
         {
@@ -238,12 +252,24 @@ internal sealed class FaultRun : IAsyncDisposable
         return chains;
     }
 
+    /// <summary>Trouble at one operator must not end another's node, or make honest nodes ban each other.</summary>
+    private async Task JudgePeersAsync()
+    {
+        failures.AddRange(Cluster.Nodes.Where(node => node.Restarts > 0).Select(node => $"{node.Name} has ended by itself"));
+        var metrics = await NodeMetrics.ReadAsync(Cluster.Nodes, Cancellation);
+        if (metrics.BannedPeers > 0) (Cluster.Twins.Count > 0 ? notes : failures).Add($"{metrics.BannedPeers} bans are in force");
+        if (metrics.DroppedEnvelopes is { Count: > 0 } dropped)
+            notes.Add($"envelopes dropped: {string.Join(", ", dropped.Select(reason => $"{reason.Key} {reason.Value}"))}");
+    }
+
     private void NoteWhatWasSeen()
     {
+        var equivocator = Cluster.Equivocator?.ToString();
         foreach (var node in Cluster.Nodes)
         {
             if (node.Restarts > 0) notes.Add($"{node.Name} started again {node.Restarts} times");
-            if (node.Logs.SelectMany(File.ReadLines).Any(TellsOfDoubleSigning))
+            if (node.Logs.SelectMany(File.ReadLines).Where(TellsOfDoubleSigning)
+                .Any(line => equivocator is null || !line.Contains(equivocator, StringComparison.Ordinal)))
                 failures.Add($"{node.Name} has seen a validator sign twice");
         }
 

@@ -18,7 +18,7 @@ internal sealed class FaultRunner(Load load, Action<string> say, string? keep)
         try
         {
             var folder = await WorkFolder.CreateAsync(keep is null ? null : Path.Combine(keep, $"{fault.Number}-{DateTime.Now:HHmmss}"));
-            await using var run = await FaultRun.StartAsync(fault.Shape, load, folder, say, cancellation);
+            await using var run = await FaultRun.StartAsync(fault, load, folder, say, cancellation);
             return await run.ReportAsync(fault);
         }
         catch (FaultsException e)

@@ -3,7 +3,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Table;
 
-/// <summary>The faults that a cluster of four must survive.</summary>
+/// <summary>The faults that a cluster of four must survive, and from 15 on those of four operators.</summary>
 internal static class FaultTable
 {
     private const string Journal = "journal.sql";
@@ -15,31 +15,45 @@ internal static class FaultTable
 
     public static IReadOnlyList<Fault> All { get; } =
     [
-        new("1a", "kill -9 of a node, down 20 s", FaultNeeds.Database, run => DownAsync(run, run.Cluster[3])),
+        new("1a", "kill -9 of a node, down 20 s", FaultNeeds.Nothing, run => DownAsync(run, run.Cluster[3])),
         new(
             "1b",
             "kill -9 of the next proposer's node, down 20 s",
-            FaultNeeds.Database,
+            FaultNeeds.Nothing,
             async run => await DownAsync(run, await run.Cluster.NextProposerAsync(run.Cancellation))),
-        new("1c", "kill -9 of the oldest node, down 20 s", FaultNeeds.Database, run => DownAsync(run, run.Cluster[1])),
+        new("1c", "kill -9 of the oldest node, down 20 s", FaultNeeds.Nothing, run => DownAsync(run, run.Cluster[1])),
         new("2a", "a node cut off for 20 s", FaultNeeds.Network, run => CutAsync(run, 3)),
         new("2b", "the oldest node cut off for 20 s", FaultNeeds.Network, run => CutAsync(run, 1)),
         new("3", "partition 2|2 for 25 s", FaultNeeds.Network, PartitionAsync),
-        new("4a", "PostgreSQL restarted, then away 30 s", FaultNeeds.Database, DatabaseAwayAsync),
-        new("4b", "PostgreSQL frozen for 20 s", FaultNeeds.Database, DatabaseFrozenAsync),
-        new("5", "a node frozen for 30 s", FaultNeeds.Database, FrozenAsync),
+        new("4a", "PostgreSQL restarted, then away 30 s", FaultNeeds.Nothing, DatabaseAwayAsync),
+        new("4b", "PostgreSQL frozen for 20 s", FaultNeeds.Nothing, DatabaseFrozenAsync),
+        new("5", "a node frozen for 30 s", FaultNeeds.Nothing, FrozenAsync),
         new("6", "a node heard by nobody for 25 s", FaultNeeds.Network, SilencedAsync),
         new("7", "disk full on a node for 20 s", FaultNeeds.Root, DiskFullAsync) { Shape = new ClusterShape(SmallDisk: 3) },
-        new("8", "a clock 5 s ahead on a node", FaultNeeds.Database, run => run.WaitAsync(25))
+        new("8", "a clock 5 s ahead on a node", FaultNeeds.Nothing, run => run.WaitAsync(25))
         {
             Shape = new ClusterShape(ClockOffsets: new Dictionary<int, TimeSpan> { [2] = TimeSpan.FromSeconds(5) }),
         },
-        new("9", "rolling restart", FaultNeeds.Database, RollingRestartAsync),
-        new("10", "all nodes killed at once", FaultNeeds.Database, AllKilledAsync),
-        new("11", "a second copy of a node started", FaultNeeds.Database, SecondCopyAsync),
-        new("12", "chain.db lost on a node", FaultNeeds.Database, ChainLostAsync),
-        new("13", "an old backup of the database restored", FaultNeeds.Database, RestoredAsync),
-        new("14", "kill -9 of a node whose worker has tasks, down 20 s", FaultNeeds.Database, WorkerTasks.SurviveAsync),
+        new("9", "rolling restart", FaultNeeds.Nothing, RollingRestartAsync),
+        new("10", "all nodes killed at once", FaultNeeds.Nothing, AllKilledAsync),
+        new("11", "a second copy of a node started", FaultNeeds.Nothing, SecondCopyAsync),
+        new("12", "chain.db lost on a node", FaultNeeds.Nothing, ChainLostAsync),
+        new("13", "an old backup of the database restored", FaultNeeds.Nothing, RestoredAsync),
+        new("14", "kill -9 of a node whose worker has tasks, down 20 s", FaultNeeds.Nothing, WorkerTasks.SurviveAsync),
+        new("15", "one of four operators is Byzantine", FaultNeeds.Nothing, OperatorFaults.TwinsAsync)
+        {
+            Operators = Operators.FourAndTwin,
+        },
+        new("16a", "operators partitioned 2|2 for 6 min", FaultNeeds.Network, OperatorFaults.HalvesAsync) { Operators = Operators.Four },
+        new("16b", "operators partitioned 3|1 for 40 s", FaultNeeds.Network, OperatorFaults.OneApartAsync) { Operators = Operators.Four },
+        new("17a", "kill -9 of an operator that has just acknowledged", FaultNeeds.Nothing, OperatorFaults.KilledAfterAcknowledgingAsync)
+        {
+            Operators = Operators.Four,
+        },
+        new("17b", "an operator's validator down, its other node accepts", FaultNeeds.Nothing, OperatorFaults.ValidatorDownAsync)
+        {
+            Operators = Operators.FourAndFollower,
+        },
     ];
 
     private static async Task DownAsync(FaultRun run, ClusterNode node)

@@ -18,19 +18,20 @@ internal sealed class Crowd : IDisposable
 
     private readonly (SigningKey Key, Did Did)[] people;
     private readonly ulong[] nonces;
-    private readonly string chainId;
     private readonly ulong expiryHeight;
 
     /// <summary>Makes keys and signs their registrations.</summary>
     /// <param name="expiryHeight">The expiry of the registrations and of <see cref="NextFollows"/>.</param>
     public Crowd(string chainId, int count, ulong expiryHeight)
     {
-        this.chainId = chainId;
+        ChainId = chainId;
         this.expiryHeight = expiryHeight;
         people = [.. Enumerable.Range(0, count).Select(_ => SigningKey.Generate()).Select(key => (key, Person.DidOf(key.PublicKey)))];
         nonces = new ulong[count];
         Registrations = [.. people.Select(person => RegistrationOf(person.Key))];
     }
+
+    public string ChainId { get; }
 
     public int Count => people.Length;
 
@@ -82,13 +83,13 @@ internal sealed class Crowd : IDisposable
         var (pass, neighbour) = Math.DivRem(nonce, (ulong)(neighbours ?? Count - 1));
         var followee = people[(person + 1 + (int)neighbour) % Count].Did.ToString();
         var (key, did) = people[person];
-        var body = new V1.TransactionBody { ChainId = chainId, Sender = did.ToString(), Nonce = nonce, ExpiryHeight = expiry };
+        var body = new V1.TransactionBody { ChainId = ChainId, Sender = did.ToString(), Nonce = nonce, ExpiryHeight = expiry };
         if (pass % 2 == 0) body.Follow = new V1.Follow { Followee = followee };
         else body.Unfollow = new V1.Unfollow { Followee = followee };
         return TransactionEnvelope.Sign(body, key);
     }
 
-    public Hash256 IdOf(TransactionEnvelope transaction) => transaction.IdOn(chainId);
+    public Hash256 IdOf(TransactionEnvelope transaction) => transaction.IdOn(ChainId);
 
     public void Dispose()
     {
@@ -99,7 +100,7 @@ internal sealed class Crowd : IDisposable
     {
         var body = new V1.TransactionBody
         {
-            ChainId = chainId,
+            ChainId = ChainId,
             Sender = Did.OfKey(key.PublicKey).ToString(),
             ExpiryHeight = expiryHeight,
             RegisterIdentity = Person.Registration(key.PublicKey),

@@ -87,6 +87,16 @@ internal sealed class SteadyTraffic : IAsyncDisposable
 
     public void Resume() => isPaused = false;
 
+    /// <summary>Registers more people at one node, all at once. Returns as soon as the node has acknowledged the last.</summary>
+    /// <exception cref="FaultsException">The node refused a registration.</exception>
+    public async Task RegisterMoreAsync(VivimClient node, int count, CancellationToken cancellationToken)
+    {
+        using var crowd = new Crowd(people.ChainId, count, watch.Height + LifetimeHeights);
+        var ids = crowd.Registrations.Select(crowd.IdOf).ToList();
+        await crowd.SubmitRegistrationsAsync(node, cancellationToken);
+        foreach (var id in ids) acknowledged[id] = 0;
+    }
+
     /// <summary>Makes no more transactions and waits until those made are answered.</summary>
     /// <param name="limit">Afterwards the unanswered are given up: they may be on the chain or not.</param>
     public async Task StopAsync(TimeSpan limit)

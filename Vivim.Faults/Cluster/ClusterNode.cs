@@ -7,8 +7,6 @@ namespace Vivim.Faults.Cluster;
 /// <summary>One gateway process of a cluster. A supervisor restarts the process 1 s after any exit.</summary>
 internal sealed class ClusterNode : IAsyncDisposable
 {
-    private const int ScrapeAttempts = 5;
-
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
 
@@ -18,6 +16,7 @@ internal sealed class ClusterNode : IAsyncDisposable
     private readonly CancellationTokenSource stop = new();
     private readonly Lazy<VivimClient> client;
     private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
+    private readonly HttpClient scraper = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(1) };
     private Task supervising = Task.CompletedTask;
     private LoggedProcess? process;
     private int incarnations;
@@ -79,20 +78,17 @@ internal sealed class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>The text at /metrics. A busy node gets several attempts.</summary>
+    /// <summary>The text at /metrics. A busy node may take many seconds.</summary>
     /// <exception cref="FaultsException">The node does not answer.</exception>
     public async Task<string> ScrapeAsync(CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            try
-            {
-                return await http.GetStringAsync(Address.Metrics, cancellationToken);
-            }
-            catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-            {
-                if (attempt == ScrapeAttempts) throw new FaultsException($"{Name} serves no metrics: {e.Message}", e);
-            }
+            return await scraper.GetStringAsync(Address.Metrics, cancellationToken);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            throw new FaultsException($"{Name} serves no metrics: {e.Message}", e);
         }
     }
 
@@ -156,6 +152,7 @@ internal sealed class ClusterNode : IAsyncDisposable
         process?.Dispose();
         if (client.IsValueCreated) client.Value.Dispose();
         http.Dispose();
+        scraper.Dispose();
         stop.Dispose();
     }
 

@@ -16,6 +16,7 @@ internal sealed class ClusterNode : IAsyncDisposable
     private readonly CancellationTokenSource stop = new();
     private readonly Lazy<VivimClient> client;
     private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
+    private readonly HttpClient scraper = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(1) };
     private Task supervising = Task.CompletedTask;
     private LoggedProcess? process;
     private int incarnations;
@@ -74,6 +75,20 @@ internal sealed class ClusterNode : IAsyncDisposable
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
+        }
+    }
+
+    /// <summary>The text at /metrics. A busy node may take many seconds.</summary>
+    /// <exception cref="FaultsException">The node does not answer.</exception>
+    public async Task<string> ScrapeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await scraper.GetStringAsync(Address.Metrics, cancellationToken);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            throw new FaultsException($"{Name} serves no metrics: {e.Message}", e);
         }
     }
 
@@ -137,6 +152,7 @@ internal sealed class ClusterNode : IAsyncDisposable
         process?.Dispose();
         if (client.IsValueCreated) client.Value.Dispose();
         http.Dispose();
+        scraper.Dispose();
         stop.Dispose();
     }
 

@@ -60,6 +60,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private readonly int partition;
     private readonly List<(object Entry, long SequenceNr)> recovered = [];
     private readonly TracedTransactions traced = new();
+    private List<Hash256> nextBefore = [];
     private PoolCore core = null!;
     private string chainId = "";
     private bool isLeaving;
@@ -193,8 +194,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
         Command<ReadTransactions>(read => Sender.Tell(new Reaped(core.Read(read.TransactionIds))));
-        Command<AnnounceAgain>(_ =>
-            settings.Announce?.Invoke(partition, core.Reap(MaxBatch, long.MaxValue).Select(envelope => envelope.IdOn(chainId))));
+        Command<AnnounceAgain>(_ => AnnounceStuck());
         Command<CountPending>(_ => Sender.Tell(new PendingCount(core.Count)));
         Command<FindNonce>(find => Sender.Tell(core.FindNonce(find.Sender)));
         Command<SimulateAdmission>(one =>
@@ -202,6 +202,14 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<ListSenders>(OnListSenders);
         Command<DropSender>(OnDropSender);
         Command<WakePartition>(_ => AnnounceWork());
+    }
+
+    /// <summary>Repeats only what has been next in line for a whole interval. While blocks take transactions, little has.</summary>
+    private void AnnounceStuck()
+    {
+        List<Hash256> next = [.. core.Reap(MaxBatch, long.MaxValue).Select(envelope => envelope.IdOn(chainId))];
+        settings.Announce?.Invoke(partition, next.Intersect(nextBefore));
+        nextBefore = next;
     }
 
     private void OnListSenders(ListSenders list)

@@ -81,7 +81,7 @@ internal sealed class FaultRun : IAsyncDisposable
                 ? await NamespaceNetwork.CreateAsync(nodes, cancellation)
                 : new LoopbackNetwork(nodes);
             made.Push(between);
-            PostgresServer? database = null;
+            PostgresServer? server = null;
             GatewayCluster cluster;
             if (fault.Operators is { } operators)
             {
@@ -89,9 +89,9 @@ internal sealed class FaultRun : IAsyncDisposable
             }
             else
             {
-                database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
-                made.Push(database);
-                cluster = await GatewayCluster.CreateAsync(fault.Shape, folder, between, database, cancellation);
+                server = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
+                made.Push(server);
+                cluster = await GatewayCluster.CreateAsync(fault.Shape, folder, between, server, cancellation);
             }
 
             made.Push(cluster);
@@ -102,7 +102,7 @@ internal sealed class FaultRun : IAsyncDisposable
             var chain = await clients[0].GetGenesisAsync(cancellation);
             var traffic = await SteadyTraffic.StartAsync(clients, watch, chain.ChainId, load.People, load.PerSecond, cancellation);
             say($"{nodes} nodes ready after {formation.TotalSeconds:N1} s, {load.PerSecond:N0} transactions/s");
-            return new FaultRun(folder, between, database, cluster, watch, traffic, chain, say, cancellation);
+            return new FaultRun(folder, between, server, cluster, watch, traffic, chain, say, cancellation);
         }
         catch
         {

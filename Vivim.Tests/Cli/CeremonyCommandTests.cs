@@ -18,7 +18,10 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
     private const string Address = "/ip4/127.0.0.1/tcp/1";
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-ceremony-");
-    private readonly PeerNetwork network = new(seed: 1);
+
+    /// <summary>Of the nodes that start. They find each other by the file that the ceremony writes.</summary>
+    private readonly string ann = $"/ip4/127.0.0.1/tcp/{FreePort.Next()}", bob = $"/ip4/127.0.0.1/tcp/{FreePort.Next()}";
+
     private readonly List<OperatorNode> nodes = [];
     private PostgresServer? server;
 
@@ -34,9 +37,9 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
     [Fact]
     public async Task Two_operators_found_a_network_whose_nodes_commit_together()
     {
-        await Do($"add-validator ann --data @ann --address {Address}");
-        await Do($"add-validator bob --data @bob --address {Address} --validators 2");
-        await using (var early = new OperatorNode(9, new DirectoryInfo(PathOf("ann")), network))
+        await Do($"add-validator ann --data @ann --address {ann}");
+        await Do($"add-validator bob --data @bob --address {bob} --validators 2");
+        await using (var early = new OperatorNode(9, new DirectoryInfo(PathOf("ann")), network: null))
             await Refuses(() => early.Start(), "check --install");
         var hash = (await Do("build")).GetProperty("genesisHash").GetString();
         await Do("sign --data @ann");
@@ -48,7 +51,7 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
             Assert.Equal(hash, (await Do($"check --install @{name}")).GetProperty("genesisHash").GetString());
 
         Assert.Equal([PeerOf("ann", null), PeerOf("bob", null)], await Peers("ann"));
-        await Task.WhenAll(Node("ann").Start(), Node("bob").Start());
+        await Task.WhenAll(Node("ann").Start(("peers.listen", ann)), Node("bob").Start(("peers.listen", bob)));
         await Task.WhenAll(nodes.Select(node => node.Reaches(2)));
     }
 
@@ -122,8 +125,8 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         await NetworkInit.PrepareKeys(TestSettings.Of(own));
         await Refuses(() => NetworkInit.PrepareKeys(TestSettings.Of(elsewhere)), "has no signer row");
         await Refuses(() => Init(own), "check --install");
-        await Do($"add-validator ann --network @ann --power 2 --address node1={Address} --address node2={Address}");
-        await Do($"add-validator bob --data @bob --address {Address}");
+        await Do($"add-validator ann --network @ann --power 2 --address node1={ann} --address node2={Address}");
+        await Do($"add-validator bob --data @bob --address {bob}");
         foreach (var step in new[] { "build", "sign --data @ann", "sign --data @bob" }) await Do(step);
         foreach (var name in new[] { "ann", "bob", "cat" }) await Do($"check --install @{name}");
         Assert.Equal([PeerOf("ann", "node1"), PeerOf("ann", "node2"), PeerOf("bob", null)], await Peers("ann"));
@@ -135,7 +138,7 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         await Init([.. common, ("network", PathOf("cat")), ("database.name", "other")]);
         Assert.Equal([PathOf("cat/keys/operator.key")], Directory.GetFiles(PathOf("cat/keys")));
         (string, string)[] member = [.. own, ("cluster.name", "node1"), ("cluster.port", $"{port}"), ("cluster.home-of", "1, 2")];
-        await Task.WhenAll(Node("node1").Start(member), Node("bob").Start());
+        await Task.WhenAll(Node("node1").Start([.. member, ("peers.listen", ann)]), Node("bob").Start(("peers.listen", bob)));
         await Task.WhenAll(nodes.Select(node => node.Reaches(2)));
 
         File.Delete(PathOf("ann/keys/validator-2.key"));
@@ -154,7 +157,7 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
 
     private OperatorNode Node(string name)
     {
-        nodes.Add(new OperatorNode(nodes.Count, new DirectoryInfo(PathOf(name)), network));
+        nodes.Add(new OperatorNode(nodes.Count, new DirectoryInfo(PathOf(name)), network: null));
         return nodes[^1];
     }
 

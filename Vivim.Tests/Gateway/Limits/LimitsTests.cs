@@ -259,23 +259,22 @@ public sealed class LimitsTests
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files, Scarce);
         using var greedy = await RawCaller.ConnectAsync(node.Grpc, window: 65_535, TestCallers.Stranger(1));
-        SeenRefusal? refused = null;
-        // A probe that was served holds its bytes a moment longer than its answer takes. So one refusal proves nothing.
-        for (var (i, inARow) = (0, 0); i < 100 && inARow < 5; i++)
-        {
-            greedy.Call(SubmitMany, new V1.SubmitRequest(), missing: 1_000);
-            refused = await RefusedOrNullAsync(node, TestCallers.Stranger(1));
-            inARow = refused is null ? 0 : inARow + 1;
-        }
-
-        Assert.Equal("ANSWERS_LIMITED", refused?.Reason);
-
-        Assert.Single((await ShowAsync(node, files, TestCallers.Stranger(1))).Members);
         using var channel = GrpcChannel.ForAddress(
             node.Grpc, new GrpcChannelOptions { HttpHandler = TestCallers.From(TestCallers.Stranger(1)), DisposeHttpClient = true });
-        using var tail = new V1.Logs.LogsClient(channel).Tail(new V1.TailLogRequest { Last = 1 }, await TokenAsync(node, files));
-        Assert.True(await tail.ResponseStream.MoveNext(CancellationToken.None));
-        Assert.Equal("ANSWERS_LIMITED", (await RefusedOrNullAsync(node, TestCallers.Stranger(1)))?.Reason);
+
+        // A probe that was served holds its bytes for a while after its answer, and may itself cause the next refusal.
+        // So the address counts as full only if probes are refused both before and after the operator's calls.
+        await Eventually.Async(async () =>
+        {
+            greedy.Call(SubmitMany, new V1.SubmitRequest(), missing: 1_000);
+            if (!await IsFull()) return false;
+            Assert.Single((await ShowAsync(node, files, TestCallers.Stranger(1))).Members);
+            using var tail = new V1.Logs.LogsClient(channel).Tail(new V1.TailLogRequest { Last = 1 }, await TokenAsync(node, files));
+            Assert.True(await tail.ResponseStream.MoveNext(CancellationToken.None));
+            return await IsFull();
+        });
+
+        async Task<bool> IsFull() => (await RefusedOrNullAsync(node, TestCallers.Stranger(1)))?.Reason == "ANSWERS_LIMITED";
     }
 
     [Fact]

@@ -20,8 +20,10 @@ COPY . .
 # Analyzers judge the source where it is written and tested; here they would only take time.
 RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:RunAnalyzers=false \
  && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
+# Only the node's own program can read its settings, so `vivim config` goes there.
 RUN mkdir /data /network \
- && printf '#!/bin/sh\nexec dotnet /app/cli/vivim.dll "$@"\n' > /vivim && chmod 755 /vivim
+ && printf '#!/bin/sh\n[ "$1" = config ] && exec dotnet /app/Vivim.Gateway.dll "$@"\nexec dotnet /app/cli/vivim.dll "$@"\n' > /vivim \
+ && chmod 755 /vivim
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 COPY --from=build /vivim /usr/local/bin/vivim

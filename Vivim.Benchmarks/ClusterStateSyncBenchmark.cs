@@ -154,8 +154,8 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         foreach (var file in Directory.GetFiles(Path.Combine(cluster[Damaged].Data, "snapshots"), "*.chunks"))
             await File.WriteAllBytesAsync(file, [.. File.ReadAllBytes(file).Select(b => (byte)~b)], cancellation);
-        var leader = (await Peer.Client.Operate(operatorKey).GetLeaderAsync(cancellation)).Leader;
-        await using var poisoner = await PoisoningPeer.JoinAsync(leader, copy, cancellation);
+        var member = (await Peer.Client.Operate(operatorKey).GetStatusAsync(cancellation)).Self.Address;
+        await using var poisoner = await PoisoningPeer.JoinAsync(member, copy, cancellation);
         var node = await BringUpAsync(snapshot);
         if (!node.Snapshot!.Refused.SequenceEqual([poisoner.Address]))
             throw new InvalidOperationException($"{poisoner.Address} has sent {poisoner.Sent} poisoned chunks; {node.Report}");

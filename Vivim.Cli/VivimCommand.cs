@@ -24,7 +24,9 @@ public sealed class VivimCommand
         this.output = output;
         this.error = error;
         var runner = new CommandRunner(keys, TerminalOf, readerGone);
-        root = new RootCommand("VIVIM: a social network's transport layer with its own chain. In a checkout, ./vivim node starts a node.")
+        root = new RootCommand(
+            "VIVIM: a social network's transport layer with its own chain. "
+            + "In a checkout, ./vivim node starts a node, and ./vivim config checks its settings.")
         {
             KeyCommands.Build(runner),
             IdentityCommands.Build(runner),

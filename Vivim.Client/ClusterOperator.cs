@@ -36,17 +36,17 @@ public sealed partial class ClusterOperator
         calls.CallAsync(o => cluster.LeaderAsync(new V1.ClusterLeaderRequest(), o), cancellationToken);
 
     /// <summary>Asks a member to leave gracefully. Does not wait until it has left.</summary>
-    /// <param name="address">The member's address, as <see cref="ShowAsync"/> returns it.</param>
+    /// <param name="node">The member's name or address, as <see cref="ShowAsync"/> returns it.</param>
     /// <exception cref="VivimException">An access error, or MEMBER_UNKNOWN.</exception>
-    public Task<V1.ClusterLeaveResponse> LeaveAsync(string address, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => cluster.LeaveAsync(new V1.ClusterLeaveRequest { Address = address }, o), cancellationToken);
+    public Task<V1.ClusterLeaveResponse> LeaveAsync(string node, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => cluster.LeaveAsync(new V1.ClusterLeaveRequest { Node = node }, o), cancellationToken);
 
     /// <summary>Declares a member dead.</summary>
-    /// <param name="address">The member's address, as <see cref="ShowAsync"/> returns it.</param>
+    /// <param name="node">The member's name or address, as <see cref="ShowAsync"/> returns it.</param>
     /// <param name="force">Whether to declare the member dead even if it is up and reachable.</param>
     /// <exception cref="VivimException">An access error, MEMBER_UNKNOWN or MEMBER_IS_UP.</exception>
-    public Task<V1.ClusterDownResponse> DownAsync(string address, bool force = false, CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => cluster.DownAsync(new V1.ClusterDownRequest { Address = address, Force = force }, o), cancellationToken);
+    public Task<V1.ClusterDownResponse> DownAsync(string node, bool force = false, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => cluster.DownAsync(new V1.ClusterDownRequest { Node = node, Force = force }, o), cancellationToken);
 
     /// <summary>Declares dead every member that the node cannot reach.</summary>
     public Task<V1.ClusterDownUnreachableResponse> DownUnreachableAsync(CancellationToken cancellationToken = default) =>

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Vivim.Actors.Parts;
@@ -10,14 +11,14 @@ using Vivim.Gateway.Logging;
 using Vivim.Gateway.Node;
 
 var parts = Wing.All.Select(wing => wing.Part).ToList();
-var data = new Option<string?>("--data") { Description = "folder of everything the node keeps" };
+var data = new Option<string?>("--data") { Description = "folder of everything the node keeps", Recursive = true };
 var config = new Option<string?>("--config")
 {
     Description = "HOCON file with settings that differ from hocon/vivim.conf",
     Recursive = true,
 };
 var httpPort = new Option<string?>("--http-port") { Description = "port for HTTP/1.1; 0 takes a free one", Recursive = true };
-var grpcPort = new Option<string?>("--grpc-port") { Description = "port for gRPC; 0 takes a free one" };
+var grpcPort = new Option<string?>("--grpc-port") { Description = "port for gRPC; 0 takes a free one", Recursive = true };
 var validators = new Option<string?>("--validators")
 {
     Description = "validators of the chain that a first start makes, all run by this node or cluster",
@@ -65,6 +66,13 @@ var healthCheck = new Command("healthcheck", "Ends with 0 when the node on this 
 healthCheck.SetAction((arguments, _) => Run(arguments, settings => HealthCheckCommand.Run(settings.Http)));
 command.Subcommands.Add(healthCheck);
 
+var check = new Command("check", "Ends with 0 if the settings and certificates are valid, and says what a start would do.");
+check.SetAction((arguments, _) => Print(arguments, settings => ConfigCommand.Check(settings, TimeProvider.System)));
+var onlyGiven = new Option<bool>("--given") { Description = "omit the defaults" };
+var show = new Command("show", "Prints each setting's effective value and its source. Secrets are hidden.") { onlyGiven };
+show.SetAction((arguments, _) => Print(arguments, settings => ConfigCommand.Show(settings.Reader, arguments.GetValue(onlyGiven))));
+command.Subcommands.Add(new Command("config", "Checks or shows the settings that a node would get here.") { check, show });
+
 // Whoever can open a node's file can lock it, and so stop the node.
 FileMask.KeepToOwner();
 NativeHeap.LimitArenas();
@@ -79,6 +87,12 @@ if (parsed.Action is ParseErrorAction)
 // The host hears SIGTERM and SIGINT itself, and may need longer for an orderly stop than the parser would give it.
 return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
+Task<int> Print(ParseResult arguments, Func<NodeSettings, string> text) => Run(arguments, settings =>
+{
+    NodeConsole.Write(text(settings));
+    return Task.FromResult(0);
+});
+
 async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
 {
     var overrides = new Dictionary<string, string>();
@@ -91,7 +105,9 @@ async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
     {
         var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
         var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
-        var reader = new SettingsReader(reference, arguments.GetValue(config), Environment.GetEnvironmentVariable, overrides, defaults);
+        var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(variable => $"{variable.Key}", variable => $"{variable.Value}", StringComparer.Ordinal);
+        var reader = new SettingsReader(reference, arguments.GetValue(config), environment, overrides, defaults);
         return await run(NodeSettings.From(reader, parts));
     }
     catch (SettingsException e)

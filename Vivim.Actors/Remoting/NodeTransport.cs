@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Remote.Transport;
 
 namespace Vivim.Actors.Remoting;
@@ -29,6 +30,7 @@ public sealed class NodeTransport : Transport, IDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
+    private readonly ILoggingAdapter log;
     private readonly MutualTls? tls;
     private readonly RefusedMessages refused;
     private readonly ConcurrentDictionary<NodeConnection, bool> connections = new(ReferenceEqualityComparer.Instance);
@@ -47,6 +49,7 @@ public sealed class NodeTransport : Transport, IDisposable
             ?? throw new ConfigurationException("maximum-frame-size is missing");
         tls = system.Settings.Setup.Get<MutualTls>() is { HasValue: true, Value: var setup } ? setup : null;
         refused = RefusedMessages.Of(system);
+        log = Akka.Event.Logging.GetLogger(system, typeof(NodeTransport));
     }
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
@@ -84,6 +87,8 @@ public sealed class NodeTransport : Transport, IDisposable
         catch (Exception e) when (IsRefusal(e))
         {
             socket.Dispose();
+            if (!stopping.IsCancellationRequested)
+                log.Warning("the node at {Host}:{Port} cannot be reached: {Cause}", remoteAddress.Host, remoteAddress.Port, CauseOf(e));
             throw new InvalidAssociationException($"{remoteAddress} cannot be reached: {e.Message}", e);
         }
     }
@@ -212,6 +217,13 @@ public sealed class NodeTransport : Transport, IDisposable
         IPAddress.TryParse(host, out var address)
             ? address
             : (await Dns.GetHostAddressesAsync(host)).FirstOrDefault() ?? throw new ConfigurationException($"{host} has no address");
+
+    private static string CauseOf(Exception failure) => failure switch
+    {
+        SocketException => failure.Message,
+        OperationCanceledException => $"no answer within {HandshakeLimit.TotalSeconds:N0} s",
+        _ => $"the TLS handshake has failed: {failure.GetBaseException().Message}",
+    };
 
     private static bool IsRefusal(Exception e) =>
         e is AuthenticationException or IOException or SocketException or OperationCanceledException or ObjectDisposedException;

@@ -32,6 +32,9 @@ public sealed record ClusterSettings
 
     public required IReadOnlyList<HostPort> SeedNodes { get; init; }
 
+    /// <summary>How long the node tries to join before it exits.</summary>
+    public required TimeSpan JoinTimeout { get; init; }
+
     /// <summary>The numbers of the validators whose home is this node, counted from 1.</summary>
     public required IReadOnlyList<int> HomeOf { get; init; }
 
@@ -56,6 +59,7 @@ public sealed record ClusterSettings
             Address = new HostPort(host, (int)reader.Number("cluster.port", 0, 65_535)),
             BindHost = reader.Text("cluster.bind-host") is { Length: > 0 } bind ? bind : host,
             SeedNodes = [.. reader.List("cluster.seed-nodes").Select(seed => ReadSeed(reader, seed))],
+            JoinTimeout = reader.Duration("cluster.join-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
             HomeOf = [.. reader.List("cluster.home-of").Select(number => ReadNumber(reader, number))],
             Tls = ReadTls(reader, name.Length == 0 ? null : TlsSettings.Of(network, host)),
         };

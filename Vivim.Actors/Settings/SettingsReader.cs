@@ -1,6 +1,4 @@
 using System.Globalization;
-using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Vivim.Protocol;
 
 namespace Vivim.Actors.Settings;
@@ -8,60 +6,78 @@ namespace Vivim.Actors.Settings;
 /// <summary>A setting is unknown or invalid. The message is one sentence that names the key, the file and the allowed values.</summary>
 public sealed class SettingsException(string message) : Exception(message);
 
+/// <summary>A setting's value and the place that gave it.</summary>
+/// <param name="Key">The full key, which starts with <c>vivim.</c>.</param>
+/// <param name="Value">Null for a secret.</param>
+/// <param name="Source">Null for a default.</param>
+public sealed record EffectiveSetting(string Key, string? Value, string? Source);
+
 /// <summary>
 /// Merges a node's settings in this order: hocon/vivim.conf, the operator's file, environment variables, the command line.
-/// The first file and the parts' defaults define which keys exist. Any other key is refused.
+/// The first file and the parts' defaults define which keys exist. Any other key or VIVIM_ variable is refused.
 /// </summary>
 public sealed class SettingsReader
 {
-    private const string Root = "vivim";
+    private const string Root = SettingsFile.Root;
     private const string PartSource = "the defaults of a part";
 
-    /// <summary>The maximum size of a settings file.</summary>
-    private const int MaxFileBytes = 1 << 20;
+    /// <summary>An unknown variable that resembles more settings than this is no misspelling.</summary>
+    private const int MaxSuggestions = 3;
+
+    /// <summary>A key with this ending names the file of a <see cref="Secret"/>.</summary>
+    private const string SecretFile = "-file";
+
+    /// <summary>The command line reads these variables, often in the same shell or container as the node.</summary>
+    private static readonly string[] ClientVariables = ["VIVIM_NODE", "VIVIM_KEY", "VIVIM_OPERATOR_KEY"];
 
     private readonly Dictionary<string, string> values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> sources = new(StringComparer.Ordinal);
-    private readonly Func<string, string?> environment;
+    private readonly IReadOnlyDictionary<string, string> environment;
+    private readonly string referenceFile;
 
     /// <param name="referenceFile">hocon/vivim.conf.</param>
     /// <param name="operatorFile">The operator's settings file, or null if there is none.</param>
     /// <param name="environment">
-    /// Reads a variable. Its name is VIVIM_ plus the key in upper case with underscores, e.g. VIVIM_GRPC_PORT.
+    /// The process's variables. A setting's variable is VIVIM_ plus the key in upper case with underscores, e.g. VIVIM_GRPC_PORT.
     /// </param>
     /// <param name="commandLine">The values given on the command line, by key.</param>
     /// <param name="partDefaults">HOCON of parts whose settings are not in the reference file.</param>
-    /// <exception cref="SettingsException">A file cannot be read, or has an unknown key.</exception>
+    /// <exception cref="SettingsException">A file cannot be read, or a key or a variable is unknown.</exception>
     public SettingsReader(
         string referenceFile,
         string? operatorFile,
-        Func<string, string?> environment,
+        IReadOnlyDictionary<string, string> environment,
         IReadOnlyDictionary<string, string> commandLine,
         params IEnumerable<string> partDefaults)
     {
         this.environment = environment;
-        foreach (var (key, value) in Flatten(referenceFile)) Set(key, value, referenceFile);
-        foreach (var (key, value) in partDefaults.SelectMany(text => Flatten(PartSource, () => text))) Set(key, value, PartSource);
+        this.referenceFile = referenceFile;
+        foreach (var (key, value) in SettingsFile.Read(referenceFile)) Set(key, value, referenceFile);
+        foreach (var (key, value) in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text))) Set(key, value, PartSource);
         foreach (var key in WorkerSection.InheritedKeys(values.Keys)) values.TryAdd(key, "");
         if (operatorFile is not null)
         {
-            foreach (var (key, value) in Flatten(operatorFile))
+            foreach (var (key, value) in SettingsFile.Read(operatorFile))
             {
                 if (!values.ContainsKey(key)) throw Unknown(key, operatorFile);
                 Set(key, value, operatorFile);
             }
         }
 
-        foreach (var key in values.Keys.ToList())
-        {
-            var variable = Variable(key);
-            if (RenamedSettings.FormerKeys(key).Select(Variable).FirstOrDefault(name => environment(name) is not null) is { } former)
-                throw new SettingsException($"the environment variable {former} is now called {variable}: rename it");
-            if (environment(variable) is { } value) Set(key, value, $"the environment variable {variable}");
-        }
-
+        ReadEnvironment();
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
+
+    /// <summary>Every setting that has a value, ordered by key. A secret appears only if it is given, and without its value.</summary>
+    public IEnumerable<EffectiveSetting> Effective => sources
+        .Select(given => new EffectiveSetting(
+            $"{Root}.{given.Key}", values[given.Key], given.Value == referenceFile || given.Value == PartSource ? null : given.Value))
+        .Concat(SecretKeys.Select(key => new EffectiveSetting($"{Root}.{key}", null, SourceOfSecret(key)))
+            .Where(secret => secret.Source is not null))
+        .OrderBy(setting => setting.Key, StringComparer.Ordinal);
+
+    private IEnumerable<string> SecretKeys =>
+        values.Keys.Where(key => key.EndsWith(SecretFile, StringComparison.Ordinal)).Select(key => key[..^SecretFile.Length]);
 
     /// <summary>Returns the raw value.</summary>
     public string Text(string key) => values[key];
@@ -76,15 +92,15 @@ public sealed class SettingsReader
     /// </summary>
     public string Secret(string key)
     {
-        var file = values[$"{key}-file"];
-        if (file.Length == 0) return environment(Variable(key)) ?? "";
+        var file = values[key + SecretFile];
+        if (file.Length == 0) return environment.GetValueOrDefault(Variable(key), "");
         try
         {
             return RegularFile.ReadSecret(file).Trim();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Wrong($"{key}-file", file, $"a file that can be read, by its owner alone ({e.Message})");
+            throw Wrong(key + SecretFile, file, $"a file that can be read, by its owner alone ({e.Message})");
         }
     }
 
@@ -141,6 +157,32 @@ public sealed class SettingsReader
 
     private static string Variable(string key) => $"{Root}.{key}".ToUpperInvariant().Replace('.', '_').Replace('-', '_');
 
+    private static string SourceOfVariable(string variable) => $"the environment variable {variable}";
+
+    private string? SourceOfSecret(string key) =>
+        values[key + SecretFile] is { Length: > 0 } file ? file
+        : environment.ContainsKey(Variable(key)) ? SourceOfVariable(Variable(key))
+        : null;
+
+    private void ReadEnvironment()
+    {
+        var keys = values.Keys.ToDictionary(Variable, StringComparer.Ordinal);
+        var given = environment.Keys.Where(name => name.StartsWith(Variable(""), StringComparison.Ordinal));
+        foreach (var variable in given.Except(ClientVariables).Except(SecretKeys.Select(Variable)).Order(StringComparer.Ordinal))
+            Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), environment[variable], SourceOfVariable(variable));
+    }
+
+    /// <summary>The message never quotes the value, because a misspelt variable may hold a secret.</summary>
+    private SettingsException Unknown(string variable)
+    {
+        if (values.Keys.FirstOrDefault(key => RenamedSettings.FormerKeys(key).Select(Variable).Contains(variable)) is { } present)
+            return new($"{SourceOfVariable(variable)} is now called {Variable(present)}: rename it");
+        var nearest = values.Keys.Concat(SecretKeys).Select(Variable).Order(StringComparer.Ordinal)
+            .GroupBy(known => known.AsSpan().CommonPrefixLength(variable)).MaxBy(group => group.Key)!;
+        var advice = nearest.Count() <= MaxSuggestions ? $"unset it, or write {string.Join(" or ", nearest)}" : "unset it";
+        return new($"{SourceOfVariable(variable)} names no setting: {advice}");
+    }
+
     private void Set(string key, string value, string source)
     {
         values[key] = value;
@@ -163,26 +205,4 @@ public sealed class SettingsReader
 
         static string Parent(string path) => path.TrimEnd('.').LastIndexOf('.') is var dot and >= 0 ? path[..(dot + 1)] : "";
     }
-
-    private static List<KeyValuePair<string, string>> Flatten(string file) => Flatten(file, () => RegularFile.ReadText(file, MaxFileBytes));
-
-    private static List<KeyValuePair<string, string>> Flatten(string file, Func<string> read)
-    {
-        try
-        {
-            var config = ConfigurationFactory.ParseString(read());
-            var root = config.GetConfig(Root)?.Root.GetObject() ?? throw new SettingsException($"{file}: there is no section {Root} {{ }}");
-            return [.. Flatten(file, "", root)];
-        }
-        catch (Exception e) when (e is not SettingsException)
-        {
-            throw new SettingsException($"{file} cannot be read as HOCON: {e.Message.ReplaceLineEndings(" ")}");
-        }
-    }
-
-    private static IEnumerable<KeyValuePair<string, string>> Flatten(
-        string file, string prefix, HoconObject node) => node.Items.SelectMany(item =>
-        item.Value.IsObject() ? Flatten(file, $"{prefix}{item.Key}.", item.Value.GetObject())
-        : item.Value.IsArray() ? throw new SettingsException($"{file}: {Root}.{prefix}{item.Key} is a list; allowed: one value")
-        : [new KeyValuePair<string, string>(prefix + item.Key, item.Value.GetString() ?? "")]);
 }

@@ -27,7 +27,8 @@ public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 /// <summary>Answer to <see cref="CheckEntity"/>.</summary>
 /// <param name="Incarnation">The unique id of this incarnation.</param>
 /// <param name="Message">A human-readable description.</param>
-public sealed record EntityStatus(string Incarnation, string Message) : IEntityForm;
+/// <param name="Node">The name of the node that runs the entity.</param>
+public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm;
 
 /// <summary>The exception that an actor throws when it is asked to crash.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");

@@ -41,7 +41,7 @@ public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSeria
         }.ToByteArray();
 
     private static byte[] Write(EntityStatus status) =>
-        new V1.EntityStatus { Incarnation = status.Incarnation, Message = status.Message }.ToByteArray();
+        new V1.EntityStatus { Incarnation = status.Incarnation, Message = status.Message, Node = status.Node }.ToByteArray();
 
-    private static EntityStatus Read(V1.EntityStatus status) => new(status.Incarnation, status.Message);
+    private static EntityStatus Read(V1.EntityStatus status) => new(status.Incarnation, status.Message, status.Node);
 }

@@ -77,7 +77,8 @@ public abstract class JournaledActor : ReceivePersistentActor
             case DeleteMessagesSuccess:
                 break;
             case CheckEntity:
-                Sender.Tell(new EntityStatus(Incarnation, Describe()));
+                var roles = Context.System.Settings.Config.GetStringList("akka.cluster.roles", []);
+                Sender.Tell(new EntityStatus(Incarnation, Describe(), NodeRoles.HostsIn(roles).FirstOrDefault("")));
                 break;
             case RestartEntity restart:
                 Log.Info("{0} restarts {1}", restart.By, PersistenceId);

@@ -16,7 +16,7 @@ public sealed class ObservedAllocation(string region, IShardAllocationStrategy p
     : IActorSystemDependentAllocationStrategy
 {
     private readonly Cluster cluster = Cluster.Get(node);
-    private readonly Dictionary<string, Address> places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Place> places = new(StringComparer.Ordinal);
 
     public void Start(ActorSystem system) => placed.StartIn(system);
 
@@ -24,17 +24,20 @@ public sealed class ObservedAllocation(string region, IShardAllocationStrategy p
         IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations)
     {
         var chosen = await placed.AllocateShard(requester, shardId, currentShardAllocations);
-        var place = AddressOf(chosen);
-        Address? before;
+        var place = PlaceOf(chosen);
+        Place? before;
         lock (places)
         {
             places.TryGetValue(shardId, out before);
             places[shardId] = place;
         }
 
-        if (before is not null && before != place)
+        if (before is not null && before.Address != place.Address)
             node.EventStream.Publish(new SupervisionNotice(
-                SupervisionKind.Rebalanced, $"/system/sharding/{region}/{shardId}", FailureCause.None, $"from {before} to {place}"));
+                SupervisionKind.Rebalanced,
+                $"/system/sharding/{region}/{shardId}",
+                FailureCause.None,
+                $"from {before.Name} to {place.Name}"));
         return chosen;
     }
 
@@ -45,12 +48,19 @@ public sealed class ObservedAllocation(string region, IShardAllocationStrategy p
         {
             foreach (var (owner, shards) in currentShardAllocations)
             {
-                foreach (var shard in shards) places[shard] = AddressOf(owner);
+                foreach (var shard in shards) places[shard] = PlaceOf(owner);
             }
         }
 
         return placed.Rebalance(currentShardAllocations, rebalanceInProgress);
     }
 
-    private Address AddressOf(IActorRef owner) => owner.Path.Address.HasLocalScope ? cluster.SelfAddress : owner.Path.Address;
+    private Place PlaceOf(IActorRef owner)
+    {
+        var address = owner.Path.Address.HasLocalScope ? cluster.SelfAddress : owner.Path.Address;
+        return new Place(address, cluster.NodeNameAt(address));
+    }
+
+    /// <param name="Name">Kept here, because the node may have left the cluster by the time its shard moves.</param>
+    private sealed record Place(Address Address, string Name);
 }

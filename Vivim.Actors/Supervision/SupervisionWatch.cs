@@ -46,10 +46,8 @@ public sealed class SupervisionWatch : ReceiveActor
         Receive<ActorFailed>(OnFailed);
         Receive<SupervisionNotice>(notice => Record(notice.Kind, notice.Path, notice.Cause, notice.Detail, notice.IsRoutine));
         Receive<ClusterEvent.IMemberEvent>(OnMember);
-        Receive<ClusterEvent.UnreachableMember>(unreachable =>
-            Record(SupervisionKind.Unreachable, unreachable.Member.Address.ToString(), FailureCause.None));
-        Receive<ClusterEvent.ReachableMember>(reachable =>
-            Record(SupervisionKind.Reachable, reachable.Member.Address.ToString(), FailureCause.None));
+        Receive<ClusterEvent.UnreachableMember>(unreachable => Record(SupervisionKind.Unreachable, unreachable.Member));
+        Receive<ClusterEvent.ReachableMember>(reachable => Record(SupervisionKind.Reachable, reachable.Member));
         Receive<ReadSupervision>(read =>
             Answer(log.Read(read.Incarnation == Incarnation ? read.After : 0, ReadSupervision.PageSize, read.Filter)));
         Receive<ReadSupervisionTail>(tail => Answer(log.Tail(Math.Clamp(tail.Count, 0, ReadSupervisionTail.MaxCount), tail.Filter)));
@@ -98,8 +96,11 @@ public sealed class SupervisionWatch : ReceiveActor
             ClusterEvent.MemberRemoved => SupervisionKind.MemberRemoved,
             _ => null,
         };
-        if (kind is { } known) Record(known, changed.Member.Address.ToString(), FailureCause.None);
+        if (kind is { } known) Record(known, changed.Member);
     }
+
+    private void Record(SupervisionKind kind, Member member) =>
+        Record(kind, member.Address.ToString(), FailureCause.None, NodeRoles.HostsIn(member.Roles).FirstOrDefault(""));
 
     private void RecordLasting(SupervisionKind kind, IActorRef actor, FailureCause cause)
     {

@@ -33,6 +33,12 @@ public abstract class ServiceWorker
     /// <summary>The schedules of the worker's recurring jobs.</summary>
     public virtual IReadOnlyList<Schedule> Schedules => [];
 
+    /// <summary>
+    /// The node that runs the component that the worker looks after. Empty if that node is unknown, and null for the worker's own node.
+    /// Reads may overlap other calls.
+    /// </summary>
+    public virtual string? Node => null;
+
     /// <summary>Completes when the worker cannot continue.</summary>
     internal Task<Exception> Broken => broken.Task;
 

@@ -222,7 +222,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         var inDoubt = open.Count(task => task.Phase == TaskPhase.InDoubt);
         return new WorkerReport(
             config,
-            settings.Registry.Host,
+            worker.Node ?? settings.Registry.Host,
             state,
             since,
             note,

@@ -31,7 +31,7 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
             if (++quietTicks != ticks) return;
             var said = reports.Count == 0
                 ? "no validator has reported"
-                : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{r.Key.ToString()[..8]}: {r.Value}"));
+                : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{Did.OfKey(r.Key)}: {r.Value}"));
             var stall = $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): "
                 + "see that more than two thirds of the validators run and reach each other";
             if (needsOthers()) Context.GetLogger().Warning("{0}; `vivim peers list` shows which operators this node reaches", stall);

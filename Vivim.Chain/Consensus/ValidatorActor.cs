@@ -99,7 +99,9 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         core = new ValidatorCore(read.Tip.ChainId, key, row, Ed25519Scheme.Instance, settings.Timeouts);
         if (read.Tip.NextValidators.IndexOf(key.PublicKey) < 0)
             log.Warning(
-                "{0} is no validator of height {1}: it takes no part until the authorities add it", key.PublicKey, read.Tip.Height + 2);
+                "{0} is no validator of height {1}: it takes no part until the authorities add it",
+                Did.OfKey(key.PublicKey),
+                read.Tip.Height + 2);
         Become(Running);
         Timers.StartPeriodicTimer(nameof(ValidatorInput.Tick), new ValidatorInput.Tick(), ValidatorCore.TickInterval);
         OnTip(new ValidatorInput.TipReached(read.Tip, read.HasUncertifiedState, []));
@@ -227,7 +229,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
             case ValidatorOutput.Accuse { Evidence.First: var vote }:
                 log.Error(
                     "{Event}: the validator {Validator} contradicts itself at height {Height}, round {Round}",
-                    LogEvents.DoubleSigning, vote.Validator, vote.Height, vote.Round);
+                    LogEvents.DoubleSigning, Did.OfKey(vote.Validator), vote.Height, vote.Round);
                 break;
             case ValidatorOutput.Fault { Reason: var reason }:
                 Context.System.EventStream.Publish(new NodeFault(reason));

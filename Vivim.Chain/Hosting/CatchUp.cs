@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Vivim.Actors.Sharding;
+using Vivim.Actors;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Peers;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Vivim.Actors;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;

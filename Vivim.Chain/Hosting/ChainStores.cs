@@ -73,7 +73,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
                 log.LogWarning(
                     "the validator {Validator} has no signer row in {Place} and does not sign: "
                     + "what it signed after the backup nobody knows; replace its key",
-                    key,
+                    Did.OfKey(key),
                     signerPlace);
             if (restored.Validators.Count == 0)
                 log.LogWarning("this node was restored and signs nothing: it serves the chain and follows others");

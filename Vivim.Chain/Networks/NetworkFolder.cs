@@ -21,7 +21,7 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
     {
         if (Validators.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
             throw new StartException(
-                $"the signer row of the validator {rowless.PublicKey} is missing from {place}: "
+                $"the signer row of the validator {Did.OfKey(rowless.PublicKey)} is missing from {place}: "
                 + "without it the key could sign twice; put the row back, or replace the validator's key");
     }
 

@@ -29,6 +29,11 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    private volatile string node = "";
+
+    /// <summary>The node that the entity last answered from. Empty while the entity does not answer.</summary>
+    public override string Node => node;
+
     /// <summary>How long the entity may take to answer; then what was sent to it may be lost.</summary>
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(3);
 
@@ -88,10 +93,13 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     {
         try
         {
-            return await asked.Region.Ask<EntityStatus>(new CheckEntity(asked.Id), AnswerLimit, cancellationToken);
+            var status = await asked.Region.Ask<EntityStatus>(new CheckEntity(asked.Id), AnswerLimit, cancellationToken);
+            node = status.Node;
+            return status;
         }
         catch (AskTimeoutException)
         {
+            node = "";
             return null;
         }
     }

@@ -39,6 +39,7 @@ internal static class ClusterCommands
     /// <summary>A member as JSON.</summary>
     internal static object View(V1.Member member) => new
     {
+        name = member.Name,
         address = member.Address,
         roles = member.Roles.ToArray(),
         status = StatusOf(member),
@@ -53,37 +54,36 @@ internal static class ClusterCommands
 
     private static Command Leave(CommandRunner vivim)
     {
-        var address = Address();
+        var node = Node();
         const string description = "Make a member leave in order, and wait until it is gone";
         var leave = Operate(vivim, "leave", description, async (operation, context, cancellationToken) =>
         {
             var departure = new Departure(operation, context.Terminal);
             var member = await departure.WaitAsync(
-                (await operation.LeaveAsync(context.Arguments.GetRequiredValue(address), cancellationToken)).Member, cancellationToken);
+                (await operation.LeaveAsync(context.Arguments.GetRequiredValue(node), cancellationToken)).Member, cancellationToken);
             ShowMember(context.Terminal, member);
         });
-        leave.Arguments.Add(address);
+        leave.Arguments.Add(node);
         return leave;
     }
 
     private static Command Down(CommandRunner vivim)
     {
-        var address = Address();
+        var node = Node();
         var force = new Option<bool>("--force") { Description = "Even a member that is up and can be reached" };
         const string description = "Declare a member dead, so that others take over what it ran";
         var down = Operate(vivim, "down", description, async (operation, context, cancellationToken) =>
         {
             var answer = await operation.DownAsync(
-                context.Arguments.GetRequiredValue(address), context.Arguments.GetValue(force), cancellationToken);
+                context.Arguments.GetRequiredValue(node), context.Arguments.GetValue(force), cancellationToken);
             ShowMember(context.Terminal, answer.Member);
         });
-        down.Arguments.Add(address);
+        down.Arguments.Add(node);
         down.Options.Add(force);
         return down;
     }
 
-    private static Argument<string> Address() =>
-        new("ADDRESS") { Description = "The member, as 'vivim cluster show' prints it: akka.tcp://vivim@host:4053" };
+    private static Argument<string> Node() => new("NODE") { Description = "The node's name or address, as 'vivim nodes list' prints it" };
 
     private static void Show(Terminal terminal, V1.ClusterShowResponse answer) => terminal.ShowLines(
         new { members = answer.Members.Select(View).ToList(), leader = Name(answer.Leader) },
@@ -101,6 +101,7 @@ internal static class ClusterCommands
                 unreachable = answer.Unreachable.ToArray(),
                 upTimeSeconds = Math.Round(upTime.TotalSeconds, 3),
             },
+            ("name", answer.Self.Name),
             ("address", answer.Self.Address),
             ("roles", string.Join(", ", answer.Self.Roles)),
             ("status", StatusOf(answer.Self)),
@@ -124,5 +125,5 @@ internal static class ClusterCommands
 
     private static PrintableLine Count(int members) => $"Count: {members} {(members == 1 ? "node" : "nodes")}";
 
-    private static string? Name(string address) => address.Length == 0 ? null : address;
+    private static string? Name(string leader) => leader.Length == 0 ? null : leader;
 }

@@ -16,7 +16,7 @@ internal sealed class Departure(ClusterOperator operation, Terminal terminal)
     /// <exception cref="CommandFailedException">STILL_LEAVING: it takes longer than 90 s.</exception>
     public async Task<V1.Member> WaitAsync(V1.Member leaving, CancellationToken cancellationToken)
     {
-        terminal.Remark($"{leaving.Address} is {ClusterCommands.StatusOf(leaving)}");
+        terminal.Remark($"{leaving.Name} is {ClusterCommands.StatusOf(leaving)}");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
         try
@@ -25,7 +25,7 @@ internal sealed class Departure(ClusterOperator operation, Terminal terminal)
             {
                 await Task.Delay(Poll, limit.Token);
                 if (await FindAsync(last, limit.Token) is not { } member) return new V1.Member(last) { Status = V1.MemberStatus.Removed };
-                if (member.Status != last.Status) terminal.Remark($"{member.Address} is {ClusterCommands.StatusOf(member)}");
+                if (member.Status != last.Status) terminal.Remark($"{member.Name} is {ClusterCommands.StatusOf(member)}");
                 last = member;
             }
         }
@@ -33,8 +33,8 @@ internal sealed class Departure(ClusterOperator operation, Terminal terminal)
         {
             throw new CommandFailedException(
                 "STILL_LEAVING",
-                $"{leaving.Address} has not left within {Limit.TotalSeconds} s: "
-                + $"look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Address}");
+                $"{leaving.Name} has not left within {Limit.TotalSeconds} s: "
+                + $"look again with vivim cluster show, and if it cannot be reached: vivim cluster down {leaving.Name}");
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Actor;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -7,7 +9,7 @@ namespace Vivim.Gateway.Clustering;
 /// <summary>How a node becomes a member of its operator's cluster.</summary>
 internal static class ClusterMembership
 {
-    private static readonly TimeSpan JoinLimit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Refuses settings of which half say that the node is one of a cluster: it would run the whole network by itself.</summary>
     /// <exception cref="StartException">There is no name, but an address or other nodes.</exception>
@@ -23,36 +25,73 @@ internal static class ClusterMembership
                 + "name the node for a cluster; without a name it is on its own and opens no remoting port");
     }
 
-    /// <summary>Joins; returns when the node is up.</summary>
+    /// <summary>Tries the remoting port, because Akka.NET would report a port that it cannot bind with several stack traces.</summary>
+    /// <exception cref="StartException">The port is taken, or the address is not one of this machine's.</exception>
+    public static void RequirePort(ClusterSettings settings)
+    {
+        if (settings.IsAlone) return;
+        try
+        {
+            var address = IPAddress.TryParse(settings.BindHost, out var given) ? given : Dns.GetHostAddresses(settings.BindHost)[0];
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, settings.Address.Port));
+        }
+        catch (SocketException e)
+        {
+            throw new StartException(
+                $"the remoting port {settings.BindHost}:{settings.Address.Port} cannot be bound: {e.Message}; "
+                + "check vivim.cluster.port, vivim.cluster.host and vivim.cluster.bind-host");
+        }
+    }
+
+    /// <summary>Joins, and returns when the node is up. While the node waits, it logs what it waits for.</summary>
     /// <param name="registry">Null for a node on its own, which joins itself.</param>
-    /// <exception cref="StartException">No seed node let it in.</exception>
-    public static async Task Join(ActorSystem system, ClusterSettings settings, NodeRegistry? registry, CancellationToken cancellation)
+    /// <exception cref="StartException">No node let it in within the join timeout.</exception>
+    public static async Task Join(
+        ActorSystem system, ClusterSettings settings, NodeRegistry? registry, ILogger log, CancellationToken cancellation)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(JoinLimit);
+        // Akka.NET's own JoinAsync reports a cancellation as a failure to join.
+        var up = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        cluster.RegisterOnMemberUp(() => up.TrySetResult());
         if (registry is null)
         {
-            await cluster.JoinAsync(cluster.SelfAddress, limit.Token);
+            cluster.Join(cluster.SelfAddress);
+            await up.Task.WaitAsync(cancellation);
             return;
         }
 
-        var seeds = settings.SeedNodes;
         // Only the first seed node founds a cluster. It must not while there is one, however slowly that answers.
-        if (seeds[0] == settings.Address && await registry.OthersUp(cancellation) is { Count: > 0 } others) seeds = others;
-        try
+        var others = await registry.OthersUp(cancellation);
+        var seeds = others.Count == 0 ? settings.SeedNodes : others.Union(settings.SeedNodes).Except([settings.Address]);
+        cluster.JoinSeedNodes(seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)));
+        for (var left = settings.JoinTimeout; !await IsDone(up.Task, left < ReportInterval ? left : ReportInterval, cancellation);)
         {
-            await cluster.JoinSeedNodesAsync(
-                seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)), limit.Token);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw new StartException(
-                $"none of the seed nodes {string.Join(", ", seeds.Select(s => $"{s.Host}:{s.Port}"))} (vivim.cluster.seed-nodes) has let "
-                + $"this node in within {JoinLimit.TotalSeconds:N0} s: "
-                + "see that the first of them runs and can be reached, and that all have the same network and TLS settings");
+            left -= ReportInterval;
+            var obstacle = Obstacle(settings, await registry.OthersUp(cancellation));
+            if (left <= TimeSpan.Zero)
+                throw new StartException(
+                    $"this node has not joined its cluster within {settings.JoinTimeout.TotalSeconds:N0} s: {obstacle}");
+            log.LogWarning("this node has not joined its cluster yet: {Obstacle}", obstacle);
         }
 
         await registry.MarkUp(cancellation);
     }
+
+    private static async Task<bool> IsDone(Task task, TimeSpan within, CancellationToken cancellation)
+    {
+        await task.WaitAsync(within, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+        return task.IsCompleted;
+    }
+
+    /// <param name="othersUp">The members that the database knows. They tell a missing cluster from one that refuses this node.</param>
+    private static string Obstacle(ClusterSettings settings, IReadOnlyList<HostPort> othersUp) =>
+        othersUp.Count > 0
+            ? $"the cluster is up at {string.Join(", ", othersUp)}, but has not let it in; check that the nodes reach each other, "
+                + "and that all have the same certificate authority and vivim.cluster.insecure-bind"
+        : settings.SeedNodes[0] == settings.Address
+            ? "no other node is up, and this node has not formed a cluster; start it again"
+        : $"no node is up, and only the first seed node, {settings.SeedNodes[0]}, forms a cluster; "
+            + "start that node, or if it is lost, put another node first in vivim.cluster.seed-nodes";
 }

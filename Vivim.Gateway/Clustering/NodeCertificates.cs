@@ -34,7 +34,7 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
 
     /// <summary>
     /// Creates the authority if it is missing. Issues a certificate to each host that has none from this authority, or whose certificate
-    /// expires soon.
+    /// expires soon or does not fit its key.
     /// </summary>
     /// <param name="chainId">For the authority's name.</param>
     /// <returns>The hosts that got one.</returns>
@@ -66,7 +66,21 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
         using var authority = RemotingTls.ReadCertificate(files.Authority);
         using var certificate = RemotingTls.ReadCertificate(files.Certificate);
         return !MutualTls.IsOf(authority, certificate)
+            || !HasOwnKey(files)
             || certificate.NotAfter.ToUniversalTime() < clock.GetUtcNow().UtcDateTime.AddDays(RenewalDays);
+    }
+
+    private static bool HasOwnKey(TlsSettings files)
+    {
+        try
+        {
+            RemotingTls.ReadPair(files.Certificate, files.Key).Dispose();
+            return true;
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
     }
 
     private X509Certificate2 Authority(string chainId)

@@ -13,11 +13,13 @@ internal static class RemotingTls
     /// <summary>No file of certificates is longer.</summary>
     private const int MaxPemBytes = 256 << 10;
 
-    /// <exception cref="StartException">A file is missing or damaged, or the certificate is not valid now.</exception>
-    public static MutualTls Of(TlsSettings settings, TimeProvider clock)
+    /// <param name="host">The host that other nodes expect the certificate to name.</param>
+    /// <exception cref="StartException">A file is missing or damaged, or other nodes would refuse the certificate.</exception>
+    public static MutualTls Of(TlsSettings settings, string host, TimeProvider clock)
     {
         var authority = Read("vivim.cluster.tls.authority", settings.Authority, () => ReadCertificate(settings.Authority));
-        var certificate = Read("vivim.cluster.tls.certificate", settings.Certificate, () => ReadPair(settings.Certificate, settings.Key));
+        Read("vivim.cluster.tls.certificate", settings.Certificate, () => ReadCertificate(settings.Certificate)).Dispose();
+        var certificate = Read("vivim.cluster.tls.key", settings.Key, () => ReadPair(settings.Certificate, settings.Key));
         var now = clock.GetUtcNow();
         if (now > AsTime(certificate.NotAfter))
             throw new StartException(
@@ -31,6 +33,10 @@ internal static class RemotingTls
             throw new StartException(
                 $"{settings.Certificate} (vivim.cluster.tls.certificate) is not signed by "
                 + $"{settings.Authority} (vivim.cluster.tls.authority): give the node a certificate of that authority");
+        if (!certificate.MatchesHostname(host.Trim('[', ']')))
+            throw new StartException(
+                $"{settings.Certificate} (vivim.cluster.tls.certificate) does not name {host} (vivim.cluster.host), "
+                + "so other nodes would refuse it: give the node a certificate for that host");
         return new MutualTls(certificate, authority);
     }
 
@@ -39,8 +45,18 @@ internal static class RemotingTls
         X509CertificateLoader.LoadCertificate(RegularFile.Read(file, MaxPemBytes));
 
     /// <summary>Reads a certificate in PEM and its private key, which nobody else may be able to read.</summary>
-    public static X509Certificate2 ReadPair(string certificate, string key) =>
-        X509Certificate2.CreateFromPem(RegularFile.ReadText(certificate, MaxPemBytes), RegularFile.ReadSecret(key));
+    /// <exception cref="CryptographicException">The key is damaged, or belongs to another certificate.</exception>
+    public static X509Certificate2 ReadPair(string certificate, string key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(RegularFile.ReadText(certificate, MaxPemBytes), RegularFile.ReadSecret(key));
+        }
+        catch (Exception e) when (e is ArgumentException or CryptographicException)
+        {
+            throw new CryptographicException($"{key} is not the unencrypted private key of {certificate}", e);
+        }
+    }
 
     private static DateTimeOffset AsTime(DateTime local) => new(local);
 
@@ -60,8 +76,7 @@ internal static class RemotingTls
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            throw new StartException(
-                $"{file} ({key}) cannot be used: {e.Message.TrimEnd('.')}; allowed: a PEM certificate with its own key");
+            throw new StartException($"{file} ({key}) cannot be used: {e.Message.TrimEnd('.')}");
         }
     }
 }

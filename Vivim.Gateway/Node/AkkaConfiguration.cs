@@ -2,9 +2,9 @@ using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
+using Vivim.Actors;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Sharding;
 
 namespace Vivim.Gateway.Node;
 

@@ -10,6 +10,18 @@ namespace Vivim.Gateway.Node;
 /// <summary>Passes the actor system's log to the host's, with the actor's path and what the message was made of.</summary>
 internal sealed class HostLogger : ReceiveActor
 {
+    /// <summary>Akka.NET reports these routine events too loudly. Each entry holds a part of a template, and its proper level.</summary>
+    private static readonly (string Words, LogLevel Level)[] Routine =
+    [
+        // The transport reports an unreachable node once, with the cause and without a stack trace.
+        ("AssociationError [", LogLevel.Debug),
+        ("Tried to associate with unreachable remote address", LogLevel.Debug),
+        // ClusterMembership says what a joining node waits for.
+        ("Couldn't join seed nodes after", LogLevel.Debug),
+        // A shard coordinator repeats a read or write that a starting node has not answered.
+        ("The ShardCoordinator was unable to", LogLevel.Warning),
+    ];
+
     private static ILoggerFactory factory = LoggerFactory.Create(_ => { });
 
     public HostLogger()
@@ -42,8 +54,18 @@ internal sealed class HostLogger : ReceiveActor
             Akka.Event.LogLevel.WarningLevel => LogLevel.Warning,
             _ => LogLevel.Error,
         };
+        if (level >= LogLevel.Warning) level = RoutineLevel(e) ?? level;
         var logger = factory.CreateLogger(e.LogClass.FullName ?? e.LogClass.Name);
         if (logger.IsEnabled(level)) logger.Log(level, default, new ActorLogState(e), e.Cause, static (state, _) => state.Message);
+    }
+
+    private static LogLevel? RoutineLevel(LogEvent e)
+    {
+        // A node that stops closes its connections. The exception's type is internal to Akka.NET.
+        if (e.Cause?.GetType().Name == "EndpointDisassociatedException") return LogLevel.Debug;
+        var template = e.GetTemplate();
+        return Routine.Where(routine => template.Contains(routine.Words, StringComparison.Ordinal))
+            .Select(LogLevel? (routine) => routine.Level).FirstOrDefault();
     }
 
     /// <summary>What an actor has logged, as the logging framework wants to read it.</summary>

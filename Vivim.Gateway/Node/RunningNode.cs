@@ -99,11 +99,13 @@ internal sealed class RunningNode(
 
     private void StartActorSystem()
     {
+        ClusterMembership.RequirePort(settings.Cluster);
         HostLogger.Use(loggers);
         var journals = node.Own(NodeJournals.Open(settings.Database, node.Folder));
         var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        node.System = system = ActorSystem.Create("vivim", settings.Cluster.Tls is { } tls ? setup.And(RemotingTls.Of(tls, clock)) : setup);
+        if (settings.Cluster.Tls is { } tls) setup = setup.And(RemotingTls.Of(tls, settings.Cluster.Address.Host, clock));
+        node.System = system = ActorSystem.Create("vivim", setup);
 
         var (name, tally) = (settings.Cluster.NodeName, new SupervisionTally());
         system.StartSupervision(new SupervisionLog(settings.KeepSupervision), tally, name, clock);
@@ -119,7 +121,10 @@ internal sealed class RunningNode(
 
     private async Task Join(CancellationToken cancellation)
     {
-        await ClusterMembership.Join(node.System, settings.Cluster, registry, cancellation);
+        var before = Health.WaitingFor;
+        if (registry is not null) Health.WaitingFor = "the node is joining its cluster";
+        await ClusterMembership.Join(node.System, settings.Cluster, registry, loggers.CreateLogger<RunningNode>(), cancellation);
+        Health.WaitingFor = before;
         _ = EndWithActors();
         Offers.Add(new ClusterNodes(node.System, settings.Cluster, registry));
         Offers.Add<IMaterializer>(node.System.Materializer());

@@ -1,5 +1,6 @@
 using Akka.Cluster;
 using Grpc.Core;
+using Vivim.Actors;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
@@ -19,7 +20,7 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
     {
         var cluster = Membership;
         var state = cluster.State;
-        var response = new V1.ClusterShowResponse { Leader = state.Leader?.ToString() ?? "" };
+        var response = new V1.ClusterShowResponse { Leader = cluster.LeaderName() };
         response.Members.AddRange(state.Members.Select(member => cluster.Describe(member)));
         return Task.FromResult(response);
     }
@@ -31,30 +32,29 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
         var response = new V1.ClusterStatusResponse
         {
             Self = cluster.Describe(cluster.SelfMember),
-            Leader = state.Leader?.ToString() ?? "",
+            Leader = cluster.LeaderName(),
             Members = (uint)state.Members.Count,
             UpTimeMs = (ulong)cluster.System.Uptime.TotalMilliseconds,
         };
-        response.Unreachable.AddRange(state.Unreachable.Select(member => member.Address.ToString()).Order(StringComparer.Ordinal));
+        response.Unreachable.AddRange(state.Unreachable.Select(NodeRoles.NodeName).Order(StringComparer.Ordinal));
         return Task.FromResult(response);
     }
 
     public override Task<V1.ClusterLeaderResponse> Leader(V1.ClusterLeaderRequest request, ServerCallContext context)
     {
         var cluster = Membership;
-        var leader = cluster.State.Leader;
         return Task.FromResult(
-            new V1.ClusterLeaderResponse { Leader = leader?.ToString() ?? "", IsSelf = cluster.SelfAddress.Equals(leader) });
+            new V1.ClusterLeaderResponse { Leader = cluster.LeaderName(), IsSelf = cluster.SelfAddress.Equals(cluster.State.Leader) });
     }
 
     public override Task<V1.ClusterLeaveResponse> Leave(V1.ClusterLeaveRequest request, ServerCallContext context)
     {
         var cluster = Membership;
-        var member = cluster.Find(request.Address);
+        var member = cluster.Find(request.Node);
         var described = cluster.Describe(member);
         if (member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)
         {
-            log.LogInformation("{Operator} makes {Member} leave the cluster", context.Caller().Name, member.Address);
+            log.LogInformation("{Operator} makes {Member} leave the cluster", context.Caller().Name, member.NodeName());
             cluster.Leave(member.Address);
             described.Status = V1.MemberStatus.Leaving;
         }
@@ -65,11 +65,11 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
     public override Task<V1.ClusterDownResponse> Down(V1.ClusterDownRequest request, ServerCallContext context)
     {
         var cluster = Membership;
-        var member = cluster.Find(request.Address);
+        var member = cluster.Find(request.Node);
         var isAlive = member.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !cluster.State.Unreachable.Contains(member);
         if (isAlive && !request.Force)
             throw ErrorReason.MemberIsUp.Because(
-                $"{member.Address} is up and can be reached, so that it would lose what it is doing: let it leave, or set force (--force)");
+                $"{member.NodeName()} is up and can be reached, so it would lose what it is doing: let it leave, or set force (--force)");
         return Task.FromResult(new V1.ClusterDownResponse { Member = Down(cluster, member, context) });
     }
 
@@ -94,7 +94,7 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
         var described = cluster.Describe(member);
         if (member.Status != MemberStatus.Down)
         {
-            log.LogInformation("{Operator} declares {Member} down", context.Caller().Name, member.Address);
+            log.LogInformation("{Operator} declares {Member} down", context.Caller().Name, member.NodeName());
             cluster.Down(member.Address);
         }
 

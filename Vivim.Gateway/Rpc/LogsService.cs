@@ -23,7 +23,7 @@ internal sealed class LogsService(Offered<ClusterNodes> nodes, OperatorStreams s
         var feed = new LogFeed(nodes.Value.System);
         using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);
-        var only = request.Node.Length == 0 ? null : request.Node;
+        var only = nodes.Value.OnlyNode(request.Node);
         await responseStream.Send(
             end => feed.Tail(filter, (int)request.Last, only, request.Watch, end),
             Message, context.CancellationToken, lifetime.ApplicationStopping);

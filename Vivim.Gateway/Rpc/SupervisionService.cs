@@ -32,7 +32,7 @@ internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorSt
         var feed = nodes.Value.Supervision;
         using var place = streams.Open(context.Caller().Name);
         context.ChargeBytes(AnswerBytes.PageBytes);
-        var only = request.Node.Length == 0 ? null : request.Node;
+        var only = nodes.Value.OnlyNode(request.Node);
         await responseStream.Send(
             end => feed.Watch(filter, (int)request.Last, only, end), Message, context.CancellationToken, lifetime.ApplicationStopping);
     }

@@ -51,7 +51,7 @@ public static class BlockValidity
         if (header.Round > ProposerRotation.MaxRound)
             throw new InvalidBlockException($"its round {header.Round} is above {ProposerRotation.MaxRound}");
         if (header.Proposer != tip.Proposers.Proposer(header.Round))
-            throw new InvalidBlockException($"its proposer {header.Proposer} is not that of round {header.Round}");
+            throw new InvalidBlockException($"its proposer {Did.OfKey(header.Proposer)} is not that of round {header.Round}");
 
         var expected =
             tip.NextHeader(header.Round, header.TimeMs, header.Proposer, block.Transactions, block.Evidence, block.ParentCertificate);

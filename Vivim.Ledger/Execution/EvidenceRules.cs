@@ -30,7 +30,8 @@ public static class EvidenceRules
             return $"its votes are for height {first.Height}, more than {tip.System.Parameters.MaxEvidenceAge} heights ago";
         if (tip.System.Schedule.At(first.Height) is not { } validators)
             return $"the validators of height {first.Height} are no longer known";
-        if (validators.IndexOf(first.Validator) < 0) return $"{first.Validator} was not a validator of height {first.Height}";
+        if (validators.IndexOf(first.Validator) < 0)
+            return $"{Did.OfKey(first.Validator)} was not a validator of height {first.Height}";
         return first.SignatureVerifies(tip.ChainId, scheme) && second.SignatureVerifies(tip.ChainId, scheme)
             ? null
             : "a vote's signature does not verify";

@@ -22,7 +22,7 @@ public static class SignerRows
     /// <summary>The row of a key that may sign.</summary>
     /// <exception cref="InvalidOperationException">It has none: it may have signed what nobody remembers.</exception>
     public static SignerRow Require(this ISignerStore store, PublicKey key) =>
-        store.Load(key) ?? throw new InvalidOperationException($"the consensus key {key} has no signer row");
+        store.Load(key) ?? throw new InvalidOperationException($"the validator {Did.OfKey(key)} has no signer row");
 
     /// <summary>Makes the next row durable.</summary>
     /// <exception cref="StaleSignerException">The stored row is not the one before it.</exception>
@@ -30,7 +30,7 @@ public static class SignerRows
     public static SignerRow Record(this ISignerStore store, PublicKey key, SignerRow row) => store.CompareAndSet(key, row.Version - 1, row)
         ? row
         : throw new StaleSignerException(
-            $"the signer row of {key} is no longer at version {row.Version - 1}: another incarnation of this validator is running");
+            $"the signer row of {Did.OfKey(key)} is no longer at version {row.Version - 1}: another incarnation of this validator is running");
 }
 
 /// <summary>Another incarnation of this validator has written the signer's row: this one must stop and send nothing.</summary>

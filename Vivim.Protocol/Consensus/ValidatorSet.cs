@@ -29,14 +29,15 @@ public sealed class ValidatorSet
         for (var i = 1; i < this.validators.Length; i++)
         {
             if (this.validators[i].Key == this.validators[i - 1].Key)
-                throw new ArgumentException($"validator {this.validators[i].Key} is named twice");
+                throw new ArgumentException($"validator {Did.OfKey(this.validators[i].Key)} is named twice");
         }
 
         foreach (var validator in this.validators)
         {
             if (validator.Power is 0 or > MaxTotalPower || TotalPower + validator.Power > MaxTotalPower)
                 throw new ArgumentException(
-                    $"validator {validator.Key} has power {validator.Power}; each has at least 1, all together at most {MaxTotalPower}");
+                    $"validator {Did.OfKey(validator.Key)} has power {validator.Power}; "
+                    + $"each has at least 1, all together at most {MaxTotalPower}");
             TotalPower += validator.Power;
         }
 

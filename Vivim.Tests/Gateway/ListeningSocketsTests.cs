@@ -34,7 +34,7 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
             [("HTTP", $"127.0.0.1:{node.Http.Port}"), ("diagnostics", ""), ("gRPC", $"127.0.0.1:{node.Grpc.Port}")],
             Listed(node, remoting: null));
         using var key = SigningKey.ReadFrom(Path.Combine(files.Data, "keys", "operator.key"));
-        Assert.Equal("akka.lone://vivim@localhost:0", (await node.Client.Operate(key).GetLeaderAsync()).Leader);
+        Assert.Equal("akka.lone://vivim@localhost:0", (await node.Client.Operate(key).GetStatusAsync()).Self.Address);
         await node.StopAsync();
     }
 

@@ -27,6 +27,9 @@ internal sealed record NodeStart(NodeFiles Files)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        // A node refuses unknown variables, such as those that steer the tests themselves.
+        foreach (var name in info.Environment.Keys.Where(name => name.StartsWith("VIVIM_", StringComparison.Ordinal)).ToList())
+            info.Environment.Remove(name);
         foreach (var (name, value) in Environment) info.Environment[name] = value;
         return info;
     }

@@ -15,12 +15,14 @@ internal static class TestSettings
     /// <summary>The parts that a node ships with.</summary>
     public static IReadOnlyList<INodePart> Parts { get; } = [.. Wing.All.Select(wing => wing.Part)];
 
+    public static IReadOnlyDictionary<string, string> NoVariables { get; } = new Dictionary<string, string>();
+
     public static NodeSettings Of(params IEnumerable<(string Key, string Value)> changed) => Of(Parts, changed);
 
     public static NodeSettings Of(IReadOnlyList<INodePart> parts, IEnumerable<(string Key, string Value)> changed)
     {
         var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
-        return NodeSettings.From(new SettingsReader(ReferenceFile, null, static _ => null, changed.ToDictionary(), defaults), parts);
+        return NodeSettings.From(new SettingsReader(ReferenceFile, null, NoVariables, changed.ToDictionary(), defaults), parts);
     }
 
     /// <summary>The actor system's configuration of a node on its own, with its journals in a folder.</summary>

@@ -4,6 +4,7 @@ using Akka.TestKit.Xunit2;
 using Vivim.Actors.Health;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
+using Vivim.Protocol.Keys;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Ledger;
 
@@ -37,8 +38,8 @@ public sealed class StallWatchTests : TestKit
         var reason = (await ExpectMsgAsync<NodeFault>(Patience)).Reason;
 
         Assert.Contains("nothing was committed for 20 s", reason, StringComparison.Ordinal);
-        Assert.Contains($"{ann.ToString()[..8]}: height 5, round 7", reason, StringComparison.Ordinal);
-        Assert.Contains($"{bob.ToString()[..8]}: takes no part", reason, StringComparison.Ordinal);
+        Assert.Contains($"{Did.OfKey(ann)}: height 5, round 7", reason, StringComparison.Ordinal);
+        Assert.Contains($"{Did.OfKey(bob)}: takes no part", reason, StringComparison.Ordinal);
         Assert.DoesNotContain("round 0", reason, StringComparison.Ordinal);
     }
 

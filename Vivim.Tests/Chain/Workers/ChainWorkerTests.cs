@@ -132,6 +132,23 @@ public sealed class ChainWorkerTests : ActorTests
     }
 
     [Fact]
+    public async Task A_worker_names_the_node_of_its_entity_as_long_as_the_entity_answers()
+    {
+        ChainWorker worker = new(() => new ChainEntity(TestActor, "3", "pool partition 3")) { AnswerLimit = Patience };
+        var checking = worker.CheckHealth(CancellationToken.None);
+        await ExpectMsgAsync<CheckEntity>(Patience);
+        LastSender.Tell(new EntityStatus("first", "", "node7"));
+        await checking;
+        Assert.Equal("node7", worker.Node);
+
+        checking = worker.CheckHealth(CancellationToken.None);
+        await ExpectMsgAsync<CheckEntity>(Patience);
+        LastSender.Tell(new Status.Failure(new AskTimeoutException("silent")));
+        await checking;
+        Assert.Equal("", worker.Node);
+    }
+
+    [Fact]
     public async Task An_entity_that_does_not_answer_makes_its_worker_unhealthy_and_is_named()
     {
         var worker = new ChainWorker(() => new ChainEntity(TestActor, "3", "pool partition 3"))

@@ -35,7 +35,7 @@ public sealed class TokenGateTests
             ["operators"] = Examples.Alice.KeyDid.ToString(),
             ["names"] = "node.example, 192.0.2.80",
         };
-        gate = new TokenGate(NodeSettings.From(new SettingsReader(reference, null, static _ => null, named), []), clock, log);
+        gate = new TokenGate(NodeSettings.From(new SettingsReader(reference, null, TestSettings.NoVariables, named), []), clock, log);
     }
 
     [Fact]

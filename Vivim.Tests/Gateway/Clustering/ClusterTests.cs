@@ -62,8 +62,8 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     [Fact]
     public async Task The_members_are_shown_in_the_form_that_operators_know()
     {
-        var address = (await fixture.DoAsync("cluster", "leader")).TrimEnd('\n');
-        Assert.Equal("akka.lone://vivim@localhost:0", address);
+        const string address = "akka.lone://vivim@localhost:0";
+        Assert.Equal("local\n", await fixture.DoAsync("cluster", "leader"));
         var member = (await fixture.DoJsonAsync("cluster", "show")).GetProperty("members")[0];
         Assert.Equal((address, "up", false, true), (member.GetProperty("address").GetString(), member.GetProperty("status")
             .GetString(), member.GetProperty("unreachable").GetBoolean(), member.GetProperty("isSelf").GetBoolean()));
@@ -73,7 +73,7 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
 
         var status = await fixture.DoJsonAsync("cluster", "status");
         Assert.Equal(
-            (address, 1, 0),
+            ("local", 1, 0),
             (status.GetProperty("leader").GetString(), status.GetProperty("members").GetInt32(),
                 status.GetProperty("unreachable").GetArrayLength()));
         Assert.InRange(status.GetProperty("upTimeSeconds").GetDouble(), 0.1, 1_000);
@@ -98,15 +98,25 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     public async Task What_cannot_be_done_is_refused_with_a_reason_that_helps()
     {
         var operation = fixture.Node.Client.Operate(fixture.Named);
-        var address = (await operation.GetLeaderAsync()).Leader;
+        var self = (await operation.GetStatusAsync()).Self;
         var unknown = await Assert.ThrowsAsync<VivimException>(() => operation.LeaveAsync("akka.tcp://vivim@nowhere:1"));
         Assert.Equal("MEMBER_UNKNOWN", unknown.Reason);
-        Assert.Contains(address, unknown.Message, StringComparison.Ordinal);
+        Assert.EndsWith("there are: local", unknown.Message, StringComparison.Ordinal);
         Assert.Equal("MEMBER_UNKNOWN", (await Assert.ThrowsAsync<VivimException>(() => operation.DownAsync(""))).Reason);
-        Assert.Equal("MEMBER_IS_UP", (await Assert.ThrowsAsync<VivimException>(() => operation.DownAsync(address))).Reason);
+        foreach (var node in (string[])[self.Name, self.Address])
+            Assert.Equal("MEMBER_IS_UP", (await Assert.ThrowsAsync<VivimException>(() => operation.DownAsync(node))).Reason);
         Assert.Empty((await operation.DownUnreachableAsync()).Members);
         Assert.True(await fixture.Node.IsReadyAsync());
     }
+
+    [Theory]
+    [InlineData("cluster leave nosuch")]
+    [InlineData("cluster down nosuch")]
+    [InlineData("log tail --node-name nosuch")]
+    [InlineData("supervision watch --node-name nosuch")]
+    public async Task An_unknown_node_is_an_error_that_lists_the_known_nodes(string command) => Assert.Equal(
+        (1, "", "There is no such member; there are: local.\n"),
+        await fixture.RunAsync([.. command.Split(' '), "--key", fixture.OwnKeyFile]));
 
     [Fact]
     public async Task Somebodys_key_does_not_administer_and_without_any_the_user_is_told_where_the_operators_is()

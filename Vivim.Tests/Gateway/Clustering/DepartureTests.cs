@@ -20,13 +20,9 @@ public sealed class DepartureTests
             using var error = new StringWriter();
             var vivim = new VivimCommand(new KeyStore(files.PathOf("keys")), output, error);
             string[] options = ["--key", Path.Combine(files.Data, "keys", "operator.key"), "--node", node.Grpc.OriginalString];
-            Assert.Equal(0, await vivim.RunAsync(["cluster", "leader", .. options]));
-            var address = output.ToString().TrimEnd('\n');
-
-            Assert.Equal(0, await vivim.RunAsync(["cluster", "leave", address, .. options]));
-            Assert.StartsWith(
-                $"{address} | [host-local,node] | removed |", output.ToString()[(address.Length + 1)..], StringComparison.Ordinal);
-            Assert.StartsWith($"{address} is leaving\n", error.ToString(), StringComparison.Ordinal);
+            Assert.Equal(0, await vivim.RunAsync(["cluster", "leave", "local", .. options]));
+            Assert.Contains(" | [host-local,node] | removed |", output.ToString(), StringComparison.Ordinal);
+            Assert.StartsWith("local is leaving\n", error.ToString(), StringComparison.Ordinal);
             Assert.Equal(new NodeExit(0, ""), await node.ExitAsync());
         }
 

@@ -32,7 +32,7 @@ public sealed class NodeCertificatesTests : IDisposable
             Assert.False(certificate.MatchesHostname("node3"));
             Assert.Contains(certificate.Extensions, extension =>
                 extension is X509BasicConstraintsExtension { CertificateAuthority: false });
-            _ = RemotingTls.Of(Of(host), clock);
+            _ = RemotingTls.Of(Of(host), host, clock);
         }
     }
 
@@ -77,7 +77,31 @@ public sealed class NodeCertificatesTests : IDisposable
         Assert.Equal(["node1", "node2"], Issue(Hosts));
         File.Delete(Of("node1").Authority);
         Assert.Equal(Hosts, Issue(Hosts));
-        _ = RemotingTls.Of(Of("node1"), clock);
+        _ = RemotingTls.Of(Of("node1"), "node1", clock);
+    }
+
+    [Fact]
+    public void A_key_of_another_certificate_is_refused_by_name_and_the_next_run_replaces_both()
+    {
+        Issue(Hosts);
+        File.Copy(Of("node2").Key, Of("node1").Key, overwrite: true);
+        Assert.EndsWith(
+            $"is not the unencrypted private key of {Of("node1").Certificate}",
+            Assert.Throws<StartException>(() => RemotingTls.Of(Of("node1"), "node1", clock)).Message,
+            StringComparison.Ordinal);
+        Assert.Equal(["node1"], Issue(Hosts));
+        _ = RemotingTls.Of(Of("node1"), "node1", clock);
+    }
+
+    [Fact]
+    public void A_certificate_of_another_host_and_a_missing_key_are_refused_by_name()
+    {
+        Issue(Hosts);
+        Assert.Contains("does not name node2 (vivim.cluster.host)", Refusal("node2"), StringComparison.Ordinal);
+        File.Delete(Of("node1").Key);
+        Assert.StartsWith($"{Of("node1").Key} (vivim.cluster.tls.key) is missing", Refusal("node1"), StringComparison.Ordinal);
+
+        string Refusal(string host) => Assert.Throws<StartException>(() => RemotingTls.Of(Of("node1"), host, clock)).Message;
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
         await using var node = await StartAsync(files);
         using var key = SigningKey.ReadFrom(KeyFile);
         var operation = node.Client.Operate(key);
-        var self = (await operation.GetLeaderAsync()).Leader;
+        var self = (await operation.GetStatusAsync()).Self.Address;
 
         using (var other = await JoinAsync(self))
         {
@@ -60,7 +60,7 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
         await using var node = await StartAsync(files);
         using var key = SigningKey.ReadFrom(KeyFile);
         var operation = node.Client.Operate(key);
-        var self = (await operation.GetLeaderAsync()).Leader;
+        var self = (await operation.GetStatusAsync()).Self.Address;
         string[] options = ["--key", KeyFile, "--node", node.Grpc.OriginalString];
 
         using var stop = new CancellationTokenSource(Patience);

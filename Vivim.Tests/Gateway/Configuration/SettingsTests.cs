@@ -70,6 +70,7 @@ public sealed class SettingsTests : IDisposable
         ["cluster.bind-host"] = "0.0.0.0",
         ["cluster.port"] = "4053",
         ["cluster.seed-nodes"] = "node1:4053, node2:4053",
+        ["cluster.join-timeout"] = "7s",
         ["cluster.home-of"] = "1, 2",
         ["cluster.insecure-bind"] = "true",
         ["cluster.tls.certificate"] = Reference,
@@ -373,7 +374,7 @@ public sealed class SettingsTests : IDisposable
         ])
         {
             var refused = await Task
-                .Run(() => Assert.Throws<SettingsException>(() => new SettingsReader(Reference, file, _ => null, commandLine)))
+                .Run(() => Assert.Throws<SettingsException>(() => new SettingsReader(Reference, file, environment, commandLine)))
                 .WaitAsync(TimeSpan.FromSeconds(60));
             Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         }
@@ -393,10 +394,10 @@ public sealed class SettingsTests : IDisposable
         File.WriteAllText(OperatorFile, content);
         Assert.StartsWith(
             OperatorFile,
-            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, OperatorFile, _ => null, commandLine)).Message);
+            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, OperatorFile, environment, commandLine)).Message);
         Assert.StartsWith(
             "nowhere.conf",
-            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, "nowhere.conf", _ => null, commandLine)).Message);
+            Assert.Throws<SettingsException>(() => new SettingsReader(Reference, "nowhere.conf", environment, commandLine)).Message);
     }
 
     /// <summary>A value with all its parts, as text: equality of records would take lists for equal only where they are the same.</summary>
@@ -419,6 +420,6 @@ public sealed class SettingsTests : IDisposable
     {
         if (content is not null) File.WriteAllText(OperatorFile, $"vivim {{ {content} }}");
         return NodeSettings.From(new SettingsReader(
-            Reference, content is null ? null : OperatorFile, environment.GetValueOrDefault, commandLine), TestSettings.Parts);
+            Reference, content is null ? null : OperatorFile, environment, commandLine), TestSettings.Parts);
     }
 }

@@ -235,7 +235,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
                     await workers.ListAsync(new V1.ListWorkersRequest(), Headers(fixture.TokenOf(stranger))));
             },
             ["MEMBER_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
-                await cluster.DownAsync(new V1.ClusterDownRequest { Address = "akka.tcp://vivim@nowhere:1" }, own)),
+                await cluster.DownAsync(new V1.ClusterDownRequest { Node = "nosuch" }, own)),
             ["ACTOR_UNKNOWN"] = () => SeenRefusal.OfAsync(async () =>
                 await supervision.ActorHierarchyAsync(new V1.ActorHierarchyRequest { Start = "/user/nobody" }, own)),
             ["REGION_UNKNOWN"] = () =>

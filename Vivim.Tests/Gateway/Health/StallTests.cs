@@ -25,7 +25,7 @@ public sealed class StallTests
             new NodeStart(files) { Settings = "consensus.stall-limit = 10s", Data = files.PathOf("operators/node-0") });
 
         Assert.StartsWith("vivim: nothing was committed for 10 s", exit.Error, StringComparison.Ordinal);
-        Assert.Contains($"{keys[0].PublicKey.ToString()[..8]}: height 1, round", exit.Error, StringComparison.Ordinal);
+        Assert.Contains($"{Did.OfKey(keys[0].PublicKey)}: height 1, round", exit.Error, StringComparison.Ordinal);
         Assert.Contains("more than two thirds of the validators", exit.Error, StringComparison.Ordinal);
         Assert.Single(exit.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal(1, exit.Code);

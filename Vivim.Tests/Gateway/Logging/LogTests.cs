@@ -96,7 +96,6 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         Assert.All(await TailAsync("--source", "/user/ledger"), record => Assert.Equal("/user/ledger", Text(record, "source")));
         Assert.All(await TailAsync("--level", "info"), record => Assert.NotEqual("debug", Text(record, "level")));
         Assert.NotEmpty(await TailAsync("--since", "1h", "--node-name", Text(all[0], "node")));
-        Assert.Empty(await TailAsync("--node-name", "another"));
         Assert.Empty(await TailAsync("--since", "2999-01-01T00:00:00Z"));
 
         // What is committed after the stream has begun.

@@ -63,7 +63,6 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
             e.GetProperty("kind").GetString() == "member-up" && e.GetProperty("path").GetString() == e.GetProperty("address").GetString());
 
         Assert.NotEmpty(await LastAsync("--last", "5", "--node-name", "local"));
-        Assert.Empty(await LastAsync("--last", "5", "--node-name", "another"));
         Assert.Empty(await LastAsync("--last", "0"));
     }
 
@@ -72,7 +71,7 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
     {
         // Of a node that has just started, that is its own joining.
         var before = await LastAsync("--last", "1000");
-        Assert.Contains(before, e => e.GetProperty("kind").GetString() == "member-up");
+        Assert.Contains(before, e => (e.GetProperty("kind").GetString(), e.GetProperty("detail").GetString()) is ("member-up", "local"));
         Assert.DoesNotContain(before, e => e.GetProperty("kind").GetString() is "started" or "passivated");
         Assert.DoesNotContain(before, e => e.GetProperty("detail").GetString() == "initialized -> starting");
 
@@ -109,7 +108,7 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
             (stats = await fixture.DoJsonAsync("cluster-sharding", "region-stats", "-r", "pool")).GetProperty("nodes") is { } nodes
                 && nodes.GetArrayLength() == 1 && nodes[0].GetProperty("shards").GetArrayLength() == 8);
         var node = stats.GetProperty("nodes")[0];
-        Assert.Equal((await fixture.DoAsync("cluster", "leader")).TrimEnd('\n'), node.GetProperty("address").GetString());
+        Assert.Equal((await fixture.DoAsync("cluster", "leader")).TrimEnd('\n'), node.GetProperty("node").GetString());
         Assert.Equal(Enumerable.Range(0, 8).Select(i => (Shard: $"{i}", Entities: 1)), node.GetProperty("shards").EnumerateArray()
             .Select(shard => (Shard: shard.GetProperty("shard").GetString()!, Entities: shard.GetProperty("entities").GetInt32())));
         Assert.Equal(0, node.GetProperty("silent").GetArrayLength());

@@ -1,4 +1,7 @@
-namespace Vivim.Actors.Sharding;
+using Akka.Actor;
+using Akka.Cluster;
+
+namespace Vivim.Actors;
 
 /// <summary>The roles of cluster members, which determine where entities run.</summary>
 public static class NodeRoles
@@ -14,6 +17,13 @@ public static class NodeRoles
     /// <summary>The names of the nodes that these roles name.</summary>
     public static IEnumerable<string> HostsIn(IEnumerable<string> roles) =>
         roles.Where(role => role.StartsWith(HostPrefix, StringComparison.Ordinal)).Select(role => role[HostPrefix.Length..]);
+
+    /// <summary>The name by which commands and logs call a member. Its address stands in if it has no name.</summary>
+    public static string NodeName(this Member member) => HostsIn(member.Roles).FirstOrDefault() ?? member.Address.ToString();
+
+    /// <summary>The name of the member at an address, or the address if no member is there.</summary>
+    public static string NodeNameAt(this Cluster cluster, Address address) =>
+        cluster.State.Members.FirstOrDefault(member => member.Address == address)?.NodeName() ?? address.ToString();
 
     /// <summary>A node has this role for each validator that is at home on it.</summary>
     public static string Home(int validator) => $"validator-{validator}";

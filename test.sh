@@ -42,6 +42,8 @@ install_programs() {
   # A server of the tests' own is started from its files, wherever they are.
   compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null || missing+=(postgresql)
   command -v chromium > /dev/null || command -v chromium-browser > /dev/null || command -v google-chrome > /dev/null || missing+=(chromium)
+  command -v systemd-analyze > /dev/null || missing+=(systemd)
+  command -v nginx > /dev/null || [ -x /usr/sbin/nginx ] || missing+=(nginx)
   # libprotobuf-dev has the .proto files that belong to protoc itself.
   command -v protoc > /dev/null && [ -d /usr/include/google/protobuf ] || missing+=(protobuf-compiler libprotobuf-dev)
   # The Python sample runs with the system's interpreter and its libraries.
@@ -169,6 +171,8 @@ run_tests
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 record samples tests/samples.py $gateway &
 record json json_page $gateway &
+record deploy tests/deploy.sh $gateway artifacts/bin/Vivim.Cli/release/vivim.dll &
+step "systemd unit and TLS proxy" outcome_of deploy
 step "Python and TypeScript samples over kill -9" outcome_of samples
 step "docs/json.md against a node and the OpenAPI file" outcome_of json
 step "docker compose" tests/compose.sh

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# usage: deploy.sh GATEWAY.dll CLI.dll
+# Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+gateway=$1 cli=$2
+PATH=$PATH:/usr/sbin
+for program in systemd-analyze nginx openssl curl python3; do command -v $program > /dev/null || exit 77; done
+work=$(mktemp -d)
+trap 'kill $(jobs -p) 2> /dev/null || true; wait; rm -rf "$work"' EXIT
+trap 'echo "FAIL  line $LINENO"; tail -n 20 "$work"/*.log' ERR
+
+# systemd-analyze only warns about a misspelt key.
+complaints=$(systemd-analyze verify deploy/vivim.service 2>&1)
+[ -z "$(grep vivim <<< "$complaints")" ] || { echo "$complaints"; false; }
+echo "PASS  systemd accepts the unit"
+
+read -r http grpc https grpcs < <(python3 -c '
+import socket
+print(*[s.getsockname()[1] for s in [socket.create_server(("127.0.0.1", 0)) for _ in range(4)]])')
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=localhost -addext subjectAltName=DNS:localhost \
+  -keyout "$work/public.key" -out "$work/public.crt" 2> /dev/null
+{
+  echo "daemon off; master_process off; pid $work/nginx.pid; events {} http { access_log off;"
+  for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $work/$kind;"; done
+  sed "s#/etc/vivim#$work#; s/:8080/:$http/; s/:8081/:$grpc/; s/ 8443/ 127.0.0.1:$https/; s/ 8444/ 127.0.0.1:$grpcs/" deploy/nginx.conf
+  echo "}"
+} > "$work/nginx.conf"
+nginx -e "$work/nginx.log" -c "$work/nginx.conf" &
+dotnet "$gateway" --data "$work/data" --http-port "$http" --grpc-port "$grpc" > "$work/node.log" 2>&1 &
+
+export SSL_CERT_FILE=$work/public.crt XDG_CONFIG_HOME=$work no_proxy=localhost
+get() { curl -sS --cacert "$SSL_CERT_FILE" "https://localhost:$https$1" "${@:2}"; }
+vivim() { dotnet "$cli" --node "https://localhost:$grpcs" "$@"; }
+
+get /readyz --fail --retry 180 --retry-delay 1 --retry-all-errors > /dev/null 2>&1
+[ "$(get /metrics -o /dev/null -w '%{http_code}')" = 404 ]
+echo "PASS  HTTP over TLS, without the metrics"
+
+vivim key new alice > /dev/null
+vivim id register --key alice > /dev/null 2>&1
+[ "$(vivim cluster leader --key "$work/data/keys/operator.key")" = local ]
+echo "PASS  a transaction and an operator's call by gRPC over TLS"
+
+head -c 3000000 /dev/urandom > "$work/file"
+cid=$(vivim content put "$work/file" --key alice --json | grep -o '"cid":"[^"]*' | cut -d '"' -f 4)
+get "/v1/files/$cid" --fail | cmp - "$work/file"
+echo "PASS  a file of 3 MB goes up by gRPC and comes down by HTTP"
+
+# The stream never ends, so a proxy that buffers would deliver nothing.
+get '/v1/events?watch=true&from=1:0' -N -H 'Accept: text/event-stream' --max-time 5 > "$work/events.log" 2>&1 || true
+grep -q IDENTITY_REGISTERED "$work/events.log"
+echo "PASS  events arrive while their stream is open"

@@ -19,7 +19,8 @@ internal static class ClusterMembers
         {
             [var member] => member,
             [] => throw ErrorReason.MemberUnknown.Because(
-                $"there is no such member; there are: {string.Join(", ", members.Select(NodeRoles.NodeName).Order(StringComparer.Ordinal))}"),
+                "there is no such member; there are: "
+                + string.Join(", ", members.Select(NodeRoles.NodeName).Order(StringComparer.Ordinal))),
             // A node that restarts at another address is a member twice, until the cluster removes its former run.
             _ => throw ErrorReason.MemberUnknown.Because(
                 $"several members have this name; give one address: {string.Join(", ", found.Select(member => member.Address))}"),

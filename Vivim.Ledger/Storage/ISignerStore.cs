@@ -30,7 +30,8 @@ public static class SignerRows
     public static SignerRow Record(this ISignerStore store, PublicKey key, SignerRow row) => store.CompareAndSet(key, row.Version - 1, row)
         ? row
         : throw new StaleSignerException(
-            $"the signer row of {Did.OfKey(key)} is no longer at version {row.Version - 1}: another incarnation of this validator is running");
+            $"the signer row of {Did.OfKey(key)} is no longer at version {row.Version - 1}: "
+            + "another incarnation of this validator is running");
 }
 
 /// <summary>Another incarnation of this validator has written the signer's row: this one must stop and send nothing.</summary>

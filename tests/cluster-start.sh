@@ -72,8 +72,8 @@ commits 2 2
 pass "TLS is switched on"
 
 certificate=network/tls/127.0.0.1.crt
-openssl x509 -in $certificate -CA network/tls/authority.crt -CAkey network/tls/authority.key -days 30 -out ageing.crt 2> /dev/null
-mv ageing.crt $certificate
+openssl req -new -key network/tls/127.0.0.1.key -subj /CN=127.0.0.1 -CA network/tls/authority.crt -CAkey network/tls/authority.key \
+  -days 30 -out $certificate
 node 1 init | grep 'New certificates' > /dev/null
 openssl x509 -in $certificate -checkend $((700 * 86400)) > /dev/null
 for n in 2 1; do stop $n; start $n; done

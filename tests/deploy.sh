@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy.sh GATEWAY.dll CLI.dll
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
-set -euo pipefail
+set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
 PATH=$PATH:/usr/sbin
@@ -38,7 +38,7 @@ get /readyz --fail --retry 180 --retry-delay 1 --retry-all-errors > /dev/null 2>
 echo "PASS  HTTP over TLS, without the metrics"
 
 vivim key new alice > /dev/null
-vivim id register --key alice > /dev/null 2>&1
+vivim id register --key alice > /dev/null
 [ "$(vivim cluster leader --key "$work/data/keys/operator.key")" = local ]
 echo "PASS  a transaction and an operator's call by gRPC over TLS"
 

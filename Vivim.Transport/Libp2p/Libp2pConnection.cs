@@ -45,7 +45,7 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         (secured, Peer, Address, Origin, IsInbound, this.context) = (handshake.Stream, handshake.Peer, address, origin, isInbound, context);
         opened = context.Clock.GetTimestamp();
         session = new YamuxSession(
-            secured, new YamuxCore(isDialer: !isInbound, context.Limits.MaxStreams), NoiseStream.MaxPlaintextBytes, context.Clock);
+            secured, new YamuxCore(isDialer: !isInbound, context.Limits.MaxStreams), NoiseStream.BatchBytes, context.Clock);
         Closed = ReasonOfEnd();
     }
 

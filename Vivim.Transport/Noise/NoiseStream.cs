@@ -11,10 +11,14 @@ namespace Vivim.Transport.Noise;
 /// </summary>
 internal sealed class NoiseStream(Stream inner, CipherState sending, CipherState receiving) : AsyncStream
 {
+    /// <summary>The most plaintext in one write to the socket. Two messages at once save system calls, and wake the peer less often.</summary>
+    public const int BatchBytes = 2 * MaxPlaintextBytes;
+
     /// <summary>The most plaintext in one message. With its length and tag it fits a pooled buffer of 64 KiB.</summary>
-    public const int MaxPlaintextBytes = (64 << 10) - PrefixBytes - CipherState.TagBytes;
+    private const int MaxPlaintextBytes = (64 << 10) - OverheadBytes;
 
     private const int PrefixBytes = 2;
+    private const int OverheadBytes = PrefixBytes + CipherState.TagBytes;
     private const int MaxEmptyInRow = 4;
 
     private readonly byte[] prefix = new byte[PrefixBytes];
@@ -48,12 +52,10 @@ internal sealed class NoiseStream(Stream inner, CipherState sending, CipherState
     {
         while (!buffer.IsEmpty)
         {
-            var count = Math.Min(buffer.Length, MaxPlaintextBytes);
-            var frame = ArrayPool<byte>.Shared.Rent(PrefixBytes + count + CipherState.TagBytes);
-            BinaryPrimitives.WriteUInt16BigEndian(frame, (ushort)(count + CipherState.TagBytes));
-            sending.Encrypt(buffer.Span[..count], frame.AsSpan(PrefixBytes));
-            await inner.WriteAsync(frame.AsMemory(0, PrefixBytes + count + CipherState.TagBytes), cancellationToken);
-            ArrayPool<byte>.Shared.Return(frame);
+            var count = Math.Min(buffer.Length, BatchBytes);
+            var messages = ArrayPool<byte>.Shared.Rent(count + (2 * OverheadBytes));
+            await inner.WriteAsync(messages.AsMemory(0, Encrypt(buffer.Span[..count], messages)), cancellationToken);
+            ArrayPool<byte>.Shared.Return(messages);
             buffer = buffer[count..];
         }
     }
@@ -69,6 +71,20 @@ internal sealed class NoiseStream(Stream inner, CipherState sending, CipherState
         }
 
         base.Dispose(disposing);
+    }
+
+    /// <returns>The length of the messages.</returns>
+    private int Encrypt(ReadOnlySpan<byte> plaintext, Span<byte> into)
+    {
+        var length = 0;
+        for (int count; (count = Math.Min(plaintext.Length, MaxPlaintextBytes)) > 0; plaintext = plaintext[count..])
+        {
+            BinaryPrimitives.WriteUInt16BigEndian(into[length..], (ushort)(count + CipherState.TagBytes));
+            sending.Encrypt(plaintext[..count], into[(length + PrefixBytes)..]);
+            length += count + OverheadBytes;
+        }
+
+        return length;
     }
 
     private void ReturnIfRead()

@@ -46,8 +46,6 @@ internal sealed record ClusterLimits(
 /// <summary>Four nodes that share a PostgreSQL, a validator each, over loopback: throughput, latency, what a killed node costs.</summary>
 internal static class ClusterBenchmark
 {
-    private const int WarmUpTransactions = 4_000;
-    private const int SaturatingTransactions = 20_000;
     private const double PerSecondAtKill = 50;
     private const int Killed = 3;
     private static readonly TimeSpan PacedWarmUp = TimeSpan.FromSeconds(40);
@@ -67,7 +65,7 @@ internal static class ClusterBenchmark
         var nodes = cluster.Clients;
         var genesis = await nodes[0].GetGenesisAsync(cancellation);
 
-        var perSecond = await NetworkLoad.Saturate(nodes, WarmUpTransactions, SaturatingTransactions, cancellation);
+        var perSecond = await NetworkLoad.Saturate(nodes, cancellation);
         await using var watch = new BlockWatch(nodes);
         var (p50, p99, coldP50) =
             await NetworkLoad.Paced(nodes, watch, pacedPerSecond ?? perSecond / 2, PacedWarmUp, PacedDuration, cancellation);

@@ -38,9 +38,6 @@ internal sealed record OperatorsLimits(double CommittedPerSecond = 500, double B
 /// <summary>Measures four operators of one node each, then one operator's cluster of four, under the same load on loopback.</summary>
 internal static class OperatorsBenchmark
 {
-    private const int WarmUpTransactions = 3_000;
-    private const int SaturatingTransactions = 10_000;
-
     /// <summary>Both get the same rate, so that their latencies compare.</summary>
     private const double PacedPerSecond = 100;
 
@@ -54,7 +51,7 @@ internal static class OperatorsBenchmark
         return new OperatorsReport(
             operators,
             await MeasureCluster(cancellation),
-            Math.Round(saturated.BytesSentToPeers / (NetworkLoad.People + WarmUpTransactions + SaturatingTransactions)),
+            Math.Round(saturated.BytesSentToPeers / NetworkLoad.Transactions),
             atEnd.DroppedEnvelopes,
             Math.Max(saturated.BannedPeers, atEnd.BannedPeers),
             Environment.ProcessorCount);
@@ -84,7 +81,7 @@ internal static class OperatorsBenchmark
     private static async Task<double> StartAndSaturate(GatewayCluster cluster, CancellationToken cancellation)
     {
         await cluster.StartAsync(cancellation);
-        return await NetworkLoad.Saturate(cluster.Clients, WarmUpTransactions, SaturatingTransactions, cancellation);
+        return await NetworkLoad.Saturate(cluster.Clients, cancellation);
     }
 
     private static async Task<FourNodesReport> Pace(GatewayCluster cluster, double saturatedPerSecond, CancellationToken cancellation)

@@ -18,6 +18,9 @@ public sealed class PeerRouter(ILogger? log = null)
     /// <summary>Carries an envelope to the member that is to send it abroad. It has no lane, so no outsider can use it.</summary>
     private const string RelayChannel = "relay";
 
+    /// <summary>Carries a penalty to the other members. It has no lane either.</summary>
+    private const string PenaltyChannel = "penalty";
+
     private static readonly Counter<long> Dropped = new Meter("Vivim.Peers").CreateCounter<long>(
         "vivim.envelopes.dropped", description: "Envelopes from or to other nodes that this node could not pass on, by reason");
 
@@ -38,6 +41,7 @@ public sealed class PeerRouter(ILogger? log = null)
     {
         members = new MemberLink(system);
         Listen(RelayChannel, Relay);
+        Listen(PenaltyChannel, TakePenalty);
         Action<PeerEnvelope> deliver = envelope => _ = Deliver(envelope);
         return system.ActorOf(Props.Create(() => new MemberInbox(deliver)), MemberInbox.Name);
     }
@@ -66,6 +70,15 @@ public sealed class PeerRouter(ILogger? log = null)
         return Task.CompletedTask;
     }
 
+    /// <summary>Lowers an outsider's score on every member, because any of them may hold the connection.</summary>
+    /// <inheritdoc cref="IPeerLink.Penalize" path="/param"/>
+    public void PenalizeOnAllMembers(PeerId peer, Penalty penalty, string reason)
+    {
+        outsiders?.Penalize(peer, penalty, reason);
+        var bytes = new CanonicalWriter().Text(peer.Value).U8((byte)penalty).Text(reason).ToArray();
+        Send(new PeerEnvelope(PeerId.Members, PenaltyChannel, bytes));
+    }
+
     /// <summary>Counts an envelope that is lost on this node.</summary>
     /// <param name="reason">In kebab case. It becomes a label of the metric.</param>
     public void Drop(PeerEnvelope envelope, string reason)
@@ -85,6 +98,14 @@ public sealed class PeerRouter(ILogger? log = null)
     private Task Relay(PeerEnvelope wrapped)
     {
         outsiders?.Send(PeerSerializer.Read(wrapped.Bytes.ToArray()));
+        return Task.CompletedTask;
+    }
+
+    private Task TakePenalty(PeerEnvelope envelope)
+    {
+        var limit = envelope.Bytes.Length;
+        var reader = new CanonicalReader(envelope.Bytes.Span);
+        outsiders?.Penalize(new PeerId(reader.Text(limit)), (Penalty)reader.U8(), reader.Text(limit));
         return Task.CompletedTask;
     }
 

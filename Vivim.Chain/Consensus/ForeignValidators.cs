@@ -13,7 +13,7 @@ namespace Vivim.Chain.Consensus;
 /// Blocks travel in one lane and all other messages in another, so that no block delays a vote.
 /// </summary>
 /// <param name="own">The keys of this cluster's validators. Each delegates to this node.</param>
-/// <param name="sequence">Of this cluster's delegations.</param>
+/// <param name="sequence">The number in this cluster's delegations. A higher one revokes them.</param>
 internal sealed class ForeignValidators(
     PeerRouter router, IReadOnlyList<SigningKey> own, ulong sequence, Func<ChainTip> tip, TimeProvider clock, ILoggingAdapter log)
 {
@@ -103,7 +103,7 @@ internal sealed class ForeignValidators(
     /// <summary>A validator has sent what no honest validator sends. Its speakers answer for it.</summary>
     public void Penalize(PublicKey validator, string reason)
     {
-        foreach (var peer in With(now => core.SpeakersOf(validator, now))) speakers.Penalize(peer, Penalty.Major, reason);
+        foreach (var peer in With(now => core.SpeakersOf(validator, now))) router.PenalizeOnAllMembers(peer, Penalty.Major, reason);
     }
 
     private static PeerChannel<AddressedMessage> ChannelOf(PeerRouter router, PeerLane lane) =>

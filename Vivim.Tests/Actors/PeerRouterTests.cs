@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.TestKit.Xunit2;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Actors;
@@ -65,10 +67,49 @@ public sealed class PeerRouterTests() : TestKit(Settings)
         Assert.Equal([good.Peer], heard);
     }
 
+    [Fact]
+    public async Task A_penalty_reaches_the_member_that_holds_the_connection_and_no_outsider_can_send_one()
+    {
+        const string pair = Settings + "\nakka.cluster.min-nr-of-members = 2";
+        using ActorSystem judging = ActorSystem.Create("pair", pair), holding = ActorSystem.Create("pair", pair);
+        var (judge, holder, link) = (new PeerRouter(), new PeerRouter(), new PenaltyLog());
+        judge.ConnectMembers(judging);
+        holder.ConnectMembers(holding);
+        holder.ConnectOutsiders(link);
+        var cluster = Cluster.Get(judging);
+        await Task.WhenAll(cluster.JoinAsync(cluster.SelfAddress), Cluster.Get(holding).JoinAsync(cluster.SelfAddress));
+        await Eventually.Async(() => Task.FromResult(cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 2));
+
+        var slander = new CanonicalWriter().Text("honest").U8((byte)Penalty.Fatal).Text("slandered").ToArray();
+        await holder.Receive(new PeerEnvelope(new PeerId("liar"), "penalty", slander));
+        judge.PenalizeOnAllMembers(new PeerId("liar"), Penalty.Major, "lied");
+
+        await Eventually.Async(() => Task.FromResult(!link.Penalties.IsEmpty));
+        Assert.Equal([(new PeerId("liar"), Penalty.Major, "lied")], link.Penalties);
+        await Task.WhenAll(judging.Terminate(), holding.Terminate());
+    }
+
     private static PeerChannel<SyncMessage> ChannelOf(ActorSystem system)
     {
         var router = new PeerRouter();
         router.ConnectMembers(system);
         return SyncActor.ChannelOn(router);
+    }
+
+    private sealed class PenaltyLog : IPeerLink
+    {
+        public ConcurrentQueue<(PeerId, Penalty, string)> Penalties { get; } = new();
+
+        public PeerId Self => new("self");
+
+        public IReadOnlyList<PeerId> Peers => [];
+
+        public void Penalize(PeerId peer, Penalty penalty, string reason) => Penalties.Enqueue((peer, penalty, reason));
+
+        public void Send(PeerEnvelope envelope) => throw new NotSupportedException();
+
+        public void Protect(PeerId peer) => throw new NotSupportedException();
+
+        public bool IsProtected(PeerId peer) => false;
     }
 }

@@ -19,6 +19,9 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
     /// <summary>What a message counts for beside its bytes.</summary>
     private const int OverheadBytes = 128;
 
+    /// <summary>A protected peer gets this many stall limits. Closing its connection over one busy listener also cuts off its votes.</summary>
+    private const int ProtectedPatience = 4;
+
     private static readonly TimeSpan ReopenPause = TimeSpan.FromSeconds(1);
 
     private readonly Channel<(PeerEnvelope Envelope, bool IsBudgeted)> queue =
@@ -26,6 +29,8 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
 
     private readonly int? maxMessageBytes = context.Router.Lanes.FirstOrDefault(lane => lane.Channel == channel)?.MaxMessageBytes;
     private long queuedBytes;
+
+    private TimeSpan StallLimit => context.StallLimit * (context.Book.IsProtected(connection.Peer) ? ProtectedPatience : 1);
 
     public void Send(PeerEnvelope envelope)
     {
@@ -95,7 +100,7 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
         }
         catch (OperationCanceledException)
         {
-            var reason = $"has not read the lane {channel} for {context.StallLimit.TotalSeconds:0} s";
+            var reason = $"has not read the lane {channel} for {StallLimit.TotalSeconds:0} s";
             context.Book.Penalize(connection.Peer, Penalty.Major, reason);
             await connection.Close($"the peer {reason}");
         }
@@ -118,11 +123,9 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
             await InTime(token => stream.WriteAsync(rest[..Math.Min(rest.Length, BridgeContext.PieceBytes)], token));
     }
 
-    /// <summary>A protected peer may take any time. Closing its connection over one busy listener would also cut off its votes.</summary>
     private async Task InTime(Func<CancellationToken, ValueTask> step)
     {
-        var limit = context.Book.IsProtected(connection.Peer) ? Timeout.InfiniteTimeSpan : context.StallLimit;
-        using var deadline = new Deadline(limit, context.Clock);
+        using var deadline = new Deadline(StallLimit, context.Clock);
         await step(deadline.Token);
     }
 }

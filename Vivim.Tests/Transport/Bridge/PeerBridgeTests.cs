@@ -143,16 +143,19 @@ public sealed class PeerBridgeTests : LoopbackTests
         await Until(() => node.Context.Strangers.Turns.CurrentCount == 4);
     }
 
-    [Fact]
-    public async Task A_stranger_that_never_reads_is_dropped_with_the_reason()
+    [Theory]
+    [InlineData(false, "has not read the lane large for 30 s")]
+    [InlineData(true, "has not read the lane large for 120 s")]
+    public async Task A_peer_that_never_reads_is_dropped_with_the_reason(bool isProtected, string reason)
     {
         var (node, hostile) = (NewNode(), NewPeer());
+        node.Peer.Book.SetWanted(hostile.Id, isProtected);
         hostile.Transport.Handle(LargeLane, 2, Ignore);
         var connection = await Greet(hostile, node);
         for (var i = 0; i < 20; i++) node.Large.Send(hostile.Id, new byte[LargeBytes]);
 
-        await AssertPenalized(node, hostile, "has not read the lane large for 30 s");
-        Assert.Equal("the peer said goodbye: the peer has not read the lane large for 30 s", await connection.Closed);
+        await AssertPenalized(node, hostile, reason);
+        Assert.Equal($"the peer said goodbye: the peer {reason}", await connection.Closed);
     }
 
     [Fact]

@@ -51,6 +51,8 @@ public sealed class ChainPart : INodePart
         yield return NodeStage.Cluster;
         var actors = new ChainActors(node, settings, stores);
         var backups = BackupsOf(node, settings, stores, actors);
+        // Before the node joins: one that is stuck there must still report its chain.
+        ChainMetrics.Watch(node, actors, backups);
 
         yield return NodeStage.Sync;
         var entities = new ChainEntities(node, settings, new EntityNeeds(
@@ -58,7 +60,6 @@ public sealed class ChainPart : INodePart
             actors.Foreign, actors.Gossip));
         actors.StateSync.Tell(new BeginStateSync());
         await entities.ReachPool();
-        ChainMetrics.Watch(node, actors, backups);
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);

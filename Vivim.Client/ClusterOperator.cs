@@ -55,4 +55,9 @@ public sealed partial class ClusterOperator
     /// <summary>Lists the nodes and what runs on each.</summary>
     public Task<V1.ListNodesResponse> ListNodesAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.ListNodesAsync(new V1.ListNodesRequest(), o), cancellationToken);
+
+    /// <summary>Stops expecting a node that <see cref="ListNodesAsync"/> reports as missing.</summary>
+    /// <exception cref="VivimException">An access error, MEMBER_UNKNOWN or DATABASE_UNAVAILABLE.</exception>
+    public Task<V1.ForgetNodeResponse> ForgetNodeAsync(string name, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => cluster.ForgetNodeAsync(new V1.ForgetNodeRequest { Name = name }, o), cancellationToken);
 }

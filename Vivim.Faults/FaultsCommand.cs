@@ -48,7 +48,7 @@ internal sealed class FaultsCommand
         root = new RootCommand(
             "Breaks clusters of four real nodes under load. Checks that no acknowledged transaction is lost, doubled or contradicted.")
         {
-            numbers, list, rate, keep, json,
+            numbers, list, rate, keep, json, AlertsCommand.Build(output, error),
         };
         root.SetAction(RunAsync);
     }

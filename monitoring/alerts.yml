@@ -1,23 +1,51 @@
-# When an operator wants to hear of a cluster. What each means and what to do: docs/operations.md, "Alerts".
+# When an operator wants to hear of a cluster. What each means and what to do: docs/operations/alerts.md.
+# A node that is down or starting exports few metrics or none. An alert must not take that silence for good news.
 groups:
   - name: vivim
     rules:
+      # These two keep their last value while no node reports one. A node that has not joined sees nobody, so one witness is enough.
+      - record: vivim:member_up
+        expr: max by (member) (vivim_cluster_member_up) or (vivim:member_up unless on () vivim_cluster_member_up)
+      - record: vivim:stores_writable
+        expr: max(vivim_probe_healthy{probe="stores"}) or vivim:stores_writable
       - alert: NodeSilent
         expr: up{job="vivim"} == 0
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} does not answer"
       - alert: NodeNotReady
-        expr: min by (instance, probe) (vivim_probe_healthy) == 0
+        expr: up{job="vivim"} unless on (instance) vivim_ready == 1
+        for: 1m
+        annotations:
+          summary: >-
+            {{ $labels.instance }} is not ready
+            {{- range printf "vivim_probe_healthy{instance='%s'} == 0" $labels.instance | query }}; probe {{ .Labels.probe }}{{ end }}
+      - alert: MemberMissing
+        expr: vivim:member_up == 0
+        for: 1m
+        annotations:
+          summary: "{{ $labels.member }} is not a working member of the cluster"
+      - alert: ChainStands
+        expr: absent(vivim_block_age_seconds < 60)
+        for: 1m
+        annotations:
+          summary: No node reports a recent block
+      - alert: DatabaseDown
+        expr: vivim:stores_writable == 0
         for: 30s
         annotations:
-          summary: "{{ $labels.instance }} is not ready, by its probe {{ $labels.probe }}"
-      - alert: ChainStands
-        expr: max(changes(vivim_committed_height[2m])) == 0
+          summary: No node can write its journals and signer rows
+      - alert: JournalFailing
+        expr: increase(vivim_journal_failures_total[5m]) > 0
         annotations:
-          summary: No node has committed a block for two minutes
+          summary: "{{ $labels.instance }} has failed to write the journal {{ $labels.journal }} in the last five minutes"
+      - alert: DiskFilling
+        expr: last_over_time(vivim_disk_free_bytes[5m]) < 1073741824
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its data folder"
       - alert: NodeBehind
-        expr: scalar(max(vivim_committed_height)) - vivim_committed_height > 10
+        expr: scalar(max(vivim_network_height)) - last_over_time(vivim_committed_height[5m]) > 10
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} heights behind"
@@ -26,11 +54,6 @@ groups:
         for: 1m
         annotations:
           summary: "the chain's time is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.instance }}: set the clock if it is wrong"
-      - alert: MemberUnreachable
-        expr: vivim_cluster_unreachable_members > 0
-        for: 1m
-        annotations:
-          summary: "{{ $labels.instance }} cannot reach {{ $value }} members"
       - alert: PeerMissing
         expr: vivim_peers_missing > 0
         for: 2m
@@ -42,7 +65,7 @@ groups:
         annotations:
           summary: "{{ $value }} transactions wait for a block"
       - alert: CommitSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(vivim_commit_latency_seconds_bucket[5m]))) > 15
+        expr: histogram_quantile(0.99, sum by (le) (rate(vivim_commit_latency_seconds_bucket[2m]))) > 15
         for: 5m
         annotations:
           summary: "One in a hundred transactions takes {{ $value }} s to its commit, or longer"
@@ -52,7 +75,7 @@ groups:
         annotations:
           summary: A height has needed more than five rounds, and has no block yet
       - alert: JournalSlow
-        expr: histogram_quantile(0.99, sum by (instance, journal, le) (rate(vivim_journal_write_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (instance, journal, le) (rate(vivim_journal_write_seconds_bucket[2m]))) > 0.5
         for: 5m
         annotations:
           summary: "{{ $labels.instance }}: the journal {{ $labels.journal }} takes {{ $value }} s for a write"
@@ -67,7 +90,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $value }} times {{ $labels.kind }} in five minutes"
       - alert: DataDamaged
-        expr: vivim_data_damaged_files > 0
+        expr: last_over_time(vivim_data_damaged_files[5m]) > 0
         annotations:
           summary: "{{ $value }} files of {{ $labels.instance }} are damaged: the node's log names them"
       - alert: WorkerUnwell
@@ -80,7 +103,7 @@ groups:
         annotations:
           summary: "{{ $labels.worker }} has {{ $value }} tasks of which nobody knows whether they were done"
       - alert: BackupOld
-        expr: vivim_backup_age_seconds > 172800
+        expr: last_over_time(vivim_backup_age_seconds[5m]) > 172800
         for: 5m
         annotations:
           summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"

@@ -1,6 +1,7 @@
 # What the Prometheus of docker-compose.yml asks.
 global:
   scrape_interval: 5s
+  evaluation_interval: 5s
 
 rule_files: [alerts.yml]
 

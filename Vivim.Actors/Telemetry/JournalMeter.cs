@@ -22,6 +22,9 @@ public static class JournalMeter
     private static readonly Counter<long> Failures =
         Meter.CreateCounter<long>("vivim.journal.failures", description: "Batches of events that could not be written, by journal");
 
+    /// <summary>Prometheus cannot see the first increase of a counter that was absent before, so the counter starts at 0.</summary>
+    internal static void Opened(string journal) => Failures.Add(0, Label(journal));
+
     internal static void Written(string journal, TimeSpan took) => Writes.Record(took.TotalSeconds, Label(journal));
 
     internal static void Failed(string journal) => Failures.Add(1, Label(journal));

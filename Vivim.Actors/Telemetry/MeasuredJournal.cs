@@ -21,6 +21,12 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
     private readonly string journal = Context.Self.Path.Name.Split('.')[^1];
     private readonly HeldFile? file = config.GetString("held-file", "") is { Length: > 0 } path ? HeldFile.OfDatabase(path) : null;
 
+    public override void AroundPreStart()
+    {
+        JournalMeter.Opened(journal);
+        base.AroundPreStart();
+    }
+
     protected override bool AroundReceive(Receive receive, object message)
     {
         // An entity asks for its events first, and does nothing before it has them.

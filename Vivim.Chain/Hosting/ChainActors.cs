@@ -56,6 +56,9 @@ internal sealed class ChainActors
         _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => Parameters, clock).Probe);
     }
 
+    /// <summary>The last commit, or else the genesis.</summary>
+    public ChainTip Tip => tip;
+
     /// <summary>As the last commit has left them.</summary>
     public ChainParameters Parameters => tip.System.Parameters;
 

@@ -1,9 +1,9 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
+using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
 using Vivim.Storage.Backups;
 
@@ -12,16 +12,19 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The chain's metrics. Commits are counted as they happen, and the other values are read on demand.</summary>
 internal static class ChainMetrics
 {
-    private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(2);
 
     /// <param name="backups">Null where the node makes none.</param>
     public static void Watch(PartContext node, ChainActors actors, NodeBackups? backups)
     {
         var meter = node.Meter;
-        var (commits, consensus) = (new CommitInstruments(meter, node.Clock), new ConsensusInstruments(meter, node.Clock));
+        var (commits, consensus) = (new CommitInstruments(meter, node.Clock), new ConsensusInstruments(meter, node.Clock, actors.Tip));
         node.System.ActorOf(Props.Create(() => new CommitMeter(commits, consensus, actors.Accepted)), "commit-meter");
         meter.CreateObservableGauge(
             "vivim.committed.height", () => (long)actors.Heights.Current, description: "Height of the last block committed on this node");
+        meter.CreateAskedGauge(
+            "vivim.network.height", () => NetworkHeight(actors.Sync), unit: null,
+            "Height of the longest chain that this node knows of; the node catches up while its own is shorter");
         meter.CreateObservableGauge(
             "vivim.commit.waiting", () => (long)actors.Accepted.Count, "transactions",
             "Transactions that this node has taken, whose commit it waits for to measure it");
@@ -30,10 +33,10 @@ internal static class ChainMetrics
             "Transactions that wait in the pool partitions on this node; the sum over the nodes is the pool");
         if (backups is null) return;
         meter.CreateObservableGauge(
-            "vivim.backup.age", () => OfNewest(backups, newest => backups.Age(newest).TotalSeconds), "s",
-            "Age of the newest backup of this node; without any, time since the node started");
+            "vivim.backup.age", () => backups.Age(NewestUsable(backups)).TotalSeconds, "s",
+            "Age of the newest backup of this node; without any, the age of the chain");
         meter.CreateObservableGauge(
-            "vivim.backup.size", () => OfNewest(backups, newest => newest?.Size ?? 0), "By",
+            "vivim.backup.size", () => NewestUsable(backups)?.Size ?? 0, "By",
             "Bytes of the newest backup of this node; 0 without any");
     }
 
@@ -42,9 +45,9 @@ internal static class ChainMetrics
     {
         try
         {
-            var region = await pool.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, PoolLimit);
+            var region = await pool.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AskLimit);
             var partitions = region.Shards.SelectMany(shard => shard.EntityIds).Select(int.Parse);
-            var counts = await Task.WhenAll(partitions.Select(partition => pool.Ask<PendingCount>(new CountPending(partition), PoolLimit)));
+            var counts = await Task.WhenAll(partitions.Select(partition => pool.Ask<PendingCount>(new CountPending(partition), AskLimit)));
             return counts.Sum(count => count.Count);
         }
         catch (AskTimeoutException)
@@ -53,17 +56,29 @@ internal static class ChainMetrics
         }
     }
 
-    private static IEnumerable<Measurement<T>> OfNewest<T>(NodeBackups backups, Func<BackupManifest?, T> read)
-        where T : struct
+    /// <returns>Null if the actor does not answer in time.</returns>
+    private static async Task<long?> NetworkHeight(IActorRef sync)
     {
         try
         {
-            return [new Measurement<T>(read(backups.Newest()))];
+            return (long)(await sync.Ask<SyncProgress>(new ReadSyncProgress(), AskLimit)).NetworkHeight;
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static BackupManifest? NewestUsable(NodeBackups backups)
+    {
+        try
+        {
+            return backups.Newest();
         }
         catch (BackupException)
         {
-            // The worker's health says why its directory cannot be read.
-            return [];
+            // A directory that cannot be read holds no backup to count on. The worker's health gives the cause.
+            return null;
         }
     }
 }

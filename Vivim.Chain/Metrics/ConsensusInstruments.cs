@@ -12,10 +12,14 @@ internal sealed class ConsensusInstruments
 {
     private readonly Histogram<long> needed;
     private readonly ConcurrentDictionary<PublicKey, uint> rounds = [];
-    private volatile ChainTip? tip;
+    private readonly TimeProvider clock;
+    private volatile SeenTip last;
 
-    public ConsensusInstruments(Meter meter, TimeProvider clock)
+    /// <param name="tip">The end of the chain when the node starts.</param>
+    public ConsensusInstruments(Meter meter, TimeProvider clock, ChainTip tip)
     {
+        this.clock = clock;
+        last = new SeenTip(tip, clock.GetTimestamp());
         needed = meter.CreateHistogram(
             "vivim.commit.rounds",
             "rounds",
@@ -28,17 +32,16 @@ internal sealed class ConsensusInstruments
                 + "0 is the first");
         meter.CreateObservableGauge(
             "vivim.chain.time.ahead",
-            () => tip is { } last
-                ? [new Measurement<double>(last.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalSeconds)]
-                : Array.Empty<Measurement<double>>(),
+            () => last.Tip.AheadOf(clock.GetUtcNow().ToUnixTimeMilliseconds()).TotalSeconds,
             "s",
             "How far the time of the last block is ahead of this node's clock; 0 where it is not");
+        meter.CreateObservableGauge("vivim.block.age", () => AgeOf(last).TotalSeconds, "s", "Age of the last block committed on this node");
     }
 
     /// <summary>A height is committed.</summary>
     public void Count(BlockCommitted committed)
     {
-        tip = committed.Tip;
+        last = new SeenTip(committed.Tip, clock.GetTimestamp());
         if (committed.Tip.Certificate is { } certificate) needed.Record(certificate.Round + 1L);
         // Until the next report: a height that is over says nothing of the one under way.
         rounds.Clear();
@@ -47,4 +50,16 @@ internal sealed class ConsensusInstruments
     public void Record(ValidatorReport report) => rounds[report.Validator] = report.Round;
 
     private IEnumerable<Measurement<long>> Highest() => [new(rounds.Values.DefaultIfEmpty().Max())];
+
+    /// <summary>
+    /// The block's own time survives a restart, and shows that a block from catching up is old. That time may be ahead of the clock,
+    /// but a block is at least as old as the node has had it.
+    /// </summary>
+    private TimeSpan AgeOf(SeenTip seen)
+    {
+        var (dated, held) = (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(seen.Tip.TimeMs), clock.GetElapsedTime(seen.At));
+        return dated > held ? dated : held;
+    }
+
+    private sealed record SeenTip(ChainTip Tip, long At);
 }

@@ -45,8 +45,6 @@ internal sealed record BackupSource(
 internal sealed class NodeBackups(
     BackupSettings settings, BackupSource source, string node, Network network, IActorRef ledger, TimeProvider clock)
 {
-    private readonly long since = clock.GetTimestamp();
-
     public BackupSettings Settings => settings;
 
     /// <summary>Where they are.</summary>
@@ -79,10 +77,15 @@ internal sealed class NodeBackups(
     /// <exception cref="BackupException">The directory cannot be read.</exception>
     public BackupManifest? Newest() => Directory.List() is [var newest, ..] ? newest.Manifest : null;
 
-    /// <summary>How old the newest is. Where there is none, or a clock that was ahead has dated it, how long this node has run.</summary>
-    public TimeSpan Age(BackupManifest? newest) => clock.GetUtcNow().ToUnixTimeMilliseconds() - newest?.MadeAt is long ageMs and >= 0
-        ? TimeSpan.FromMilliseconds(ageMs)
-        : clock.GetElapsedTime(since);
+    /// <summary>
+    /// How old the newest is. If there is none, or a clock that was ahead has dated it, the whole chain counts as unsaved.
+    /// The age then counts from the genesis, which no restart resets.
+    /// </summary>
+    public TimeSpan Age(BackupManifest? newest)
+    {
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        return TimeSpan.FromMilliseconds(Math.Max(0, nowMs - (newest?.MadeAt <= nowMs ? newest.MadeAt : network.Genesis.Time)));
+    }
 
     private async Task<BackupFolder> Write(string key, CancellationToken cancellation)
     {

@@ -114,6 +114,14 @@ internal sealed class ClusterNode : IAsyncDisposable
         return code;
     }
 
+    /// <summary>Stops it gracefully, and starts it with some settings changed.</summary>
+    public async Task RestartAsync(IReadOnlyList<(string Key, string Value)> changes, CancellationToken cancellationToken)
+    {
+        await StopAsync(cancellationToken);
+        foreach (var (key, value) in changes) Set(key, value);
+        Start();
+    }
+
     /// <summary>SIGSTOP.</summary>
     public Task FreezeAsync() => SystemProgram.SignalAsync("STOP", ProcessId);
 

@@ -90,7 +90,13 @@ internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? n
     public PublicKey ValidatorOf(int node) => networkFolder is null ? ValidatorIn(this[node].Data, 1) : ValidatorIn(networkFolder, node);
 
     /// <summary>The key that may administer the cluster, or else the first node.</summary>
-    public SigningKey OperatorKey() => SigningKey.ReadFrom(Path.Combine(networkFolder ?? this[1].Data, "keys", "operator.key"));
+    public SigningKey OperatorKey() => SigningKey.ReadFrom(OperatorKeyFile);
+
+    /// <summary>Runs the command line as the operator, against the first node.</summary>
+    /// <returns>Its standard output.</returns>
+    public Task<string> RunCliAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) => SystemProgram.RunAsync(
+        [.. BuiltProgram.Cli(), .. arguments, "--key", OperatorKeyFile, "--node", this[1].Address.Grpc.OriginalString],
+        cancellationToken: cancellationToken);
 
     /// <summary>The node at home to the validator that proposes the next block, as one of them says.</summary>
     public async Task<ClusterNode> NextProposerAsync(CancellationToken cancellationToken)
@@ -104,6 +110,8 @@ internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? n
     {
         foreach (var node in Nodes.Concat(Twins)) await node.DisposeAsync();
     }
+
+    private string OperatorKeyFile => Path.Combine(networkFolder ?? this[1].Data, "keys", "operator.key");
 
     private static PublicKey ValidatorIn(string folder, int number)
     {

@@ -7,6 +7,9 @@ namespace Vivim.Faults.Cluster;
 /// <summary>The nodes of a network that four operators have founded. Each founder runs a lone node with one validator.</summary>
 internal enum Operators
 {
+    /// <summary>One founder instead of four: a node on its own.</summary>
+    One,
+
     /// <summary>Only the founders.</summary>
     Four,
 
@@ -24,14 +27,19 @@ internal static class OperatorNetwork
 
     private const string ChainId = "four-operators";
 
-    public static int NodesOf(Operators operators) => operators == Operators.Four ? Founders : Founders + 1;
+    public static int NodesOf(Operators operators) => operators switch
+    {
+        Operators.One => 1,
+        Operators.Four => Founders,
+        _ => Founders + 1,
+    };
 
     /// <summary>Runs the ceremony and writes the settings. It starts no node.</summary>
     public static async Task<GatewayCluster> FoundAsync(
         Operators operators, WorkFolder folder, INodeNetwork network, CancellationToken cancellationToken)
     {
         var nodes = Enumerable.Range(1, NodesOf(operators)).Select(number => NodeOf(number, folder, network)).ToList();
-        var founders = nodes[..Founders];
+        var founders = nodes.Take(Founders).ToList();
         await Genesis("init", ChainId);
         await Task.WhenAll(founders.Select(node =>
             Genesis("add-validator", node.Name, "--data", node.Data, "--address", PeerAddressOf(node.Address))));

@@ -12,6 +12,9 @@ internal static class SmallDisk
         SystemProgram.RunAsync(
             ["mount", "-t", "tmpfs", "-o", $"size={Megabytes}m", "vivim-faults", folder], cancellationToken: cancellationToken);
 
+    public static Task ResizeAsync(string folder, int megabytes, CancellationToken cancellationToken) =>
+        SystemProgram.RunAsync(["mount", "-o", $"remount,size={megabytes}m", folder], cancellationToken: cancellationToken);
+
     /// <summary>Writes until no byte more goes in. Calling it again fills what the node has freed since.</summary>
     public static void Fill(string folder)
     {

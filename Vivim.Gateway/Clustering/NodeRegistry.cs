@@ -38,6 +38,9 @@ internal sealed class NodeRegistry : IAsyncDisposable
         this.connection = connection;
     }
 
+    /// <summary>The names of all nodes that have started and were not forgotten, as the database has told last.</summary>
+    public IEnumerable<string> Expected => names.Select(node => node.Name);
+
     /// <summary>Writes down which chain the database belongs to; the tables are made where they are absent.</summary>
     /// <returns>Whether the database belonged to no chain before.</returns>
     /// <exception cref="StartException">It belongs to another chain.</exception>
@@ -116,6 +119,17 @@ internal sealed class NodeRegistry : IAsyncDisposable
         return names;
     }
 
+    /// <summary>Deletes a node's row. The node writes the row again if it starts.</summary>
+    /// <exception cref="NpgsqlException">The database is away, or takes no writes.</exception>
+    public async Task Forget(string name, CancellationToken cancellation)
+    {
+        await using var pooled = new NpgsqlConnection(database.ConnectionString);
+        await pooled.OpenAsync(cancellation);
+        await using var command = new NpgsqlCommand("DELETE FROM node WHERE name = $1", pooled);
+        command.Parameters.AddWithValue(name);
+        await command.ExecuteNonQueryAsync(cancellation);
+    }
+
     /// <summary>The node is a member of the cluster from now on.</summary>
     public async Task MarkUp(CancellationToken cancellation)
     {
@@ -175,7 +189,13 @@ internal sealed class NodeRegistry : IAsyncDisposable
     {
         await using var other = new NpgsqlConnection(connectionString);
         await other.OpenAsync(cancellation);
-        await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", other);
+        return await Select(other, condition, cancellation);
+    }
+
+    private static async Task<List<(string Name, HostPort Address)>> Select(
+        NpgsqlConnection opened, string condition, CancellationToken cancellation)
+    {
+        await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", opened);
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         var nodes = new List<(string, HostPort)>();
         while (await reader.ReadAsync(cancellation))
@@ -227,8 +247,8 @@ internal sealed class NodeRegistry : IAsyncDisposable
         {
             if (connection.State == System.Data.ConnectionState.Open)
             {
-                await using var probe = new NpgsqlCommand("SELECT 1", connection);
-                await probe.ExecuteScalarAsync(stopping.Token);
+                // Any query proves the connection. This one also keeps the expected nodes fresh.
+                names = await Select(connection, "true", stopping.Token);
                 return true;
             }
 

@@ -67,7 +67,7 @@ internal sealed record NodeSettings
                 ? operators
                 : throw reader.Wrong("operators", reader.Text("operators"), "did:keys (Ed25519), separated by commas, or nothing"),
             Names = [.. reader.List("names").Select(name => ReadName(reader, name))],
-            ClockOffset = reader.Duration("testing.clock-offset", TimeSpan.Zero, TimeSpan.FromHours(1)),
+            ClockOffset = reader.Duration("testing.clock-offset", TimeSpan.Zero, TimeSpan.FromDays(7)),
         };
         settings.CheckPairs();
         foreach (var part in parts) part.CheckSettings(reader);

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Gateway.Clustering;
 using Vivim.Protocol;
 using Vivim.Storage.Sqlite;
 
@@ -10,16 +11,30 @@ namespace Vivim.Gateway.Metrics;
 /// <summary>The host's own metrics. They are read on demand, so they cost nothing on an unmonitored node.</summary>
 internal static class NodeMetrics
 {
-    public static void Watch(PartContext node, SupervisionTally supervision)
+    /// <summary>Adds the metrics that need nothing started, so that a node reports them however early it gets stuck.</summary>
+    public static void WatchProcess(PartContext node)
+    {
+        var meter = node.Meter;
+        meter.CreateObservableGauge(
+            "vivim.build.info", () => Labelled(1, "version", ProgramVersion.Full), description: "1 for the version of the node's program");
+        meter.CreateObservableGauge(
+            "vivim.ready", () => node.Health.Read().IsHealthy && !node.Stopping.IsCancellationRequested ? 1 : 0,
+            description: "1 while /readyz answers 200, otherwise 0");
+        meter.CreateObservableGauge(
+            "vivim.probe.healthy",
+            () => node.Health.Read().Results.Select(result => Labelled(result.Problem is null ? 1 : 0, "probe", result.Name)),
+            description: "1 where a probe of this node's health finds all well, 0 where it does not");
+    }
+
+    /// <summary>Adds the metrics of the data folder, the actors and the cluster.</summary>
+    public static void Watch(PartContext node, SupervisionTally supervision, ClusterNodes nodes)
     {
         var (meter, system, folder) = (node.Meter, node.System, node.Folder.FullPath);
         var cluster = Akka.Cluster.Cluster.Get(system);
         var workers = new WorkerInstruments(meter);
         system.ActorOf(Props.Create(() => new WorkerMeter(workers)), "worker-meter");
         meter.CreateObservableGauge(
-            "vivim.probe.healthy",
-            () => node.Health.Read().Results.Select(result => Labelled(result.Problem is null ? 1 : 0, "probe", result.Name)),
-            description: "1 where a probe of this node's health finds all well, 0 where it does not");
+            "vivim.disk.free", () => new DriveInfo(folder).AvailableFreeSpace, "By", "Free bytes on the disk of the data folder");
         meter.CreateObservableGauge(
             "vivim.data.damaged", () => DataDamage.In(folder).Count, "files",
             "Files of this node that were found damaged since it started");
@@ -32,6 +47,10 @@ internal static class NodeMetrics
             () => cluster.State.Members.CountBy(member => member.Status)
                 .Select(status => Labelled(status.Value, "status", status.Key.ToString().ToLowerInvariant())),
             description: "Members of the cluster by status, as this node sees them");
+        meter.CreateObservableGauge(
+            "vivim.cluster.member.up",
+            () => nodes.Expected().Select(expected => Labelled(expected.IsUp ? 1 : 0, "member", expected.Name)),
+            description: "For each node that the cluster expects: 1 if this node sees it up and reachable, otherwise 0");
         meter.CreateObservableGauge(
             "vivim.cluster.unreachable", () => cluster.State.Unreachable.Count, "members", "Members this node or others cannot reach");
         meter.CreateObservableGauge(

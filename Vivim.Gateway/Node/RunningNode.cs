@@ -50,6 +50,7 @@ internal sealed class RunningNode(
     /// <exception cref="StartException">The node cannot start.</exception>
     public async Task Start(CancellationToken cancellation)
     {
+        NodeMetrics.WatchProcess(node);
         await using var starting = new StartingParts();
         try
         {
@@ -57,9 +58,9 @@ internal sealed class RunningNode(
             OpenFolder();
             await starting.Run(NodeStage.Stores);
             await TakeName(cancellation);
-            StartActorSystem();
+            var nodes = StartActorSystem();
             await starting.Run(NodeStage.Cluster);
-            await Join(cancellation);
+            await Join(nodes, cancellation);
             await starting.Run(NodeStage.Sync);
             await starting.Run(NodeStage.Entities);
             await starting.Run(NodeStage.Workers);
@@ -97,7 +98,7 @@ internal sealed class RunningNode(
             registry = await NodeRegistry.Register(shared, settings.Cluster, Offers.Require<NetworkIdentity>().Genesis, end, cancellation);
     }
 
-    private void StartActorSystem()
+    private ClusterNodes StartActorSystem()
     {
         HostLogger.Use(loggers);
         var journals = node.Own(NodeJournals.Open(settings.Database, node.Folder));
@@ -110,18 +111,20 @@ internal sealed class RunningNode(
         system.EventStream.Subscribe<NodeFault>(system.ActorOf(Props.Create(() => new FaultBridge(end)), "host-bridge"));
         system.ActorOf(Props.Create(() => new LogKeeper(log, name)), LogKeeper.Name);
         node.DependOn("peers", node.Peers.ConnectMembers(system));
-        NodeMetrics.Watch(node, tally);
+        var nodes = new ClusterNodes(system, settings.Cluster, registry);
+        NodeMetrics.Watch(node, tally, nodes);
 
         node.Databases.AddRange(StoreFiles);
         HeldFile[] files = [.. node.Databases.Select(HeldFile.OfDatabase), new(node.Folder.Lock)];
         _ = Health.Watch(NodeProbes.Disk(node.Folder.FullPath), NodeProbes.Files(system, files));
+        return nodes;
     }
 
-    private async Task Join(CancellationToken cancellation)
+    private async Task Join(ClusterNodes nodes, CancellationToken cancellation)
     {
         await ClusterMembership.Join(node.System, settings.Cluster, registry, cancellation);
         _ = EndWithActors();
-        Offers.Add(new ClusterNodes(node.System, settings.Cluster, registry));
+        Offers.Add(nodes);
         Offers.Add<IMaterializer>(node.System.Materializer());
         Offers.Add(node.Meter);
     }

@@ -86,7 +86,16 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
     {
         var response = new V1.ListNodesResponse();
         response.Nodes.AddRange(await NodeList.Gather(nodes.Value, chain.Value, context.CancellationToken));
+        var missing = await nodes.Value.Missing(context.CancellationToken);
+        response.Missing.AddRange(missing.Select(node => new V1.MissingNode { Name = node.Name, Address = node.Address.ToString() }));
         return response;
+    }
+
+    public override async Task<V1.ForgetNodeResponse> ForgetNode(V1.ForgetNodeRequest request, ServerCallContext context)
+    {
+        await nodes.Value.Forget(request.Name, context.CancellationToken);
+        log.LogInformation("{Operator} makes the cluster forget the node {Node}", context.Caller().Name, request.Name);
+        return new V1.ForgetNodeResponse();
     }
 
     private V1.Member Down(Cluster cluster, Member member, ServerCallContext context)

@@ -23,6 +23,8 @@ internal static class Traces
         // Sample by trace id, so that all nodes decide alike. A caller's request to be traced is ignored, or the caller could have every
         // call traced.
         var ratio = new TraceIdRatioBasedSampler(telemetry.Ratio);
+        var protocol = telemetry.IsHttp ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
+        var otlp = new OtlpExporterOptions { Endpoint = endpoint, Protocol = protocol };
         Sdk.SetDefaultTextMapPropagator(new TraceContextPropagator());
         services.AddOpenTelemetry().WithTracing(traces => traces
             .SetResourceBuilder(ResourceBuilder.CreateEmpty()
@@ -30,12 +32,8 @@ internal static class Traces
             .SetSampler(new ParentBasedSampler(ratio, remoteParentSampled: ratio, remoteParentNotSampled: ratio))
             .AddAspNetCoreInstrumentation(server => server.Filter = static context => IsCall(context.Request.Path))
             .AddSource(TransactionTrace.SourceName)
-            .AddOtlpExporter(otlp =>
-            {
-                otlp.Endpoint = endpoint;
-                otlp.Protocol = telemetry.IsHttp ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
-                otlp.BatchExportProcessorOptions.MaxQueueSize = MaxWaiting;
-            }));
+            .AddProcessor(provider => new BatchActivityExportProcessor(
+                new TraceExporter(otlp, provider.GetRequiredService<ILogger<TraceExporter>>()), MaxWaiting)));
     }
 
     /// <summary>Whether the path is an API call, as opposed to a recurring request for health or metrics.</summary>

@@ -107,6 +107,7 @@ public sealed class HostileNodeTests : IDisposable
         ["cluster leave"] = [Address],
         ["cluster down"] = [Address],
         ["cluster down-unreachable"] = [],
+        ["nodes forget"] = ["node3"],
         ["nodes list"] = [],
         ["supervision watch"] = [],
         ["log tail"] = [],

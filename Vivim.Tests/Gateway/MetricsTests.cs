@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Gateway;
 
@@ -69,23 +70,31 @@ public sealed partial class MetricsTests
     {
         var texts = new[] { "alerts.yml", "grafana-dashboard.json" }.Select(file =>
             File.ReadAllText(Repository.PathOf("monitoring", file)));
-        var named = texts.SelectMany(text => Figure().Matches(text)).Select(match => match.Value).ToHashSet();
+        // A name, and a label with one of the values that the files select. Prometheus adds the labels job and instance itself.
+        var named = texts.SelectMany(text => Figure().Matches(text.Replace("\\", "", StringComparison.Ordinal))).SelectMany(
+            match => match.Groups["values"].Value.Split('|'),
+            (match, value) => (Name: match.Groups["name"].Value, Label: value == "" ? "" : $"{match.Groups["label"]}=\"{value}\""))
+            .ToHashSet();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(
             files,
             $"genesis.block-interval = 250ms\n workers.backup.directory = \"{files.PathOf("backups")}\"\n"
-                + "peers.listen = \"/ip4/127.0.0.1/tcp/0\"");
+                + "peers.listen = \"/ip4/127.0.0.1/tcp/0\"\n telemetry { otlp.endpoint = \"http://127.0.0.1:1\", trace-one-in = 1 }");
         await node.RegisterPeopleAsync(3);
 
-        // Some are told when there is something to tell: two commits, a worker that has been probed.
-        var missing = named;
+        // Some are told when there is something to tell: two commits, a worker that has been probed, an attempt to export spans.
         await Eventually.Async(async () =>
         {
-            var told = (await ScrapeAsync(node)).Keys.Select(series => series.Split('{')[0]).ToHashSet();
-            missing = [.. named.Except(told)];
-            return missing.Count == 0;
+            var told = (await ScrapeAsync(node)).Keys;
+            return named.All(figure => told.Any(series => series.Split('{')[0] == figure.Name && CanHave(series, figure.Label)));
         }, "every figure is told");
-        Assert.True(named.Count > 10);
+        Assert.Contains(("vivim_supervision_events_total", "kind=\"backed-off\""), named);
+        Assert.True((await ScrapeAsync(node))["vivim_trace_spans_total{outcome=\"failed\"}"] > 0, "nobody listens for the spans");
+
+        // A healthy worker does not report the other states of health.
+        static bool CanHave(string series, string label) => series.Contains(label, StringComparison.Ordinal)
+            || (series.StartsWith("vivim_worker_health{", StringComparison.Ordinal) && Enum.GetNames<HealthStatus>()
+                .Any(status => label == $"status=\"{status.ToLowerInvariant()}\""));
     }
 
     /// <summary>Name and labels of each sample, with its value; fails on a line that is not of the format.</summary>
@@ -106,6 +115,9 @@ public sealed partial class MetricsTests
         matchTimeoutMilliseconds: 1_000)]
     private static partial Regex Sample();
 
-    [GeneratedRegex("(vivim|dotnet)_[a-z0-9_]+", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
+    [GeneratedRegex(
+        """(?<name>(vivim|dotnet)_[a-z0-9_]+)(\{(?!job|instance)(?<label>[a-z_]+)=~?"(?<values>[^"]+)"\})?""",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1_000)]
     private static partial Regex Figure();
 }

@@ -35,7 +35,7 @@ step() {
 }
 
 install_programs() {
-  local missing=() wanted=(gcc strace python3 zsh file curl jq openssl xxd)
+  local missing=() wanted=(gcc strace python3 zsh file curl jq openssl xxd prometheus)
   # For an engine of the tests' own, where none answers and there is the material to make one.
   if [ -d ../shared/tools/docker ] && ! docker info > /dev/null 2>&1; then wanted+=(docker.io mmdebstrap iptables); fi
   for program in "${wanted[@]}"; do command -v "${program/docker.io/dockerd}" > /dev/null || missing+=("$program"); done
@@ -50,7 +50,9 @@ install_programs() {
   [ ${#missing[@]} -eq 0 ] && return
   if [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; then
     # libc6-dev: gcc alone lacks the C library's headers.
-    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}" libc6-dev > /dev/null
+    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}" libc6-dev > /dev/null || return
+    # Debian starts the package's service, which would take the port of the compose file's Prometheus.
+    if [[ " ${missing[*]} " == *" prometheus "* ]]; then systemctl disable --now prometheus 2> /dev/null || true; fi
   else
     echo "Not installed: ${missing[*]}. The tests that need them are skipped."
   fi

@@ -1,0 +1,35 @@
+# Cases for `promtool test rules`. They cover silent nodes, and the alerts for which `tests/faults.sh alerts` has no real outage.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: alerts keep firing while no node reports anything, and resolve when a node does
+    interval: 1m
+    input_series:
+      - { series: 'vivim_block_age_seconds{instance="a"}', values: "1 61 121 stale _x16 1" }
+      - { series: 'vivim_probe_healthy{instance="a",probe="stores"}', values: "1 0 0 stale _x16 1" }
+      - { series: 'vivim_cluster_member_up{instance="a",member="b"}', values: "1 0 0 stale _x16 1" }
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertstate="firing"}[16m30s]) == 17) by (alertname)
+        eval_time: 19m
+        exp_samples:
+          - { labels: '{alertname="ChainStands"}', value: 1 }
+          - { labels: '{alertname="DatabaseDown"}', value: 1 }
+          - { labels: '{alertname="MemberMissing"}', value: 1 }
+      - { expr: ALERTS, eval_time: 20m, exp_samples: [] }
+
+  - name: a full mailbox, much memory and a task in doubt fire and resolve
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x10" }
+      - { series: 'vivim_mailbox_depth_messages{actor="ledger"}', values: "10001x7 0x2" }
+      - { series: 'dotnet_process_memory_working_set_bytes{job="vivim"}', values: "1100000000x7 400000000x2" }
+      - { series: 'vivim_worker_in_doubt_tasks{worker="w"}', values: "1x7 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="MailboxFilling"}', value: 1 }
+          - { labels: '{alertname="MemoryHigh"}', value: 1 }
+          - { labels: '{alertname="TaskInDoubt"}', value: 1 }
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }

@@ -42,16 +42,17 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
-        var start = Stopwatch.GetTimestamp();
+        var (start, writes) = (Stopwatch.GetTimestamp(), messages.ToList());
         try
         {
-            var outcome = await base.WriteMessagesAsync(messages, cancellationToken);
+            var outcome = await base.WriteMessagesAsync(writes, cancellationToken);
             file?.Require();
             JournalMeter.Written(journal, Stopwatch.GetElapsedTime(start));
             return outcome;
         }
-        catch
+        catch when (writes.Count > 0)
         {
+            // A batch may hold only deferred handlers. It has no event to lose.
             JournalMeter.Failed(journal);
             throw;
         }

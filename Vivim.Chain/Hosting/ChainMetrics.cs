@@ -40,9 +40,10 @@ internal static class ChainMetrics
             "Bytes of the newest backup of this node; 0 without any");
     }
 
-    /// <returns>Null where a partition does not answer in time.</returns>
+    /// <returns>Null if the node has not reached the pool yet, or a partition does not answer in time.</returns>
     private static async Task<long?> CountPending(IActorRef pool)
     {
+        if (pool.IsNobody()) return null;
         try
         {
             var region = await pool.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AskLimit);

@@ -21,6 +21,12 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
     private readonly string journal = Context.Self.Path.Name.Split('.')[^1];
     private readonly HeldFile? file = config.GetString("held-file", "") is { Length: > 0 } path ? HeldFile.OfDatabase(path) : null;
 
+    public override void AroundPreStart()
+    {
+        JournalMeter.Opened(journal);
+        base.AroundPreStart();
+    }
+
     protected override bool AroundReceive(Receive receive, object message)
     {
         // An entity asks for its events first, and does nothing before it has them.
@@ -36,10 +42,12 @@ public sealed class MeasuredJournal(Config config) : SqlWriteJournal(config)
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
-        var start = Stopwatch.GetTimestamp();
+        var (start, writes) = (Stopwatch.GetTimestamp(), messages.ToList());
+        // A batch may hold only deferred handlers. It has nothing to write or to measure.
+        if (writes.Count == 0) return ImmutableList<Exception>.Empty;
         try
         {
-            var outcome = await base.WriteMessagesAsync(messages, cancellationToken);
+            var outcome = await base.WriteMessagesAsync(writes, cancellationToken);
             file?.Require();
             JournalMeter.Written(journal, Stopwatch.GetElapsedTime(start));
             return outcome;

@@ -36,6 +36,10 @@ var command = new RootCommand("Runs a VIVIM node. With no options: a whole netwo
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
 var addValidator = new Option<bool>("--add-validator") { Description = "make the key of one more validator, with its signer row" };
+var retireValidator = new Option<string?>("--retire-validator")
+{
+    Description = "stop running the validator with this did:key, so that its key may be deleted or stay lost",
+};
 var keysOnly = new Option<bool>("--keys-only")
 {
     Description = "make keys and signer rows but no genesis, to found a network with other operators (vivim genesis)",
@@ -45,16 +49,18 @@ var init = new Command(
     "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. "
     + "A second run adds only certificates that are missing or near their end.")
 {
-    addValidator, keysOnly,
+    addValidator, retireValidator, keysOnly,
 };
 init.Validators.Add(given =>
 {
-    if (given.GetValue(addValidator) && given.GetValue(keysOnly)) given.AddError("Give either --add-validator or --keys-only.");
+    if (new Option[] { addValidator, retireValidator, keysOnly }.Count(option => given.GetResult(option) is { Implicit: false }) > 1)
+        given.AddError("Give only one of --add-validator, --retire-validator and --keys-only.");
 });
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
     NodeConsole.Write(
         arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings)
+        : arguments.GetValue(retireValidator) is { } retired ? NetworkInit.RetireValidator(settings, retired)
         : arguments.GetValue(keysOnly) ? await NetworkInit.PrepareKeys(settings)
         : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
     return 0;

@@ -2,6 +2,7 @@ using Vivim.Actors.Parts;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Storage.Networks;
 
 namespace Vivim.Transport;
 
@@ -37,11 +38,8 @@ internal sealed class PeerFolder(string network, string data)
         var file = File.Exists(prepared) ? prepared : Path.Combine(data, "keys", PeerFile.KeyName(null));
         return Explained(file, () =>
         {
-            if (File.Exists(file)) return SigningKey.ReadFrom(file);
-            Directory.CreateDirectory(Path.Combine(data, "keys"));
-            var key = SigningKey.Generate();
-            key.WriteTo(file);
-            return key;
+            if (!File.Exists(file)) new OperatorFolder(data).MakeKeyFolder();
+            return OperatorFolder.ReadOrCreateKey(file);
         });
     }
 

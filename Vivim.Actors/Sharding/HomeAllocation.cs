@@ -11,12 +11,15 @@ namespace Vivim.Actors.Sharding;
 /// Shards move back one at a time.
 /// Rendezvous hashing chooses the substitute, so shards with the same name stay together across all regions that use this strategy.
 /// </summary>
-/// <param name="roleOf">Returns the role of a shard's home.</param>
-public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf) : IShardAllocationStrategy
+/// <param name="roleOf">
+/// Returns the role of a shard's home, or null if this node does not know the shard. The coordinator runs on the oldest node, which learns
+/// of a new validator last. An unknown shard therefore goes to the node that asks for it, which does know it, and stays there.
+/// </param>
+public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf) : IShardAllocationStrategy
 {
     public Task<IActorRef> AllocateShard(
         IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
-        Task.FromResult(Place(shardId, currentShardAllocations.Keys));
+        Task.FromResult(Place(shardId, currentShardAllocations.Keys) ?? requester);
 
     public Task<IImmutableSet<string>> Rebalance(
         IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
@@ -26,14 +29,14 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string> roleOf)
         var up = Up();
         // A region on a lost node cannot hand over. Skip it, so that its shards move when the node is removed, without a hand-over timeout.
         var astray = currentShardAllocations.Where(region => up.ContainsKey(AddressOf(region.Key)))
-            .SelectMany(region => region.Value.Where(shard => !Place(shard, currentShardAllocations.Keys).Equals(region.Key)))
+            .SelectMany(region => region.Value.Where(shard => Place(shard, currentShardAllocations.Keys)?.Equals(region.Key) == false))
             .Order(StringComparer.Ordinal).FirstOrDefault();
         return Task.FromResult(astray is null ? none : none.Add(astray));
     }
 
-    private IActorRef Place(string shard, IEnumerable<IActorRef> regions)
+    private IActorRef? Place(string shard, IEnumerable<IActorRef> regions)
     {
-        var role = roleOf(shard);
+        if (roleOf(shard) is not { } role) return null;
         var members = Up();
         return regions.OrderByDescending(region =>
             members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)

@@ -10,8 +10,8 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
 
     public bool IsHostBound => Partitions == 0;
 
-    /// <summary>The number of the first partition; 0 for a type that is scaled.</summary>
-    public int FirstPartition { get; init; }
+    /// <summary>The partitions' numbers, which may have gaps. Null numbers them from 0, as a scaled type must.</summary>
+    public IReadOnlyList<int>? Numbers { get; init; }
 
     /// <summary>
     /// Maps a partition to the role of its home, where the worker runs while that member is up. Null if workers may run anywhere.
@@ -44,8 +44,8 @@ public sealed class WorkerRegistry
                 throw new WorkerConfigException(nameof(WorkerConfig.WorkerType), type.Name, $"no name that begins with {shorter.Name}-");
             if (type.Scale is { } scale && scale.Most != type.Partitions)
                 throw new WorkerConfigException(nameof(WorkerType.Partitions), $"{type.Partitions}", $"{scale.Most}, as it is scaled");
-            if (type.Scale is not null && type.FirstPartition != 0)
-                throw new WorkerConfigException(nameof(WorkerType.FirstPartition), $"{type.FirstPartition}", "0, as it is scaled");
+            if (type.Scale is not null && type.Numbers is { } numbers)
+                throw new WorkerConfigException(nameof(WorkerType.Numbers), string.Join(", ", numbers), "none, as it is scaled");
         }
 
         this.types = types.ToDictionary(type => type.Name, StringComparer.Ordinal);
@@ -83,12 +83,15 @@ public sealed class WorkerRegistry
     /// <summary>The node to which a worker is bound, or null if it may run anywhere.</summary>
     public string? HostOf(string id) => TypeOf(id) is { IsHostBound: true } type ? WorkerId.Parse(id, type.Name).Partition : null;
 
-    /// <summary>The role of a worker's home, where the worker runs while that member is up. Empty if the worker may run anywhere.</summary>
+    /// <summary>
+    /// The role of a worker's home, where the worker runs while that member is up. Empty if the worker may run anywhere.
+    /// Null if this node does not know the worker.
+    /// </summary>
     /// <param name="hostRole">Maps a node's name to the role that its host-bound workers use.</param>
-    public string HomeOf(string id, Func<string, string> hostRole) =>
-        HostOf(id) is { } host
-            ? hostRole(host)
-            : TypeOf(id) is { HomeOf: { } home } type && NumberOf(type, id) is { } partition ? home(partition) : "";
+    public string? HomeOf(string id, Func<string, string> hostRole) =>
+        ConfigOf(id) is null && ScaleOf(id) is null ? null
+        : HostOf(id) is { } host ? hostRole(host)
+        : TypeOf(id) is { HomeOf: { } home } type && NumberOf(type, id) is { } partition ? home(partition) : "";
 
     /// <summary>Creates a worker instance.</summary>
     public ServiceWorker Create(WorkerConfig config) => types[config.WorkerType].Create(config);
@@ -104,11 +107,11 @@ public sealed class WorkerRegistry
     private static int? NumberOf(WorkerType type, string id)
     {
         var number = WorkerId.Parse(id, type.Name).Number;
-        return number >= type.FirstPartition && number < type.FirstPartition + type.Partitions ? number : null;
+        return number is { } given && (type.Numbers?.Contains(given) ?? (given >= 0 && given < type.Partitions)) ? number : null;
     }
 
     private static IEnumerable<string> Ids(WorkerType type, IReadOnlyList<string> hosts) => type.IsHostBound
         ? hosts.Select(host => new WorkerId(type.Name, host).ToString())
-        : Enumerable.Range(type.FirstPartition, type.Scale?.Least ?? type.Partitions)
+        : (type.Numbers ?? Enumerable.Range(0, type.Scale?.Least ?? type.Partitions))
             .Select(partition => new WorkerId(type.Name, partition).ToString());
 }

@@ -48,7 +48,8 @@ internal sealed class ChainActors
         StateSync = system.ActorOf(stateSync.WithDispatcher(SignatureVerifier.Dispatcher), "state-sync");
         Sync = system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
 
-        Foreign = new ForeignValidators(node.Peers, stores.Network.Validators, settings.DelegationSequence, () => tip, clock, system.Log);
+        Foreign = new ForeignValidators(
+            node.Peers, [.. stores.Network.Validators.Values], settings.DelegationSequence, () => tip, clock, system.Log);
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, clock)) : null;
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);

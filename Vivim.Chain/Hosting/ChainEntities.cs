@@ -21,7 +21,7 @@ namespace Vivim.Chain.Hosting;
 /// <summary>What the chain's entities need of their node.</summary>
 /// <param name="Validators">The consensus keys, by number.</param>
 internal sealed record EntityNeeds(
-    IReadOnlyList<SigningKey> Validators,
+    IReadOnlyDictionary<int, SigningKey> Validators,
     ISignerStore Signers,
     IChainReader Reader,
     IActorRef Ledger,
@@ -95,9 +95,9 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     /// <summary>Hosts validators, each with its block maker, at home on the node that has their number's role.</summary>
     public async Task HostValidators()
     {
-        var keys = needs.Validators.ToDictionary(key => key.PublicKey);
-        var roles = needs.Validators.Index().ToDictionary(key => key.Item.PublicKey.ToString(), key => NodeRoles.Home(key.Index + 1));
-        var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard, "")), KeepsUp);
+        var keys = needs.Validators.Values.ToDictionary(key => key.PublicKey);
+        var roles = needs.Validators.ToDictionary(key => key.Value.PublicKey.ToString(), key => NodeRoles.Home(key.Key));
+        var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard)), KeepsUp);
         var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline);
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
@@ -135,9 +135,9 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         yield return AtHome(configs.Validator with { Dependencies = [ChainWorker.BlockMaker] }, ValidatorDelivery.Region, "validator");
 
         WorkerType AtHome(WorkerConfig config, string region, string kind) =>
-            new(config, keys.Count, Worker(region, kind, number => keys[number - 1].PublicKey.ToString()))
+            new(config, keys.Count, Worker(region, kind, number => keys[number].PublicKey.ToString()))
             {
-                FirstPartition = 1,
+                Numbers = [.. keys.Keys],
                 HomeOf = NodeRoles.Home,
             };
     }

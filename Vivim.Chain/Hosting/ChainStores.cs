@@ -84,6 +84,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         // The nodes of a cluster share one operator key, which `init` makes.
         var read = files.Read(settings.Genesis, mayWrite: node.Cluster.IsAlone);
         read.RequireSignerRows(signers, signerPlace);
+        read.RequireHomes(node.Cluster.HomeOf);
         if (read.Validators.Count == 0)
             node.Loggers.CreateLogger<ChainStores>().LogInformation("this node has no validator key: it signs nothing and follows others");
         return read;

@@ -17,15 +17,20 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
 
     private NetworkFolder Files => new(Folder);
 
-    /// <summary>Makes the network, unless the folder has one.</summary>
+    /// <inheritdoc cref="NetworkFolder.RetireValidator"/>
+    public static string RetireValidator(SettingsReader reader, PublicKey validator) =>
+        new NetworkFolder(ChainSettings.From(reader).Network).RetireValidator(validator);
+
+    /// <summary>Makes the network, unless the folder has one. Replaces a missing operator key.</summary>
     /// <exception cref="StartException">The folder cannot be used.</exception>
-    public (GenesisFile Genesis, bool IsNew) Prepare(TimeProvider clock)
+    public (GenesisFile Genesis, bool IsNew, bool HasNewOperator) Prepare(TimeProvider clock)
     {
         var isNew = !Files.HasGenesis;
         if (isNew) ChainStores.CreateNetwork(settings, signers, clock);
         Files.RequireKeys(signers);
-        using var network = Files.Read(settings.Genesis, mayWrite: true);
-        return (network.Genesis, isNew);
+        var hasNewOperator = Files.EnsureOperatorKey();
+        using var network = Files.Read(settings.Genesis);
+        return (network.Genesis, isNew, hasNewOperator);
     }
 
     /// <inheritdoc cref="NetworkFolder.PrepareForCeremony"/>

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
+using System.Text;
 using Vivim.Actors.Parts;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
@@ -13,16 +15,26 @@ namespace Vivim.Chain.Networks;
 /// <summary>What the nodes of a network's operator share.</summary>
 /// <param name="Validators">The consensus keys, by number. A node without any only follows the chain.</param>
 /// <param name="Operator">The did:key of the operator key.</param>
-internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Validators, Did Operator) : IDisposable
+internal sealed record Network(GenesisFile Genesis, ImmutableSortedDictionary<int, SigningKey> Validators, Did Operator) : IDisposable
 {
     /// <param name="place">For people: where the signer rows are.</param>
     /// <exception cref="StartException">A validator has no row there.</exception>
     public void RequireSignerRows(ISignerStore signers, string place)
     {
-        if (Validators.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
+        if (Validators.Values.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
             throw new StartException(
                 $"the signer row of the validator {rowless.PublicKey} is missing from {place}: "
                 + "without it the key could sign twice; put the row back, or replace the validator's key");
+    }
+
+    /// <summary>Refuses a node that is the home of a validator which it cannot run.</summary>
+    /// <exception cref="StartException">The network has no key of one of these numbers.</exception>
+    public void RequireHomes(IEnumerable<int> homeOf)
+    {
+        if (homeOf.Except(Validators.Keys).ToList() is [var keyless, ..])
+            throw new StartException(
+                $"vivim.cluster.home-of names validator {keyless}, whose key is retired or is not in the network folder: "
+                + "take the number out, or copy the key there");
     }
 
     /// <summary>
@@ -32,15 +44,15 @@ internal sealed record Network(GenesisFile Genesis, IReadOnlyList<SigningKey> Va
     /// <param name="silent">Those left out.</param>
     public Network OnlyWithRows(ISignerStore signers, out IReadOnlyList<PublicKey> silent)
     {
-        var rows = Validators.ToLookup(validator => signers.Load(validator.PublicKey) is not null);
-        silent = [.. rows[false].Select(validator => validator.PublicKey)];
-        foreach (var validator in rows[false]) validator.Dispose();
-        return this with { Validators = [.. rows[true]] };
+        var rowless = Validators.Where(validator => signers.Load(validator.Value.PublicKey) is null).ToList();
+        silent = [.. rowless.Select(validator => validator.Value.PublicKey)];
+        foreach (var validator in rowless) validator.Value.Dispose();
+        return this with { Validators = Validators.RemoveRange(rowless.Select(validator => validator.Key)) };
     }
 
     public void Dispose()
     {
-        foreach (var validator in Validators) validator.Dispose();
+        foreach (var validator in Validators.Values) validator.Dispose();
     }
 }
 
@@ -78,28 +90,58 @@ internal sealed class NetworkFolder(string folder)
         return keys;
     });
 
-    /// <summary>Makes a validator's key and signer row, for the authorities to add. It takes the number of a lost key first.</summary>
+    /// <summary>Makes a validator's key and signer row, for the authorities to add.</summary>
     /// <returns>Its number and key.</returns>
     /// <exception cref="StartException">The folder has no genesis, or cannot be used.</exception>
     public (int Number, PublicKey Key) AddValidator(ISignerStore signers) => Guarded(() =>
     {
-        ReadGenesis();
+        // Otherwise the new key would take the number of a lost one.
+        RequireKeys(signers);
         files.MakeKeyFolder();
         var number = FirstFreeNumber();
         return (number, files.CreateValidator(number, signers));
     });
 
     /// <summary>
+    /// Marks a validator as retired, so that nodes neither run it nor miss its key. It deletes nothing, so the step can be undone.
+    /// A validator without a key file takes the first free number, which its lost key has left.
+    /// </summary>
+    /// <returns>The mark's path.</returns>
+    /// <exception cref="StartException">The folder has no genesis, or cannot be used.</exception>
+    public string RetireValidator(PublicKey validator) => Guarded(() =>
+    {
+        ReadGenesis();
+        var number = KnownValidators().Where(known => known.Key == validator).Select(known => known.Number).FirstOrDefault();
+        var mark = files.RetiredMark(number > 0 ? number : FirstFreeNumber());
+        if (!File.Exists(mark)) DurableFile.Create(mark, Encoding.ASCII.GetBytes($"{Did.OfKey(validator)}\n"), OperatorFolder.Readable);
+        return mark;
+    });
+
+    /// <summary>Makes an operator key if the folder has none. Nothing on the chain depends on that key.</summary>
+    /// <returns>Whether the key is new.</returns>
+    /// <exception cref="StartException">The folder cannot be used.</exception>
+    public bool EnsureOperatorKey()
+    {
+        if (File.Exists(files.OperatorKey)) return false;
+        Guarded(CreateOperatorKey).Dispose();
+        return true;
+    }
+
+    /// <summary>
     /// Refuses a folder that has lost a validator's key, and would otherwise pass for one that never had it. The signer rows show which
-    /// validators are this operator's. The check counts keys, because the row of a replaced key stays behind.
+    /// validators are this operator's.
     /// </summary>
     /// <param name="validators">The validators of the genesis, or of a later height. Null stands for those of the genesis.</param>
-    /// <exception cref="StartException">More of the validators have signer rows than the folder has keys.</exception>
+    /// <exception cref="StartException">One of the validators has a signer row but no key, and is not retired.</exception>
     public void RequireKeys(ISignerStore signers, ValidatorSet? validators = null)
     {
         var set = validators ?? ReadGenesis().ValidatorSet;
-        var own = Enumerable.Range(0, set.Count).Count(index => signers.Load(set[index].Key) is not null);
-        if (own > Guarded(files.ValidatorNumbers).Count) throw KeyMissing(files.ValidatorKey(FirstFreeNumber()));
+        var unknown = Enumerable.Range(0, set.Count).Select(index => set[index].Key)
+            .Except(Guarded(KnownValidators).Select(known => known.Key));
+        if (unknown.Where(key => signers.Load(key) is not null).ToList() is [var lost, ..])
+            throw new StartException(
+                $"the key {files.ValidatorKey(FirstFreeNumber())} is missing: put it back from a copy, "
+                + $"or give it up with: init --retire-validator {Did.OfKey(lost)}");
     }
 
     /// <summary>Reads the genesis, the validators' keys and whose the operator's is.</summary>
@@ -112,7 +154,8 @@ internal sealed class NetworkFolder(string folder)
     public Network Read(GenesisSettings settings, bool isRestored = false, bool mayWrite = false)
     {
         var genesis = ReadGenesis();
-        var numbers = Guarded(files.ValidatorNumbers);
+        var retired = Guarded(files.RetiredNumbers);
+        var numbers = Guarded(files.ValidatorNumbers).Union(retired).Order().ToList();
         if (!isRestored && numbers is [.., var last] && last > numbers.Count) throw KeyMissing(files.ValidatorKey(FirstFreeNumber()));
         // The setting describes a genesis that this operator has made alone, and says nothing about one with other operators.
         var isOwnChain = !files.IsForCeremony && numbers.Count >= genesis.Validators.Count;
@@ -120,10 +163,11 @@ internal sealed class NetworkFolder(string folder)
             throw new StartException(
                 $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: "
                 + "--validators counts at a first start only; leave it out, or start with another --data");
-        if (isRestored || (mayWrite && numbers.Count == 0 && !File.Exists(files.OperatorKey))) Guarded(CreateOperatorKey).Dispose();
-        if (numbers.Count == 0 && !File.Exists(files.OperatorKey))
-            throw new StartException($"the key {files.OperatorKey} is missing: run `init` once for the cluster, or put it back");
-        var validators = numbers.Select(number => Key(files.ValidatorKey(number))).ToList();
+        if (isRestored || (mayWrite && numbers.Count == 0)) EnsureOperatorKey();
+        if (!File.Exists(files.OperatorKey))
+            throw new StartException(
+                $"the key {files.OperatorKey} is missing: put it back, or put a new key there; in a cluster, `init` makes one");
+        var validators = numbers.Except(retired).ToImmutableSortedDictionary(number => number, number => Key(files.ValidatorKey(number)));
         using var operatorKey = Key(files.OperatorKey);
         return new Network(genesis, validators, Did.OfKey(operatorKey.PublicKey));
     }
@@ -135,7 +179,26 @@ internal sealed class NetworkFolder(string folder)
             ? $"when all operators have signed it, run: vivim genesis check --install {files.FullPath}"
             : "run `init` once for the cluster, or put it back"));
 
-    private int FirstFreeNumber() => Enumerable.Range(1, int.MaxValue).First(number => !File.Exists(files.ValidatorKey(number)));
+    private int FirstFreeNumber() => Enumerable.Range(1, int.MaxValue)
+        .First(number => !File.Exists(files.ValidatorKey(number)) && !File.Exists(files.RetiredMark(number)));
+
+    /// <summary>The validators that have a key file or are retired.</summary>
+    private List<(int Number, PublicKey Key)> KnownValidators()
+    {
+        var retired = files.RetiredNumbers();
+        return [.. retired.Select(Retired), .. files.ValidatorNumbers().Except(retired).Select(Held)];
+
+        (int, PublicKey) Retired(int number) =>
+            Did.TryParseKey(RegularFile.ReadText(files.RetiredMark(number), maxBytes: 2 * Did.MaxLength).Trim(), out var key)
+                ? (number, key)
+                : throw new InvalidDataException($"{files.RetiredMark(number)} must hold a validator's did:key");
+
+        (int, PublicKey) Held(int number)
+        {
+            using var key = Key(files.ValidatorKey(number));
+            return (number, key.PublicKey);
+        }
+    }
 
     private SigningKey CreateOperatorKey()
     {

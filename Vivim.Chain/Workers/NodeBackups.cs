@@ -117,7 +117,7 @@ internal sealed class NodeBackups(
                 MadeBy = ProgramVersion.Full,
                 Node = node,
                 Key = key,
-                Validators = [.. network.Validators.Select(validator => Did.OfKey(validator.PublicKey).ToString())],
+                Validators = [.. network.Validators.Values.Select(validator => Did.OfKey(validator.PublicKey).ToString())],
                 Operator = network.Operator.ToString(),
                 NotIncluded = source.NotIncluded,
                 Files = [],

@@ -30,7 +30,7 @@ internal static class NetworkInit
         TimeProvider clock,
         CancellationToken cancellation) => WithDatabase(settings, async (database, network) =>
     {
-        var (genesis, isMade) = network.Prepare(clock);
+        var (genesis, isMade, hasNewOperator) = network.Prepare(clock);
         var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
         await JournalTables.Make(database, parts, cancellation);
         network.RequireSignerRows(database.SignerPlace);
@@ -44,11 +44,13 @@ internal static class NetworkInit
             (true, _) =>
                 $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}, "
                 + $"with certificates for {string.Join(", ", hosts)}. Start its nodes.",
+            (false, 0) when hasNewOperator => $"The network {genesis.ChainId} is already prepared in {place}.",
             (false, 0) => $"The network {genesis.ChainId} is already prepared in {place}: nothing was changed.",
             (false, _) =>
                 $"The network {genesis.ChainId} is already prepared in {place}. "
                 + $"New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
         };
+        if (hasNewOperator) done += "\nThe operator key is new. A running node accepts the former key until it restarts.";
         return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
     });
 
@@ -74,8 +76,16 @@ internal static class NetworkInit
         return Task.FromResult(
             $"Validator {number} has the key {Did.OfKey(key)}. "
             + $"Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, "
-            + $"then let the authorities add it: vivim validators propose {Did.OfKey(key)} --power 1");
+            + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE");
     });
+
+    /// <summary>Marks a validator as retired. This needs no database, so it also serves a node on its own.</summary>
+    /// <returns>What was done and what to do next, for people.</returns>
+    /// <exception cref="StartException">The text is no did:key, or the folder cannot be used.</exception>
+    public static string RetireValidator(NodeSettings settings, string validator) => Did.TryParseKey(validator, out var key)
+        ? $"{SharedNetwork.RetireValidator(settings.Reader, key)} marks the validator as retired: a node that starts now does not run it. "
+            + "Delete its key file once `vivim validators list` no longer shows it."
+        : throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>

@@ -41,10 +41,14 @@ public sealed class OperatorFolder(string folder)
     /// <summary>The key file of the validator with this number, from 1.</summary>
     public string ValidatorKey(int number) => Path.Combine(Keys, number == 1 ? "validator.key" : $"validator-{number}.key");
 
-    /// <summary>The numbers of the validators whose key files exist, in ascending order. A gap means that a key was lost.</summary>
-    public IReadOnlyList<int> ValidatorNumbers() => Directory.Exists(Keys)
-        ? [.. Directory.EnumerateFiles(Keys, "validator*.key").Select(NumberOf).Where(number => number > 0).Order()]
-        : [];
+    /// <summary>The file that takes the place of a retired validator's key. It holds the validator's did:key.</summary>
+    public string RetiredMark(int number) => Path.ChangeExtension(ValidatorKey(number), "retired");
+
+    /// <summary>The numbers of the validators whose key files exist, in ascending order.</summary>
+    public IReadOnlyList<int> ValidatorNumbers() => NumbersOf("validator*.key", ValidatorKey);
+
+    /// <summary>The numbers of the retired validators, in ascending order. Their key files may still exist.</summary>
+    public IReadOnlyList<int> RetiredNumbers() => NumbersOf("validator*.retired", RetiredMark);
 
     /// <summary>Makes the folder of the keys, which only its owner may open.</summary>
     public void MakeKeyFolder()
@@ -97,11 +101,15 @@ public sealed class OperatorFolder(string folder)
         };
     }
 
-    /// <summary>Returns 0 for a file that only resembles a validator's key.</summary>
-    private int NumberOf(string file)
+    private List<int> NumbersOf(string pattern, Func<int, string> fileOf) => Directory.Exists(Keys)
+        ? [.. Directory.EnumerateFiles(Keys, pattern).Select(file => NumberOf(file, fileOf)).Where(number => number > 0).Order()]
+        : [];
+
+    /// <summary>Returns 0 for a file that only resembles a validator's.</summary>
+    private static int NumberOf(string file, Func<int, string> fileOf)
     {
         var digits = Path.GetFileNameWithoutExtension(file.AsSpan())["validator".Length..].TrimStart('-');
         var number = int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : 1;
-        return ValidatorKey(number) == file ? number : 0;
+        return fileOf(number) == file ? number : 0;
     }
 }

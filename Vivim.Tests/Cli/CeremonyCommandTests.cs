@@ -141,10 +141,17 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         await Task.WhenAll(Node("node1").Start([.. member, ("peers.listen", ann)]), Node("bob").Start(("peers.listen", bob)));
         await Task.WhenAll(nodes.Select(node => node.Reaches(2)));
 
+        var lost = (await File.ReadAllLinesAsync(PathOf("ann/keys/validator-2.key")))[1];
         File.Delete(PathOf("ann/keys/validator-2.key"));
         await Refuses(() => Init(own), "validator-2.key is missing");
-        Assert.StartsWith("Validator 2 ", await NetworkInit.AddValidator(TestSettings.Of(own)), StringComparison.Ordinal);
-        await Init(own);
+        await Refuses(() => NetworkInit.AddValidator(TestSettings.Of(own)), $"init --retire-validator {lost}");
+        NetworkInit.RetireValidator(TestSettings.Of(own), lost);
+        Assert.StartsWith("Validator 3 ", await NetworkInit.AddValidator(TestSettings.Of(own)), StringComparison.Ordinal);
+        await Refuses(() => Node("node2").Start([.. member, ("cluster.name", "node2")]), "home-of names validator 2");
+
+        File.Delete(PathOf("ann/keys/operator.key"));
+        Assert.Contains("The operator key is new", await Init(own), StringComparison.Ordinal);
+        Assert.Contains("nothing was changed", await Init(own), StringComparison.Ordinal);
     }
 
     private static Task<string> Init((string, string)[] settings) =>

@@ -62,7 +62,7 @@ internal sealed class DataFolderReading : IDisposable
         network.RequireSignerRows(signers, folder.SignerDatabase);
         Add(network.Genesis.Hash.ToArray());
         Add(network.Operator.ToString());
-        foreach (var validator in network.Validators) Add(validator.PublicKey.Bytes, signers.Load(validator.PublicKey)!.ToBytes());
+        foreach (var validator in network.Validators.Values) Add(validator.PublicKey.Bytes, signers.Load(validator.PublicKey)!.ToBytes());
 
         using var chain = new SqliteChainStore(folder.ChainDatabase);
         using var values = new SqliteStateStore(folder.StateDatabase);

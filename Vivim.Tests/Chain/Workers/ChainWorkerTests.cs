@@ -195,7 +195,8 @@ public sealed class ChainWorkerTests : ActorTests
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var tip = new TestChain().Ledger.Tip;
         var foreign = new ForeignValidators(node.Peers, validators, sequence: 0, () => tip, TimeProvider.System, Sys.Log);
-        var needs = new EntityNeeds(validators, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null);
+        var numbered = validators.Index().ToDictionary(key => key.Index + 1, key => key.Item);
+        var needs = new EntityNeeds(numbered, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null);
         return new(node, ChainSettings.From(settings.Reader), needs);
     }
 

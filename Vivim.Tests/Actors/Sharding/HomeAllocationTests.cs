@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Cluster;
+using Vivim.Actors.Sharding;
+
+namespace Vivim.Tests.Actors.Sharding;
+
+/// <summary>During a rolling restart, the coordinator's node does not know the shards of a new validator.</summary>
+[Collection(ActorTests.Collection)]
+[Slow]
+public sealed class HomeAllocationTests : IAsyncLifetime
+{
+    private readonly Members members = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => members.EndAsync();
+
+    [Fact]
+    public async Task An_unknown_shard_goes_to_the_region_that_asks_for_it_and_stays_there()
+    {
+        var system = await members.JoinAsync("own", "akka.cluster.roles = [node]");
+        var allocation = new HomeAllocation(Cluster.Get(system), _ => null);
+        var regions = Enumerable.Range(0, 2).Select(_ => system.ActorOf(Props.Empty))
+            .ToImmutableDictionary(region => region, IImmutableList<string> (_) => []);
+
+        foreach (var asking in regions.Keys)
+        {
+            Assert.Same(asking, await allocation.AllocateShard(asking, "new", regions));
+            Assert.Empty(await allocation.Rebalance(regions.SetItem(asking, ["new"]), []));
+        }
+    }
+}

@@ -65,7 +65,7 @@ internal static class ClusterBenchmark
         var nodes = cluster.Clients;
         var genesis = await nodes[0].GetGenesisAsync(cancellation);
 
-        var perSecond = await NetworkLoad.Saturate(nodes, cancellation);
+        var perSecond = (await NetworkLoad.Saturate(nodes, bursts: 1, cancellation))[0];
         await using var watch = new BlockWatch(nodes);
         var (p50, p99, coldP50) =
             await NetworkLoad.Paced(nodes, watch, pacedPerSecond ?? perSecond / 2, PacedWarmUp, PacedDuration, cancellation);

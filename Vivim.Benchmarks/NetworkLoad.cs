@@ -8,20 +8,19 @@ namespace Vivim.Benchmarks;
 /// <summary>Measures the throughput and the latency of several nodes that run one chain.</summary>
 internal static class NetworkLoad
 {
-    /// <summary>All that <see cref="Saturate"/> commits, with the registrations.</summary>
-    public const int Transactions = People + WarmUp + Measured;
-
     /// <summary>A multiple of the nodes, so that everybody sends all to one node and in order.</summary>
     public const int People = 1_000;
 
-    private const int WarmUp = 4_000, Measured = 20_000;
+    private const int WarmUp = 4_000, Burst = 20_000;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    /// <summary>
-    /// Submits a quarter of the load to each node at full speed. The rate counts from the load's first block to its last.
-    /// </summary>
-    public static async Task<double> Saturate(IReadOnlyList<VivimClient> nodes, CancellationToken cancellation)
+    /// <summary>All that <see cref="Saturate"/> commits, with the registrations.</summary>
+    public static int TransactionsOf(int bursts) => People + WarmUp + (bursts * Burst);
+
+    /// <summary>Submits bursts at full speed, a quarter of each to each node.</summary>
+    /// <returns>For each burst, the transactions per second from its first block to its last.</returns>
+    public static async Task<IReadOnlyList<double>> Saturate(IReadOnlyList<VivimClient> nodes, int bursts, CancellationToken cancellation)
     {
         using var crowd = await Crowd.RegisterAsync(nodes[0], People, cancellation);
         var height = (await nodes[0].GetStatusAsync(cancellation)).Height;
@@ -35,11 +34,17 @@ internal static class NetworkLoad
         await using var watch = new CommitWatch(nodes[0], height + 1);
         await Submit(WarmUp);
         await watch.WaitFor(WarmUp, Limit);
-        var blocksBefore = watch.Blocks.Count;
-        await Submit(Measured);
-        await watch.WaitFor(WarmUp + Measured, Limit);
-        var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
-        return blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds;
+        var rates = new List<double>();
+        while (rates.Count < bursts)
+        {
+            var blocksBefore = watch.Blocks.Count;
+            await Submit(Burst);
+            await watch.WaitFor(TransactionsOf(rates.Count + 1) - People, Limit);
+            var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
+            rates.Add(blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds);
+        }
+
+        return rates;
 
         Task Submit(int count)
         {

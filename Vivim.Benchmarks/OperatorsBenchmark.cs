@@ -7,9 +7,10 @@ using Vivim.Faults.Traffic;
 namespace Vivim.Benchmarks;
 
 /// <summary>What four nodes with a validator each achieve.</summary>
-/// <param name="CommittedPerSecond">At saturation.</param>
+/// <param name="CommittedPerSecond">At saturation, in the second burst.</param>
+/// <param name="ColdCommittedPerSecond">In the first burst, while the runtime still optimizes its code.</param>
 /// <param name="CommitP50Ms">The median time from sending a transaction to seeing its block at any node, at a steady rate.</param>
-internal sealed record FourNodesReport(double CommittedPerSecond, double CommitP50Ms, double CommitP99Ms);
+internal sealed record FourNodesReport(double CommittedPerSecond, double ColdCommittedPerSecond, double CommitP50Ms, double CommitP99Ms);
 
 /// <summary>What `-- operators` prints.</summary>
 /// <param name="PeerBytesPerTx">The bytes that all operators sent to their peers at saturation, for each transaction.</param>
@@ -38,6 +39,8 @@ internal sealed record OperatorsLimits(double CommittedPerSecond = 500, double B
 /// <summary>Measures four operators of one node each, then one operator's cluster of four, under the same load on loopback.</summary>
 internal static class OperatorsBenchmark
 {
+    private const int Bursts = 2;
+
     /// <summary>Both get the same rate, so that their latencies compare.</summary>
     private const double PacedPerSecond = 100;
 
@@ -51,7 +54,7 @@ internal static class OperatorsBenchmark
         return new OperatorsReport(
             operators,
             await MeasureCluster(cancellation),
-            Math.Round(saturated.BytesSentToPeers / NetworkLoad.Transactions),
+            Math.Round(saturated.BytesSentToPeers / NetworkLoad.TransactionsOf(Bursts)),
             atEnd.DroppedEnvelopes,
             Math.Max(saturated.BannedPeers, atEnd.BannedPeers),
             Environment.ProcessorCount);
@@ -78,16 +81,16 @@ internal static class OperatorsBenchmark
         return await Pace(cluster, await StartAndSaturate(cluster, cancellation), cancellation);
     }
 
-    private static async Task<double> StartAndSaturate(GatewayCluster cluster, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<double>> StartAndSaturate(GatewayCluster cluster, CancellationToken cancellation)
     {
         await cluster.StartAsync(cancellation);
-        return await NetworkLoad.Saturate(cluster.Clients, cancellation);
+        return await NetworkLoad.Saturate(cluster.Clients, Bursts, cancellation);
     }
 
-    private static async Task<FourNodesReport> Pace(GatewayCluster cluster, double saturatedPerSecond, CancellationToken cancellation)
+    private static async Task<FourNodesReport> Pace(GatewayCluster cluster, IReadOnlyList<double> perSecond, CancellationToken cancellation)
     {
         await using var watch = new BlockWatch(cluster.Clients);
         var (p50, p99, _) = await NetworkLoad.Paced(cluster.Clients, watch, PacedPerSecond, PacedWarmUp, PacedDuration, cancellation);
-        return new FourNodesReport(Math.Round(saturatedPerSecond), p50, p99);
+        return new FourNodesReport(Math.Round(perSecond[^1]), Math.Round(perSecond[0]), p50, p99);
     }
 }

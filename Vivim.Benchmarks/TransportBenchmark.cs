@@ -43,7 +43,7 @@ internal sealed record TransportReport(
 /// <summary>Measures two processes of our transport and two of js-libp2p, which take turns.</summary>
 internal static class TransportBenchmark
 {
-    private const int Mb = 1_000_000, RoundMb = 200, FarMb = 50, Rounds = 3;
+    private const int Mb = 1_000_000, RoundMb = 200, FarMb = 50, Rounds = 5;
     private const int Pings = 1_000, Dials = 15, IdleConnections = 2_000, Waves = 2;
     private const string Node = "tests/interop/node_modules/.bin/node";
 
@@ -62,7 +62,7 @@ internal static class TransportBenchmark
         await ourListener.Ask("protect", new { address = $"{ours.Dialing}" });
 
         // The first round only lets both compilers finish.
-        await Interleave(1, pair => pair.Round(RoundMb / 2));
+        await Interleave(1, pair => pair.Round(RoundMb));
         var rounds = await Interleave(Rounds, pair => pair.Round(RoundMb));
         return new TransportReport(
             Compare(rounds, round => round.Upload),
@@ -71,7 +71,7 @@ internal static class TransportBenchmark
             Compare(rounds, round => round.CpuSecondsPerGb),
             Compare(rounds, round => round.PingMs),
             Compare(await Interleave(Dials, pair => pair.Once("dial", pair.Listening)), ms => ms),
-            Compare(await Interleave(Rounds, pair => pair.RoundTripsToFirstByte()), count => count),
+            Compare(await Interleave(3, pair => pair.RoundTripsToFirstByte()), count => count),
             Compare(await Interleave(1, pair => pair.FarDownload()), rate => rate),
             memory,
             Environment.ProcessorCount);

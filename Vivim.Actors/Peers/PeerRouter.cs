@@ -71,7 +71,6 @@ public sealed class PeerRouter(ILogger? log = null)
     }
 
     /// <summary>Lowers an outsider's score on every member, because any of them may hold the connection.</summary>
-    /// <inheritdoc cref="IPeerLink.Penalize" path="/param"/>
     public void PenalizeOnAllMembers(PeerId peer, Penalty penalty, string reason)
     {
         outsiders?.Penalize(peer, penalty, reason);

@@ -14,7 +14,14 @@ namespace Vivim.Chain.BlockMakers;
 /// <summary>What a block maker needs of its node.</summary>
 /// <param name="Pool">The shard region of <see cref="PoolPartition"/>.</param>
 /// <param name="ReapDeadline">Partitions that have not answered by then are left out of the block.</param>
-public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSpan ReapDeadline);
+public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSpan ReapDeadline)
+{
+    /// <summary>The time for decoding the candidates, and again for choosing among them. The rest waits for a later block.</summary>
+    public TimeSpan StepDeadline { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>Measures <see cref="StepDeadline"/>.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+}
 
 /// <summary>
 /// Builds a validator's proposals: it reaps all partitions and lets the ledger select the transactions. It stores each block before handing
@@ -23,6 +30,9 @@ public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSp
 /// </summary>
 public sealed class BlockMaker : JournaledActor
 {
+    /// <summary>A block gets this many candidates however slow the node is.</summary>
+    internal const int MinCandidates = 512;
+
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly BlockMakerSettings settings;
     private readonly PublicKey validator;
@@ -97,20 +107,32 @@ public sealed class BlockMaker : JournaledActor
     private async Task<Assembled> Assemble(BuildBlock request, IActorRef replyTo)
     {
         var begun = TransactionTrace.Begin();
-        var parameters = await settings.Ledger.Read(ledger => ledger.Tip.System.Parameters);
+        var tip = await settings.Ledger.Read(ledger => ledger.Tip);
+        // A lone validator has no round to lose.
+        var (parameters, deadline) = (tip.System.Parameters, tip.Validators.Count == 1 ? TimeSpan.MaxValue : settings.StepDeadline);
         var reaped = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(partition =>
             Reap(new Reap(partition, (int)parameters.MaxBlockTransactions, parameters.MaxBlockBytes))));
         var candidates = new List<Transaction>();
-        foreach (var envelope in InTurns(reaped))
+        foreach (var envelope in InTime(InTurns(reaped), deadline))
         {
             if (Transaction.TryDecode(envelope, out var transaction, out _)) candidates.Add(transaction);
         }
 
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
-            ? ledger.Assemble(candidates, request.Evidence, request.Round, request.TimeMs, validator)
+            ? ledger.Assemble(InTime(candidates, deadline), request.Evidence, request.Round, request.TimeMs, validator)
             : throw new InvalidOperationException(
                 $"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
         return new Assembled(replyTo, block, TracedIn(block, reaped), begun);
+    }
+
+    /// <summary>
+    /// Ends the candidates at the deadline, so that a busy node proposes a smaller block in time.
+    /// A late block would lose its round, and every validator would have worked on it for nothing.
+    /// </summary>
+    private IEnumerable<T> InTime<T>(IEnumerable<T> candidates, TimeSpan deadline)
+    {
+        var begun = settings.Clock.GetTimestamp();
+        return candidates.TakeWhile((_, index) => index < MinCandidates || settings.Clock.GetElapsedTime(begun) < deadline);
     }
 
     /// <summary>

@@ -98,7 +98,12 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var keys = needs.Validators.ToDictionary(key => key.PublicKey);
         var roles = needs.Validators.Index().ToDictionary(key => key.Item.PublicKey.ToString(), key => NodeRoles.Home(key.Index + 1));
         var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard, "")), KeepsUp);
-        var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline);
+        var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline)
+        {
+            // The rest of the timeout is for reaping, storing and sending the block.
+            StepDeadline = settings.Timeouts.Propose / 8,
+            Clock = node.Clock,
+        };
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
             id => Props.Create(() => new BlockMaker(KeyOf(id), making)),

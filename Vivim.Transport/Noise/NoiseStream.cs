@@ -11,7 +11,7 @@ namespace Vivim.Transport.Noise;
 /// </summary>
 internal sealed class NoiseStream(Stream inner, CipherState sending, CipherState receiving) : AsyncStream
 {
-    /// <summary>The most plaintext in one write to the socket. Two messages at once save system calls, and wake the peer less often.</summary>
+    /// <summary>The most plaintext in one write to the socket. Two messages at once save system calls and wake-ups.</summary>
     public const int BatchBytes = 2 * MaxPlaintextBytes;
 
     /// <summary>The most plaintext in one message. With its length and tag it fits a pooled buffer of 64 KiB.</summary>

@@ -99,7 +99,12 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var keys = needs.Validators.Values.ToDictionary(key => key.PublicKey);
         var roles = needs.Validators.ToDictionary(key => key.Value.PublicKey.ToString(), key => NodeRoles.Home(key.Key));
         var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard)), KeepsUp);
-        var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline);
+        var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline)
+        {
+            // The rest of the timeout is for reaping, storing and sending the block.
+            StepDeadline = settings.Timeouts.Propose / 8,
+            Clock = node.Clock,
+        };
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
             id => Props.Create(() => new BlockMaker(KeyOf(id), making)),

@@ -99,7 +99,7 @@ internal static class OutageTable
         await run.Cluster[2].KillAsync();
     }
 
-    private static Task SlowDownAsync(FaultRun run) => run.Database.QueryAsync(
+    private static async Task SlowDownAsync(FaultRun run) => await run.Database.QueryAsync(
         $"""
         {Delay(DelaySeconds)};
         CREATE TRIGGER delay BEFORE INSERT ON pool_journal EXECUTE FUNCTION delay();

@@ -45,8 +45,8 @@ internal sealed class Prometheus : IAsyncDisposable
     /// <exception cref="FaultsException">It has not within a minute.</exception>
     public static async Task<Prometheus> StartAsync(IReadOnlyList<Uri> nodes, string rules, CancellationToken cancellationToken)
     {
-        var folder = await WorkFolder.CreateAsync();
-        await File.WriteAllTextAsync(folder.PathOf("alerts.yml"), rules, cancellationToken);
+        var work = await WorkFolder.CreateAsync();
+        await File.WriteAllTextAsync(work.PathOf("alerts.yml"), rules, cancellationToken);
         // A scrape may not take longer than the interval, and a busy node needs a few seconds.
         var settings = $$"""
             global: { scrape_interval: 5s, evaluation_interval: 1s }
@@ -56,8 +56,8 @@ internal sealed class Prometheus : IAsyncDisposable
                 static_configs:
                   - targets: ["{{string.Join("\", \"", nodes.Select(node => node.Authority))}}"]
             """;
-        await File.WriteAllTextAsync(folder.PathOf("prometheus.yml"), settings, cancellationToken);
-        var prometheus = new Prometheus(folder, FreePort.Next());
+        await File.WriteAllTextAsync(work.PathOf("prometheus.yml"), settings, cancellationToken);
+        var prometheus = new Prometheus(work, FreePort.Next());
         try
         {
             await Wait.UntilAsync(

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # usage: cluster-start.sh GATEWAY.dll CLI.dll
 # Runs the sequences of docs/operations/starting.md on two real nodes and a PostgreSQL of its own. It takes some minutes.
+# Then it adds and removes a validator and replaces a lost operator key, as docs/operations.md describes.
 # It needs PostgreSQL, openssl and curl, and the ports 24400 to 24422.
 set -euo pipefail
 gateway=$(realpath "$1") cli=$(realpath "$2")
@@ -39,6 +40,15 @@ commits() {
   vivim "$1" cluster show --key network/keys/operator.key | grep "^Count: $2 " > /dev/null
   vivim "$1" key new $person > /dev/null
   vivim "$1" id register --key $person > /dev/null 2>&1
+}
+
+# set_power DID POWER APPROVER...: the first validator proposes a power, and the validators with these numbers approve it.
+set_power() {
+  local n proposal
+  proposal=$(vivim 1 validators propose --validator "$1" --power "$2" --key network/keys/validator.key 2>&1 | grep -o 'approve did:.*')
+  for n in "${@:3}"; do vivim 1 validators $proposal --key "network/keys/validator-$n.key" > /dev/null 2>&1; done
+  # The change takes effect two heights later.
+  for n in 1 2 3; do commits 1 2; done
 }
 
 chmod 755 .
@@ -95,9 +105,35 @@ start 1
 commits 1 2
 pass "the cluster forms without its first seed node, which joins later"
 
+added=$(node 1 init --add-validator | grep -o 'did:key:[[:alnum:]]*' | head -n 1)
+sed -i 's/home-of = 1 /home-of = "1, 3" /' node1.conf
+for n in 1 2; do stop $n; start $n; done
+set_power "$added" 1 2
+vivim 1 validators list | grep "$added" > /dev/null
+pass "a validator is added, and blocks that need its vote commit"
+
+set_power "$added" 0 2 3
+if vivim 1 validators list | grep "$added"; then false; fi
+sed -i 's/home-of = "1, 3" /home-of = 1 /' node1.conf
+stop 1 2
+node 1 init --retire-validator "$added" > /dev/null
+rm network/keys/validator-3.key
+start 1 2
+commits 1 2
+pass "the validator is removed and retired, and its key is deleted"
+
+rm network/keys/operator.key
+node 1 init | grep 'The operator key is new' > /dev/null
+for n in 1 2; do stop $n; start $n; done
+commits 1 2
+pass "a lost operator key is replaced"
+
 vivim 1 cluster leave node2 --key network/keys/operator.key > /dev/null 2>&1
 wait "${pids[2]}"
+vivim 1 nodes list --key network/keys/operator.key | tee nodes
+grep 'node2.*missing' nodes > /dev/null
+vivim 1 nodes forget node2 --key network/keys/operator.key > /dev/null
 stop 1
-pass "a node leaves by its name"
+pass "a node leaves by its name, is listed as missing, and is forgotten"
 echo "lines with fail: in the logs: $(cat node?.log | grep -c ' fail: ' || true)"
 grep -h ' fail: ' node?.log | cut -c 1-200 || true

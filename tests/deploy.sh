@@ -34,7 +34,7 @@ get() { curl -sS --cacert "$SSL_CERT_FILE" "https://localhost:$https$1" "${@:2}"
 vivim() { dotnet "$cli" --node "https://localhost:$grpcs" "$@"; }
 
 get /readyz --fail --retry 180 --retry-delay 1 --retry-all-errors > /dev/null 2>&1
-[ "$(get /metrics -o /dev/null -w '%{http_code}')" = 404 ]
+for path in /metrics /Metrics /metrics/; do [ "$(get $path -o /dev/null -w '%{http_code}')" = 404 ]; done
 echo "PASS  HTTP over TLS, without the metrics"
 
 vivim key new alice > /dev/null

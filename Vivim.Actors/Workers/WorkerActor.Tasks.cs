@@ -44,12 +44,21 @@ public sealed partial class WorkerActor
 
         if (budget.DelayAt(Now) is var delay && delay > TimeSpan.Zero)
         {
-            Sleep(delay);
+            Throttle(delay);
             return;
         }
 
-        hasAskedTurn = true;
+        (isThrottled, hasAskedTurn) = (false, true);
         settings.Turns.Tell(new AskTurn(Id, config.Priority), self);
+    }
+
+    /// <summary>Counts a delay once, however often the worker wakes up during it.</summary>
+    private void Throttle(TimeSpan delay)
+    {
+        Sleep(delay);
+        if (isThrottled) return;
+        (isThrottled, throttled) = (true, throttled + delay);
+        Publish();
     }
 
     private void Sleep(TimeSpan time) =>
@@ -131,7 +140,6 @@ public sealed partial class WorkerActor
         {
             if (recorded is { Task.Phase: TaskPhase.InDoubt })
                 log.Warning("task {0} of {1} is in doubt, an operator must decide: {2}", over.Attempt.TaskId, Id, over.Outcome);
-            if (core.IsReady(Now)) throttled += budget.DelayAt(Now);
             Publish();
             if (state == WorkerState.Stopping) StopIfDrained();
             else Step();

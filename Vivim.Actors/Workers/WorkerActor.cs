@@ -64,6 +64,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private WorkerHealth health = new(HealthStatus.Unknown, "not probed yet");
     private TimeSpan processing;
     private TimeSpan throttled;
+    private bool isThrottled;
     private int failuresInRow;
     private long eventsSinceSave;
     private LaunchUnderWay? launch;

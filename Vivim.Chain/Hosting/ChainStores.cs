@@ -36,7 +36,11 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var state = node.Own(new SqliteStateStore(folder.StateDatabase));
         var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
         // A validator that the authorities added later is not in the genesis.
-        if (!folder.IsRestored) new NetworkFolder(settings.Network).RequireKeys(signers, ledger.Tip.Validators);
+        var files = new NetworkFolder(settings.Network);
+        if (!folder.IsRestored) files.RequireKeys(signers, ledger.Tip.Validators);
+        foreach (var retired in files.RetiredValidators().Where(key => ledger.Tip.NextValidators.IndexOf(key) >= 0))
+            node.Loggers.CreateLogger<ChainStores>().LogWarning(
+                "the validator {Validator} is retired here and signs nothing, but it still has power on the chain", Did.OfKey(retired));
         if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) folder.RequireJournals([.. Journals, WorkerActor.JournalGroup]);
         node.Databases.AddRange([folder.ChainDatabase, folder.StateDatabase]);
         return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());

@@ -97,6 +97,7 @@ internal sealed class NetworkFolder(string folder)
     {
         // Otherwise the new key would take the number of a lost one.
         RequireKeys(signers);
+        RequireNoGap();
         files.MakeKeyFolder();
         var number = FirstFreeNumber();
         return (number, files.CreateValidator(number, signers));
@@ -138,11 +139,12 @@ internal sealed class NetworkFolder(string folder)
         var set = validators ?? ReadGenesis().ValidatorSet;
         var unknown = Enumerable.Range(0, set.Count).Select(index => set[index].Key)
             .Except(Guarded(KnownValidators).Select(known => known.Key));
-        if (unknown.Where(key => signers.Load(key) is not null).ToList() is [var lost, ..])
-            throw new StartException(
-                $"the key {files.ValidatorKey(FirstFreeNumber())} is missing: put it back from a copy, "
-                + $"or give it up with: init --retire-validator {Did.OfKey(lost)}");
+        if (unknown.Where(key => signers.Load(key) is not null).ToList() is [var lost, ..]) throw KeyMissing($"{Did.OfKey(lost)}");
     }
+
+    /// <summary>The validators that are marked as retired.</summary>
+    /// <exception cref="StartException">A mark is damaged, or hides the key of another validator.</exception>
+    public IEnumerable<PublicKey> RetiredValidators() => Guarded(() => files.RetiredNumbers().Select(RetiredKey).ToList());
 
     /// <summary>Reads the genesis, the validators' keys and whose the operator's is.</summary>
     /// <param name="isRestored">
@@ -156,7 +158,7 @@ internal sealed class NetworkFolder(string folder)
         var genesis = ReadGenesis();
         var retired = Guarded(files.RetiredNumbers);
         var numbers = Guarded(files.ValidatorNumbers).Union(retired).Order().ToList();
-        if (!isRestored && numbers is [.., var last] && last > numbers.Count) throw KeyMissing(files.ValidatorKey(FirstFreeNumber()));
+        if (!isRestored) RequireNoGap();
         // The setting describes a genesis that this operator has made alone, and says nothing about one with other operators.
         var isOwnChain = !files.IsForCeremony && numbers.Count >= genesis.Validators.Count;
         if (isOwnChain && settings.Validators > 1 && settings.Validators != genesis.Validators.Count)
@@ -172,7 +174,14 @@ internal sealed class NetworkFolder(string folder)
         return new Network(genesis, validators, Did.OfKey(operatorKey.PublicKey));
     }
 
-    private static StartException KeyMissing(string file) => new($"the key {file} is missing: put it back from a copy");
+    private void RequireNoGap()
+    {
+        if (Guarded(KnownValidators).Exists(known => known.Number > FirstFreeNumber())) throw KeyMissing("DID");
+    }
+
+    private StartException KeyMissing(string validator) => new(
+        $"the key {files.ValidatorKey(FirstFreeNumber())} is missing: put it back from a copy, "
+        + $"or give it up with: init --retire-validator {validator}");
 
     private StartException GenesisMissing() => new(
         $"the genesis {GenesisFilePath} is missing: " + (files.IsForCeremony
@@ -186,18 +195,23 @@ internal sealed class NetworkFolder(string folder)
     private List<(int Number, PublicKey Key)> KnownValidators()
     {
         var retired = files.RetiredNumbers();
-        return [.. retired.Select(Retired), .. files.ValidatorNumbers().Except(retired).Select(Held)];
+        return [.. retired.Select(n => (n, RetiredKey(n))), .. files.ValidatorNumbers().Except(retired).Select(n => (n, HeldKey(n)))];
+    }
 
-        (int, PublicKey) Retired(int number) =>
-            Did.TryParseKey(RegularFile.ReadText(files.RetiredMark(number), maxBytes: 2 * Did.MaxLength).Trim(), out var key)
-                ? (number, key)
-                : throw new InvalidDataException($"{files.RetiredMark(number)} must hold a validator's did:key");
+    private PublicKey RetiredKey(int number)
+    {
+        var mark = files.RetiredMark(number);
+        if (!Did.TryParseKey(RegularFile.ReadText(mark, maxBytes: 2 * Did.MaxLength).Trim(), out var key))
+            throw new InvalidDataException($"{mark} must hold a validator's did:key");
+        return !File.Exists(files.ValidatorKey(number)) || HeldKey(number) == key
+            ? key
+            : throw new InvalidDataException($"{mark} would hide the key of another validator: remove the mark, and retire again");
+    }
 
-        (int, PublicKey) Held(int number)
-        {
-            using var key = Key(files.ValidatorKey(number));
-            return (number, key.PublicKey);
-        }
+    private PublicKey HeldKey(int number)
+    {
+        using var key = Key(files.ValidatorKey(number));
+        return key.PublicKey;
     }
 
     private SigningKey CreateOperatorKey()

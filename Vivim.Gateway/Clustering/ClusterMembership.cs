@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -68,7 +69,7 @@ internal static class ClusterMembership
         for (var left = settings.JoinTimeout; !await IsDone(up.Task, left < ReportInterval ? left : ReportInterval, cancellation);)
         {
             left -= ReportInterval;
-            var obstacle = Obstacle(settings, await registry.OthersUp(cancellation));
+            var obstacle = await Obstacle(settings, registry, cancellation);
             if (left <= TimeSpan.Zero)
                 throw new StartException(
                     $"this node has not joined its cluster within {settings.JoinTimeout.TotalSeconds:N0} s: {obstacle}");
@@ -83,6 +84,18 @@ internal static class ClusterMembership
         await task.WaitAsync(within, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
         return task.IsCompleted;
+    }
+
+    private static async Task<string> Obstacle(ClusterSettings settings, NodeRegistry registry, CancellationToken cancellation)
+    {
+        try
+        {
+            return Obstacle(settings, await registry.OthersUp(cancellation));
+        }
+        catch (DbException e)
+        {
+            return $"the database does not answer: {e.Message}";
+        }
     }
 
     /// <param name="othersUp">The members that the database knows. They tell a missing cluster from one that refuses this node.</param>

@@ -51,11 +51,10 @@ internal static class ConfigCommand
         return $"{text,-SettingWidth} # {setting.Source ?? "default"}";
     }
 
-    /// <summary>A URL may carry a password before its host, or a token in its query.</summary>
+    /// <summary>A URL may carry a password before its host, or a token in its path or query.</summary>
     private static string WithoutCredentials(string value) =>
         Uri.TryCreate(value, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
-            && (url.UserInfo.Length > 0 || url.Query.Length > 0)
-            ? $"{url.Scheme}://{(url.UserInfo.Length > 0 ? $"{Hidden}@" : "")}{url.Authority}{url.AbsolutePath}"
-                + (url.Query.Length > 0 ? $"?{Hidden}" : "")
+            ? $"{url.Scheme}://{(url.UserInfo.Length > 0 ? $"{Hidden}@" : "")}{url.Authority}"
+                + (url.PathAndQuery is "/" or "/v1/traces" ? url.PathAndQuery.TrimEnd('/') : $"/{Hidden}")
             : value;
 }

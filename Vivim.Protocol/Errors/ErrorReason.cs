@@ -177,7 +177,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.PermissionDenied, "use the node's keys/operator.key, or a key that its setting operators names");
     public static readonly ErrorReason NotAPerson =
         Row(StatusCode.PermissionDenied, "sign the token with an identity's signing key, or a device that may use tokens");
-    public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take an address that Show lists; the message has them");
+    public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take a name that Show lists; the message has them");
     public static readonly ErrorReason ActorUnknown = Row(StatusCode.NotFound, "take a path that the hierarchy without a start lists");
     public static readonly ErrorReason RegionUnknown = Row(StatusCode.NotFound, "the message lists the types there are");
     public static readonly ErrorReason MemberIsUp =

@@ -147,7 +147,8 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         await Refuses(() => NetworkInit.AddValidator(TestSettings.Of(own)), $"init --retire-validator {lost}");
         NetworkInit.RetireValidator(TestSettings.Of(own), lost);
         Assert.StartsWith("Validator 3 ", await NetworkInit.AddValidator(TestSettings.Of(own)), StringComparison.Ordinal);
-        await Refuses(() => Node("node2").Start([.. member, ("cluster.name", "node2")]), "home-of names validator 2");
+        (string, string)[] second = [.. own, ("cluster.name", "node2"), ("cluster.port", $"{port}"), ("cluster.home-of", "2")];
+        await Refuses(() => Node("node2").Start(second), "home-of names validator 2");
 
         File.Delete(PathOf("ann/keys/operator.key"));
         Assert.Contains("The operator key is new", await Init(own), StringComparison.Ordinal);

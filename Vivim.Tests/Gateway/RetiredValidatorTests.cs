@@ -37,5 +37,10 @@ public sealed class RetiredValidatorTests : IDisposable
         Assert.Contains($"validator-{number}.retired", said, StringComparison.Ordinal);
         await node.Start();
         await node.Reaches(2);
+        await node.Stop();
+
+        File.Copy(Path.Combine(data, "keys", "validator.key"), Path.Combine(data, "keys", $"validator-{number}.key"));
+        refusal = await Assert.ThrowsAsync<StartException>(() => node.Start());
+        Assert.Contains("would hide the key of another validator", refusal.Message, StringComparison.Ordinal);
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Vivim.Actors;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 
@@ -35,12 +36,12 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
         await Hear("node-1", e => e.Kind == SupervisionKind.Started && e.Entity == "3");
 
         var second = await Join("node-2");
-        var (home, address) = (AddressOf(first), AddressOf(second));
+        var address = AddressOf(second);
         await Hear("node-1", e => e.Kind == SupervisionKind.MemberUp && e.Path == address);
         await Hear("node-2", e => e.Kind == SupervisionKind.MemberUp && e.Path == address);
         await Host(second);
         var moved = await Hear("node-1", e => e.Kind == SupervisionKind.Rebalanced);
-        Assert.Equal((Region, $"from {home} to {address}"), (moved.Region, moved.Detail));
+        Assert.Equal((Region, "from node-1 to node-2"), (moved.Region, moved.Detail));
         await Hear("node-2", e => e.Kind == SupervisionKind.Started && e.Path == moved.Path);
         await Hear("node-1", e => e.Kind == SupervisionKind.Stopped && e.Path == moved.Path);
 
@@ -83,7 +84,7 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
     private Task<ActorSystem> Join(string name) =>
         members.JoinAsync(
             name,
-            "akka.cluster.sharding.rebalance-interval = 1s",
+            $"akka.cluster.sharding.rebalance-interval = 1s\nakka.cluster.roles = [{NodeRoles.Node}, {NodeRoles.Host(name)}]",
             system => system.StartSupervision(new SupervisionLog(1_000), new SupervisionTally(), name, TimeProvider.System));
 
     private sealed record ToWanderer(string Entity) : INoSerializationVerificationNeeded;

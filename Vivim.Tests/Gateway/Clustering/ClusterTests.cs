@@ -114,9 +114,12 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
     [InlineData("cluster down nosuch")]
     [InlineData("log tail --node-name nosuch")]
     [InlineData("supervision watch --node-name nosuch")]
-    public async Task An_unknown_node_is_an_error_that_lists_the_known_nodes(string command) => Assert.Equal(
-        (1, "", "There is no such member; there are: local.\n"),
-        await fixture.RunAsync([.. command.Split(' '), "--key", fixture.OwnKeyFile]));
+    public async Task An_unknown_node_is_an_error_that_lists_the_known_nodes(string command)
+    {
+        var (code, output, error) = await fixture.RunAsync([.. command.Split(' '), "--key", fixture.OwnKeyFile]);
+        Assert.Equal((1, ""), (code, output));
+        Assert.EndsWith("There is no such member; there are: local.\n", error, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Somebodys_key_does_not_administer_and_without_any_the_user_is_told_where_the_operators_is()

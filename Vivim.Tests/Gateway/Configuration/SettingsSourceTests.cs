@@ -60,7 +60,7 @@ public sealed class SettingsSourceTests : IDisposable
                 ["# vivim.database.password is hidden", "the environment variable VIVIM_DATABASE_PASSWORD"],
                 ["vivim.grpc.port = \"2\"", "the environment variable VIVIM_GRPC_PORT"],
                 ["vivim.http.port = \"3\"", "the command line"],
-                ["vivim.telemetry.otlp.endpoint = \"https://hidden@example.org/v1?hidden\"", OwnFile],
+                ["vivim.telemetry.otlp.endpoint = \"https://hidden@example.org/hidden\"", OwnFile],
             ],
             ConfigCommand.Show(reader, onlyGiven: true).Split('\n').Select(line => line.Split(" # ", StringSplitOptions.TrimEntries)));
         Assert.Matches("\nvivim.http.host = \"127.0.0.1\" +# default\n", ConfigCommand.Show(reader, onlyGiven: false));

@@ -254,7 +254,7 @@ internal sealed class NetworkFolder(string folder)
 
     private static SigningKey Key(string file)
     {
-        if (!File.Exists(file)) throw KeyMissing(file);
+        if (!File.Exists(file)) throw new StartException($"the key {file} is missing: put it back from a copy");
         try
         {
             return SigningKey.ReadFrom(file);

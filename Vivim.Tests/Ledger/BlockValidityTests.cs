@@ -149,7 +149,8 @@ public sealed class BlockValidityTests
             var proposer = chain.Ledger.Tip.Proposers.Proposer(round);
             Assert.Null(chain.Ledger.Judge(chain.Ledger.Assemble([], [], round, 0, proposer), static _ => false));
             var outOfTurn = chain.Ledger.Assemble([], [], round + 1, 0, proposer);
-            Assert.Equal($"its proposer {proposer} is not that of round {round + 1}", chain.Ledger.Judge(outOfTurn, static _ => false));
+            var problem = $"its proposer {Did.OfKey(proposer)} is not that of round {round + 1}";
+            Assert.Equal(problem, chain.Ledger.Judge(outOfTurn, static _ => false));
         }
     }
 

@@ -9,6 +9,7 @@ using Vivim.Faults.Traffic;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Faults.Table;
@@ -264,7 +265,7 @@ internal sealed class FaultRun : IAsyncDisposable
 
     private void NoteWhatWasSeen()
     {
-        var equivocator = Cluster.Equivocator?.ToString();
+        var equivocator = Cluster.Equivocator is { } key ? Did.OfKey(key).ToString() : null;
         foreach (var node in Cluster.Nodes)
         {
             if (node.Restarts > 0) notes.Add($"{node.Name} started again {node.Restarts} times");

@@ -18,7 +18,7 @@ public sealed class PeerRouter(ILogger? log = null)
     /// <summary>Carries an envelope to the member that is to send it abroad. It has no lane, so no outsider can use it.</summary>
     private const string RelayChannel = "relay";
 
-    /// <summary>Carries a penalty to the other members. It has no lane either.</summary>
+    /// <summary>Carries a penalty to the other members. It has no lane, so no outsider can use it.</summary>
     private const string PenaltyChannel = "penalty";
 
     private static readonly Counter<long> Dropped = new Meter("Vivim.Peers").CreateCounter<long>(

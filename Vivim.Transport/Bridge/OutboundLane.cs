@@ -19,7 +19,7 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
     /// <summary>What a message counts for beside its bytes.</summary>
     private const int OverheadBytes = 128;
 
-    /// <summary>A protected peer gets this many stall limits. Closing it over one busy listener also cuts off its votes.</summary>
+    /// <summary>A protected peer gets this many stall limits, because closing its connection would also cut off its votes.</summary>
     private const int ProtectedPatience = 4;
 
     private static readonly TimeSpan ReopenPause = TimeSpan.FromSeconds(1);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Vivim.Protocol.Peers;
 
 namespace Vivim.Actors;
 
@@ -24,6 +25,10 @@ public static class NodeRoles
     /// <summary>The name of the member at an address, or the address if no member is there.</summary>
     public static string NodeNameAt(this Cluster cluster, Address address) =>
         cluster.State.Members.FirstOrDefault(member => member.Address == address)?.NodeName() ?? address.ToString();
+
+    /// <summary>The name by which logs call a peer: a member's name, or an outsider's peer id.</summary>
+    public static string NameOf(this ActorSystem system, PeerId peer) =>
+        peer.IsMember ? Cluster.Get(system).NodeNameAt(Address.Parse(peer.Value)) : peer.Value;
 
     /// <summary>A node has this role for each validator that is at home on it.</summary>
     public static string Home(int validator) => $"validator-{validator}";

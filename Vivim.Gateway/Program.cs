@@ -61,7 +61,7 @@ init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
     NodeConsole.Write(
         arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings)
-        : arguments.GetValue(retireValidator) is { } retired ? NetworkInit.RetireValidator(settings, retired)
+        : arguments.GetValue(retireValidator) is { } retired ? await NetworkInit.RetireValidator(settings, retired)
         : arguments.GetValue(keysOnly) ? await NetworkInit.PrepareKeys(settings)
         : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
     return 0;

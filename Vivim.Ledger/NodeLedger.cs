@@ -127,6 +127,21 @@ public sealed class NodeLedger
         return Tip;
     }
 
+    /// <summary>The newest height above <paramref name="above"/> whose stored certificate has a signature by a key, or null.</summary>
+    /// <param name="heights">How many of the newest heights to look at. Each costs the read of a block.</param>
+    public ulong? LastSignedBy(PublicKey key, ulong above, uint heights)
+    {
+        for (var height = Tip.Height; height > above && Tip.Height - height < heights && chain.Read(height) is { } record; height--)
+        {
+            // The validators of older heights are not kept, so the signature itself must tell whose it is.
+            var certificate = CommitCertificate.FromBytes(record.Certificate);
+            var signed = Vote.SignedBytes(VoteType.Precommit, height, certificate.Round, certificate.BlockId, Tip.ChainId);
+            if (certificate.Signatures.Any(one => scheme.Verifies(key, signed, one.Signature))) return height;
+        }
+
+        return null;
+    }
+
     /// <summary>
     /// Builds the next block from the candidates and evidence that may be included, in order, up to the chain's limits. The candidates'
     /// signatures must already be verified.

@@ -21,6 +21,9 @@ public abstract record DatabaseSettings
         private const int KeepAliveIdleSeconds = 3;
         private const int KeepAliveIntervalSeconds = 2;
 
+        /// <summary>The PEM file of the authority that must have signed the server's certificate. Null verifies no certificate.</summary>
+        public string? Authority { get; init; }
+
         /// <summary>The database's location, for messages. It never contains the password.</summary>
         public string Place => $"{Host}:{Port}/{Name}";
 
@@ -40,6 +43,10 @@ public abstract record DatabaseSettings
             Password = Password,
             Timeout = Limit,
             CommandTimeout = Limit,
+            // PostgreSQL reports success for a commit whose wait for the standby is cancelled, so that answer must never be read.
+            CancellationTimeout = -1,
+            SslMode = Authority is null ? SslMode.Prefer : SslMode.VerifyFull,
+            RootCertificate = Authority,
             MaxPoolSize = 16,
             TcpKeepAlive = true,
             TcpKeepAliveTime = KeepAliveIdleSeconds,
@@ -65,7 +72,17 @@ public abstract record DatabaseSettings
             (int)reader.Number("database.port", 1, 65_535),
             Text(reader, "database.name"),
             Text(reader, "database.user"),
-            reader.Secret("database.password"));
+            reader.Secret("database.password"))
+        {
+            Authority = ReadAuthority(reader),
+        };
+
+    private static string? ReadAuthority(SettingsReader reader) => reader.Text("database.tls.authority") switch
+    {
+        "" => null,
+        var file when File.Exists(file) => file,
+        var file => throw reader.Wrong("database.tls.authority", file, "a PEM file that can be read, or nothing"),
+    };
 
     private static string Text(SettingsReader reader, string key) =>
         reader.Text(key) is { Length: > 0 } text ? text : throw reader.Wrong(key, "", "a name");

@@ -59,7 +59,7 @@ internal sealed class ForeignValidators(
             if (With(now => core.SpeaksFor(peer, addressed.From, now))) return deliver(addressed);
             log.LogDrop(peer, addressed.Message, DropReason.NotASpeaker);
             if (IsForeign(addressed.From) && With(_ => core.IsImpostor(peer)))
-                votes.Penalize(peer, Penalty.Minor, $"spoke for the validator {addressed.From} without a delegation");
+                votes.Penalize(peer, Penalty.Minor, $"spoke for the validator {Did.OfKey(addressed.From)} without a delegation");
             return Task.CompletedTask;
         }
     }
@@ -143,7 +143,7 @@ internal sealed class ForeignValidators(
             if (refusal is null) accepted.Add(delegation);
             else log.LogDrop(from, delegation, refusal.Value);
             if (from.IsMember || refusal is not (DropReason.NotASpeaker or DropReason.BadSignature)) continue;
-            speakers.Penalize(from, Penalty.Fatal, $"sent a false delegation of the validator {delegation.Validator}");
+            speakers.Penalize(from, Penalty.Fatal, $"sent a false delegation of the validator {Did.OfKey(delegation.Validator)}");
             return;
         }
 

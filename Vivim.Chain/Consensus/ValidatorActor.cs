@@ -22,7 +22,11 @@ namespace Vivim.Chain.Consensus;
 /// <param name="BlockMakers">The shard region of <see cref="BlockMaker"/>.</param>
 /// <param name="Delivery">Takes <see cref="AddressedMessage"/>; what it delivers comes back as <see cref="DeliverMessage"/>.</param>
 public sealed record ValidatorSettings(
-    IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock);
+    IActorRef Ledger, IActorRef BlockMakers, IActorRef Delivery, ISignerStore SignerStore, ConsensusTimeouts Timeouts, TimeProvider Clock)
+{
+    /// <summary>How many of the newest certificates a starting validator searches for a signature that its row lacks.</summary>
+    public uint SignerCheckHeights { get; init; }
+}
 
 /// <summary>
 /// The shell of a <see cref="ValidatorCore"/>. It feeds the core messages, timers and ledger notifications, and carries out the outputs in
@@ -57,8 +61,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         this.key = key;
         this.settings = settings;
         Recover<HeightDecided>(_ => { });
-        Recover<RecoveryCompleted>(_ =>
-            settings.Ledger.Read(l => new TipRead(l.RequireRules(), l.HasUncertifiedState)).PipeTo(Self, failure: e => new ReadFailed(e)));
+        Recover<RecoveryCompleted>(_ => ReadRowAndTip());
         Command<TipRead>(Start);
         Command<LeaveNode>(_ => Context.Stop(Self));
         Command<ReadFailed>(failed => throw failed.Cause);
@@ -69,7 +72,9 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     protected override object EndMessage => new LeaveNode();
 
-    private sealed record TipRead(ChainTip Tip, bool HasUncertifiedState) : INoSerializationVerificationNeeded;
+    /// <param name="ForgottenHeight">A height that the validator has signed although its row ends below it, or null.</param>
+    private sealed record TipRead(SignerRow Row, ChainTip Tip, bool HasUncertifiedState, ulong? ForgottenHeight)
+        : INoSerializationVerificationNeeded;
 
     /// <summary>The chain's tip could not be read: the validator begins anew.</summary>
     private sealed record ReadFailed(Exception Cause) : INoSerializationVerificationNeeded;
@@ -93,10 +98,33 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     protected override string Describe() => $"{Did.OfKey(key.PublicKey)}: {core.Describe()}";
 
-    private void Start(TipRead read)
+    private void ReadRowAndTip()
     {
         if (TryUseStore(store => store.Require(key.PublicKey), "the signer row cannot be read") is not { } row) return;
-        core = new ValidatorCore(read.Tip.ChainId, key, row, Ed25519Scheme.Instance, settings.Timeouts);
+        var (own, heights) = (key.PublicKey, settings.SignerCheckHeights);
+        settings.Ledger.Read(l => new TipRead(row, l.RequireRules(), l.HasUncertifiedState, l.LastSignedBy(own, row.Height, heights)))
+            .PipeTo(Self, failure: e => new ReadFailed(e));
+    }
+
+    /// <summary>Its keeper starts the validator again, so it resumes once other validators have moved the chain on far enough.</summary>
+    private void Refuse(SignerRow row, ulong forgottenHeight)
+    {
+        var reason = $"the validator {Did.OfKey(key.PublicKey)} has signed block {forgottenHeight}, but its signer row ends at height "
+            + $"{row.Height}: the row has gone back in time, or the key runs elsewhere too. It signs nothing before height "
+            + $"{forgottenHeight + settings.SignerCheckHeights + 1}; see vivim.consensus.signer-check-heights";
+        log.Error("{0}", reason);
+        StopBecause(new SignerRegressionException(reason));
+    }
+
+    private void Start(TipRead read)
+    {
+        if (read.ForgottenHeight is { } forgotten)
+        {
+            Refuse(read.Row, forgotten);
+            return;
+        }
+
+        core = new ValidatorCore(read.Tip.ChainId, key, read.Row, Ed25519Scheme.Instance, settings.Timeouts);
         if (read.Tip.NextValidators.IndexOf(key.PublicKey) < 0)
             log.Warning(
                 "{0} is no validator of height {1}: it takes no part until the authorities add it",

@@ -97,7 +97,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     public async Task HostValidators()
     {
         var keys = needs.Validators.Values.ToDictionary(key => key.PublicKey);
-        var roles = needs.Validators.ToDictionary(key => key.Value.PublicKey.ToString(), key => NodeRoles.Home(key.Key));
+        var roles = needs.Validators.ToDictionary(key => ValidatorEntity.IdOf(key.Value.PublicKey), key => NodeRoles.Home(key.Key));
         var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard)), KeepsUp);
         var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline)
         {
@@ -107,19 +107,23 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         };
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
-            id => Props.Create(() => new BlockMaker(KeyOf(id), making)),
+            id => Props.Create(() => new BlockMaker(ValidatorEntity.KeyOf(id), making)),
             ShardRegions.Settings(system),
-            new ShardPerEntity(message => (message as IBlockMakerMessage)?.Validator.ToString()),
+            new ShardPerEntity(message => message is IBlockMakerMessage to ? ValidatorEntity.IdOf(to.Validator) : null),
             new ObservedAllocation(BlockMakerRegion, homes, system),
             PoisonPill.Instance);
         var (own, foreign) = (keys.Keys.ToHashSet(), needs.Foreign);
         var delivery = system.ActorOf(Props.Create(() => new ValidatorDelivery(own, foreign)), "delivery");
-        var validating = new ValidatorSettings(needs.Ledger, makers, delivery, needs.Signers, settings.Timeouts, node.Clock);
+        var validating = new ValidatorSettings(needs.Ledger, makers, delivery, needs.Signers, settings.Timeouts, node.Clock)
+        {
+            SignerCheckHeights = settings.SignerCheckHeights,
+        };
         var validators = await Sharding.StartAsync(
             ValidatorDelivery.Region,
-            id => Props.Create(() => new ValidatorActor(keys[KeyOf(id)], validating)).WithDispatcher(ValidatorActor.Dispatcher),
+            id => Props.Create(() => new ValidatorActor(keys[ValidatorEntity.KeyOf(id)], validating))
+                .WithDispatcher(ValidatorActor.Dispatcher),
             ShardRegions.Settings(system),
-            new ShardPerEntity(message => (message as IValidatorMessage)?.Validator.ToString()),
+            new ShardPerEntity(message => message is IValidatorMessage to ? ValidatorEntity.IdOf(to.Validator) : null),
             new ObservedAllocation(ValidatorDelivery.Region, homes, system),
             new LeaveNode());
         foreign.Listen(new ValidatorInbox(own, validators).Deliver);
@@ -141,7 +145,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         yield return AtHome(configs.Validator with { Dependencies = [ChainWorker.BlockMaker] }, ValidatorDelivery.Region, "validator");
 
         WorkerType AtHome(WorkerConfig config, string region, string kind) =>
-            new(config, keys.Count, Worker(region, kind, number => keys[number].PublicKey.ToString()))
+            new(config, keys.Count, Worker(region, kind, number => ValidatorEntity.IdOf(keys[number].PublicKey)))
             {
                 Numbers = [.. keys.Keys],
                 HomeOf = NodeRoles.Home,
@@ -171,6 +175,4 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     /// <summary>Only a node that has about the chain of the others gets entities, or keeps them.</summary>
     private bool KeepsUp(Address address) =>
         needs.Known.KeepsUp(address.HasLocalScope || address == Cluster.Get(system).SelfAddress ? null : new PeerId(address.ToString()));
-
-    private static PublicKey KeyOf(string entityId) => new(Convert.FromHexString(entityId));
 }

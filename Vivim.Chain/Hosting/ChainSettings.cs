@@ -25,6 +25,9 @@ internal sealed record ChainSettings
     /// <summary>How long nothing may be committed.</summary>
     public required TimeSpan StallLimit { get; init; }
 
+    /// <inheritdoc cref="ValidatorSettings.SignerCheckHeights"/>
+    public required uint SignerCheckHeights { get; init; }
+
     /// <summary>Of the delegations that this cluster's validators sign.</summary>
     public required ulong DelegationSequence { get; init; }
 
@@ -65,6 +68,7 @@ internal sealed record ChainSettings
                 reader.Duration("consensus.timeout-vote", TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1)),
                 reader.Duration("consensus.timeout-per-round", TimeSpan.Zero, TimeSpan.FromMinutes(1))),
             StallLimit = reader.Duration("consensus.stall-limit", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
+            SignerCheckHeights = (uint)reader.Number("consensus.signer-check-heights", 0, 100),
             DelegationSequence = (ulong)reader.Number("consensus.delegation-sequence", 0, long.MaxValue),
             HistoryBytes = reader.Number("ledger.history-bytes", 0, 8L << 30),
             KeepBlocks = (ulong)reader.Number("ledger.keep-blocks", 0, long.MaxValue),

@@ -18,8 +18,7 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     private NetworkFolder Files => new(Folder);
 
     /// <inheritdoc cref="NetworkFolder.RetireValidator"/>
-    public static string RetireValidator(SettingsReader reader, PublicKey validator) =>
-        new NetworkFolder(ChainSettings.From(reader).Network).RetireValidator(validator);
+    public string RetireValidator(PublicKey validator) => Files.RetireValidator(validator, signers);
 
     /// <summary>Makes the network, unless the folder has one. Replaces a missing operator key.</summary>
     /// <exception cref="StartException">The folder cannot be used.</exception>

@@ -108,11 +108,17 @@ internal sealed class NetworkFolder(string folder)
     /// A validator without a key file takes the first free number, which its lost key has left.
     /// </summary>
     /// <returns>The mark's path.</returns>
-    /// <exception cref="StartException">The folder has no genesis, or cannot be used.</exception>
-    public string RetireValidator(PublicKey validator) => Guarded(() =>
+    /// <exception cref="StartException">The validator is not this operator's, or the folder cannot be used.</exception>
+    public string RetireValidator(PublicKey validator, ISignerStore signers) => Guarded(() =>
     {
         ReadGenesis();
-        var number = KnownValidators().Where(known => known.Key == validator).Select(known => known.Number).FirstOrDefault();
+        var known = KnownValidators();
+        var number = known.Find(one => one.Key == validator).Number;
+        // If a key is lost together with its row, only the gap among the numbers tells of the validator.
+        if (number == 0 && signers.Load(validator) is null && !HasGap())
+            throw new StartException(
+                $"{Did.OfKey(validator)} has neither a key nor a signer row here; "
+                + $"this operator's validators are: {string.Join(", ", known.Select(one => Did.OfKey(one.Key)))}");
         var mark = files.RetiredMark(number > 0 ? number : FirstFreeNumber());
         if (!File.Exists(mark)) DurableFile.Create(mark, Encoding.ASCII.GetBytes($"{Did.OfKey(validator)}\n"), OperatorFolder.Readable);
         return mark;
@@ -176,8 +182,10 @@ internal sealed class NetworkFolder(string folder)
 
     private void RequireNoGap()
     {
-        if (Guarded(KnownValidators).Exists(known => known.Number > FirstFreeNumber())) throw KeyMissing("DID");
+        if (HasGap()) throw KeyMissing("DID");
     }
+
+    private bool HasGap() => Guarded(KnownValidators).Exists(known => known.Number > FirstFreeNumber());
 
     private StartException KeyMissing(string validator) => new(
         $"the key {files.ValidatorKey(FirstFreeNumber())} is missing: put it back from a copy, "

@@ -38,7 +38,7 @@ public sealed class ValidatorQueries(ActorSystem system, IActorRef ledger, IChai
         {
             var region = system.ActorSelection(new RootActorPath(member) / "system" / "sharding" / ValidatorDelivery.Region);
             var state = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AnswerLimit, cancellation);
-            return [.. state.Shards.SelectMany(shard => shard.EntityIds).Select(id => new PublicKey(Convert.FromHexString(id)))];
+            return [.. state.Shards.SelectMany(shard => shard.EntityIds).Select(ValidatorEntity.KeyOf)];
         }
         catch (AskTimeoutException)
         {

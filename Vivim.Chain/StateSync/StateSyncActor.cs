@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
@@ -155,7 +156,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
                 break;
             case StateSyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 refused.Add(new RefusedPeer(peer, reason));
-                log.Warning("the peer {0} is refused, nothing more is asked of it for this state sync: {1}", peer, reason);
+                log.Warning(
+                    "the peer {0} is refused, nothing more is asked of it for this state sync: {1}", Context.System.NameOf(peer), reason);
                 peers.Penalize(peer, Penalty.Major, $"lied in a state sync: {reason}");
                 break;
             case StateSyncOutput.End { Why: var why }:

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
@@ -159,7 +160,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 log.LogDrop(drop.From, drop.Message, drop.Reason);
                 break;
             case SyncOutput.Blame { Peer: var peer, Reason: var reason }:
-                log.Warning("the peer {0} is not asked for a while: {1}", peer, reason);
+                log.Warning("the peer {0} is not asked for a while: {1}", Context.System.NameOf(peer), reason);
                 peers.Penalize(peer, Penalty.Major, $"sent a block that is not final: {reason}");
                 break;
         }

@@ -63,7 +63,7 @@ internal static class ClusterMembership
         }
 
         // Only the first seed node founds a cluster. It must not while there is one, however slowly that answers.
-        var others = await registry.OthersUp(cancellation);
+        var others = await (settings.SeedNodes[0] == settings.Address ? registry.TryFound(cancellation) : registry.OthersUp(cancellation));
         var seeds = others.Count == 0 ? settings.SeedNodes : others.Union(settings.SeedNodes).Except([settings.Address]);
         cluster.JoinSeedNodes(seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)));
         for (var left = settings.JoinTimeout; !await IsDone(up.Task, left < ReportInterval ? left : ReportInterval, cancellation);)

@@ -15,6 +15,13 @@ internal static class DatabaseRefusal
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
             "check vivim.database.user, and vivim.database.password-file or the environment variable VIVIM_DATABASE_PASSWORD",
         PostgresErrorCodes.InvalidCatalogName => "check vivim.database.name: the database must exist",
+        PostgresErrorCodes.ReadOnlySqlTransaction => "point vivim.database.host at the primary, because a standby takes no writes",
+        PostgresErrorCodes.InsufficientPrivilege => "make vivim.database.user the owner of the database",
+        PostgresErrorCodes.TooManyConnections => "raise PostgreSQL's max_connections",
+        _ when failure.Message.Contains("SSL", StringComparison.Ordinal) =>
+            "PostgreSQL needs a certificate for vivim.database.host that is signed by vivim.database.tls.authority",
+        _ when failure.InnerException is TimeoutException =>
+            "check vivim.database.host and vivim.database.port, and that PostgreSQL and its synchronous standby run",
         _ when failure.Message.Contains("authentication method", StringComparison.Ordinal) =>
             "set the method scram-sha-256 for this user in PostgreSQL's pg_hba.conf",
         _ => "check vivim.database.host and vivim.database.port, and that PostgreSQL runs there",

@@ -90,7 +90,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
         }
     }
 
-    /// <summary>The addresses of the other nodes that are members of the cluster now.</summary>
+    /// <summary>The addresses of the other nodes that are members of the cluster now, or that are founding it.</summary>
     public async Task<IReadOnlyList<HostPort>> OthersUp(CancellationToken cancellation)
     {
         var up = await Select($"""
@@ -100,6 +100,20 @@ internal sealed class NodeRegistry : IAsyncDisposable
                 AND (classid::bigint << 32 | objid::bigint) = {LockOfName})
             """, cancellation);
         return [.. up.Where(node => node.Name != self.Name).Select(node => node.Address)];
+    }
+
+    /// <summary>Marks this node as up if no other node is. Of several nodes that try at once, only one succeeds.</summary>
+    /// <returns>The other nodes that are up. If there are none, this node may found the cluster.</returns>
+    public async Task<IReadOnlyList<HostPort>> TryFound(CancellationToken cancellation)
+    {
+        // Closing the connection releases the lock.
+        await using var turn = new NpgsqlConnection(connectionString);
+        await turn.OpenAsync(cancellation);
+        await using var wait = new NpgsqlCommand("SELECT pg_advisory_lock(hashtextextended('vivim founder', 0))", turn);
+        await wait.ExecuteNonQueryAsync(cancellation);
+        var others = await OthersUp(cancellation);
+        if (others.Count == 0) await MarkUp(cancellation);
+        return others;
     }
 
     /// <summary>The names of all nodes there have been; those that were known before, where the database does not answer at once.</summary>

@@ -4,8 +4,10 @@ using Vivim.Actors.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
+using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Init;
 
@@ -15,10 +17,6 @@ namespace Vivim.Gateway.Init;
 /// </summary>
 internal static class NetworkInit
 {
-    private const string NoChecksums =
-        "Warning: this PostgreSQL has no data checksums, so damage in journals and signer rows would go unnoticed. "
-        + "Stop it and run: pg_checksums --enable";
-
     /// <summary>
     /// Prepares the network, or checks that it is prepared. A second run only issues certificates that are missing or expire soon.
     /// </summary>
@@ -50,8 +48,7 @@ internal static class NetworkInit
                 $"The network {genesis.ChainId} is already prepared in {place}. "
                 + $"New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
         };
-        if (hasNewOperator) done += "\nThe operator key is new. A running node accepts the former key until it restarts.";
-        return await HasChecksums(database, cancellation) ? done : $"{done}\n{NoChecksums}";
+        return hasNewOperator ? $"{done}\nThe operator key is new. A running node accepts the former key until it restarts." : done;
     });
 
     /// <summary>Makes keys and signer rows but no genesis, so that the cluster can found a network with other operators.</summary>
@@ -79,13 +76,30 @@ internal static class NetworkInit
             + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE");
     });
 
-    /// <summary>Marks a validator as retired. This needs no database, so it also serves a node on its own.</summary>
+    /// <summary>Marks a validator of a cluster, or of a node on its own, as retired.</summary>
     /// <returns>What was done and what to do next, for people.</returns>
-    /// <exception cref="StartException">The text is no did:key, or the folder cannot be used.</exception>
-    public static string RetireValidator(NodeSettings settings, string validator) => Did.TryParseKey(validator, out var key)
-        ? $"{SharedNetwork.RetireValidator(settings.Reader, key)} marks the validator as retired: a node that starts now does not run it. "
-            + "Delete its key file once `vivim validators list` no longer shows it."
-        : throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
+    /// <exception cref="StartException">The text names none of the operator's validators, or a store cannot be used.</exception>
+    public static async Task<string> RetireValidator(NodeSettings settings, string validator)
+    {
+        if (!Did.TryParseKey(validator, out var key))
+            throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
+        if (settings.Database is DatabaseSettings.PostgreSql)
+            return await WithDatabase(settings, (_, network) => Task.FromResult(Retire(network)));
+        try
+        {
+            using var folder = NodeFolder.Open(settings.Data);
+            using var signers = new SqliteSignerStore(folder.SignerDatabase);
+            return Retire(new SharedNetwork(settings.Reader, signers));
+        }
+        catch (Exception e) when (StartFailure.Explain(e, settings) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        string Retire(SharedNetwork network) =>
+            $"{network.RetireValidator(key)} marks the validator as retired: a node that starts now does not run it. "
+            + "Delete its key file once `vivim validators list` no longer shows it.";
+    }
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>
@@ -98,13 +112,6 @@ internal static class NetworkInit
         return await command.ExecuteScalarAsync() is true;
     }
 
-    private static async Task<bool> HasChecksums(DatabaseSettings.PostgreSql database, CancellationToken cancellation)
-    {
-        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
-        await using var command = source.CreateCommand("SHOW data_checksums");
-        return await command.ExecuteScalarAsync(cancellation) is "on";
-    }
-
     private static async Task<string> WithDatabase(
         NodeSettings settings, Func<DatabaseSettings.PostgreSql, SharedNetwork, Task<string>> run)
     {
@@ -114,8 +121,10 @@ internal static class NetworkInit
                 + "set vivim.database.provider = postgresql; a node on its own prepares itself");
         try
         {
+            var server = await DatabaseServer.Require(database, CancellationToken.None);
             using var signers = PostgresSignerStore.Open(database.ConnectionString);
-            return await run(database, new SharedNetwork(settings.Reader, signers));
+            var done = await run(database, new SharedNetwork(settings.Reader, signers));
+            return string.Join("\nWarning: ", [done, .. server.Warnings()]);
         }
         catch (NpgsqlException e)
         {

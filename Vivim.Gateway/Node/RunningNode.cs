@@ -56,6 +56,7 @@ internal sealed class RunningNode(
         {
             foreach (var part in parts) await starting.Begin(part, node, cancellation);
             OpenFolder();
+            await CheckDatabase(cancellation);
             await starting.Run(NodeStage.Stores);
             await TakeName(cancellation);
             var nodes = StartActorSystem();
@@ -90,6 +91,13 @@ internal sealed class RunningNode(
         ClusterMembership.RequireWhole(settings.Cluster);
         node.Folder = node.Own(NodeFolder.Open(settings.Data));
         node.Own(new DamageWatch(settings.Data, loggers.CreateLogger<DamageWatch>(), end));
+    }
+
+    private async Task CheckDatabase(CancellationToken cancellation)
+    {
+        if (settings.Database is not DatabaseSettings.PostgreSql shared) return;
+        foreach (var warning in (await DatabaseServer.Require(shared, cancellation)).Warnings())
+            loggers.CreateLogger<DatabaseServer>().LogWarning("{Warning}", warning);
     }
 
     private async Task TakeName(CancellationToken cancellation)

@@ -35,9 +35,13 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
         }
     }
 
+    /// <remarks>
+    /// A write that has timed out while it waited for a standby stays visible on the primary alone. A validator repeats the votes of the
+    /// row that it loads, so the load is a write too, and returns only when the standby has the row.
+    /// </remarks>
     public SignerRow? Load(PublicKey key)
     {
-        using var command = source.CreateCommand("SELECT row FROM signer WHERE key = $1");
+        using var command = source.CreateCommand("UPDATE signer SET version = version WHERE key = $1 RETURNING row");
         command.Parameters.AddWithValue(key.Bytes.ToArray());
         return command.ExecuteScalar() is byte[] row ? SignerRow.FromBytes(row) : null;
     }

@@ -145,7 +145,7 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         File.Delete(PathOf("ann/keys/validator-2.key"));
         await Refuses(() => Init(own), "validator-2.key is missing");
         await Refuses(() => NetworkInit.AddValidator(TestSettings.Of(own)), $"init --retire-validator {lost}");
-        NetworkInit.RetireValidator(TestSettings.Of(own), lost);
+        await NetworkInit.RetireValidator(TestSettings.Of(own), lost);
         Assert.StartsWith("Validator 3 ", await NetworkInit.AddValidator(TestSettings.Of(own)), StringComparison.Ordinal);
         (string, string)[] second = [.. own, ("cluster.name", "node2"), ("cluster.port", $"{port}"), ("cluster.home-of", "2")];
         await Refuses(() => Node("node2").Start(second), "home-of names validator 2");

@@ -33,8 +33,11 @@ public sealed class RetiredValidatorTests : IDisposable
         Assert.EndsWith($"init --retire-validator {lost}", refusal.Message, StringComparison.Ordinal);
         await node.Stop();
 
-        var said = NetworkInit.RetireValidator(TestSettings.Of(("data", data)), lost);
+        var said = await NetworkInit.RetireValidator(TestSettings.Of(("data", data)), lost);
         Assert.Contains($"validator-{number}.retired", said, StringComparison.Ordinal);
+        var stranger = Did.OfKey(Person.KeyOf("stranger").PublicKey).ToString();
+        refusal = await Assert.ThrowsAsync<StartException>(() => NetworkInit.RetireValidator(TestSettings.Of(("data", data)), stranger));
+        Assert.Contains($"this operator's validators are: {lost}", refusal.Message, StringComparison.Ordinal);
         await node.Start();
         await node.Reaches(2);
         await node.Stop();

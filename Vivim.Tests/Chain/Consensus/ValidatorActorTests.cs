@@ -99,6 +99,43 @@ public sealed class ValidatorActorTests : ActorTests
     }
 
     [Fact]
+    public async Task A_row_that_is_older_than_the_chain_signs_nothing_until_the_check_is_off()
+    {
+        var validator = Start(Ledger);
+        await ExpectHeights(1, 2);
+        await End(validator);
+        var tip = await Ledger.Read(l => l.Tip.Height);
+        var newest = signers.Require(ValidatorKey.PublicKey);
+        var older = signers.Stored.Last(row => row.Height == tip - 1);
+        using (var behindItsBack = new SqliteSignerStore(FileOf("signer")))
+            Assert.True(behindItsBack.CompareAndSet(ValidatorKey.PublicKey, newest.Version, older));
+
+        var keeper = CreateTestProbe();
+        validator = Start(Ledger);
+        await keeper.WatchAsync(validator);
+        await keeper.ExpectTerminatedAsync(validator, Patience);
+        Assert.Equal(older.Version, signers.Require(ValidatorKey.PublicKey).Version);
+
+        Start(Ledger, signerCheckHeights: 0);
+        await Eventually.Async(async () => await Ledger.Read(l => l.Tip.Height) > tip);
+    }
+
+    [Fact]
+    public async Task A_signature_counts_only_within_the_newest_heights_and_above_the_row()
+    {
+        var validator = Start(Ledger);
+        await ExpectHeights(1, 2);
+        await End(validator);
+        var (key, other) = (ValidatorKey.PublicKey, Person.KeyOf("other").PublicKey);
+        var (tip, found) = await Ledger.Read(l => (l.Tip.Height, new[]
+        {
+            l.LastSignedBy(key, above: 0, heights: 1), l.LastSignedBy(key, l.Tip.Height, 10), l.LastSignedBy(key, 0, 0),
+            l.LastSignedBy(other, 0, 10),
+        }));
+        Assert.Equal([tip, null, null, null], found);
+    }
+
+    [Fact]
     public async Task A_proposal_whose_block_is_lost_stops_the_node_with_a_sentence()
     {
         using var signer = new SqliteSignerStore(FileOf("signer"));
@@ -126,7 +163,7 @@ public sealed class ValidatorActorTests : ActorTests
         signers.Dispose();
     }
 
-    private IActorRef Start(IActorRef ledger)
+    private IActorRef Start(IActorRef ledger, uint signerCheckHeights = 10)
     {
         var settings = new ValidatorSettings(
             ledger,
@@ -134,7 +171,10 @@ public sealed class ValidatorActorTests : ActorTests
             Sys.DeadLetters,
             signers,
             new ConsensusTimeouts(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(1), TimeSpan.Zero),
-            TimeProvider.System);
+            TimeProvider.System)
+        {
+            SignerCheckHeights = signerCheckHeights,
+        };
         return Sys.ActorOf(Props.Create(() => new ValidatorActor(ValidatorKey, settings)).WithDispatcher(ValidatorActor.Dispatcher));
     }
 

@@ -83,7 +83,7 @@ public sealed class ChainWorkerTests : ActorTests
         var keys = await HostValidators();
         await HostWorkers(keys);
         await Running("validator-1");
-        var key = keys[0].PublicKey.ToString();
+        var key = ValidatorEntity.IdOf(keys[0].PublicKey);
         var entities = new (string Worker, string Region, string Entity)[]
         {
             ("pool-7", "pool", "7"), ("block-maker-1", "block-makers", key), ("validator-1", "validators", key),
@@ -116,7 +116,7 @@ public sealed class ChainWorkerTests : ActorTests
         var keys = await HostValidators();
         await HostWorkers(keys);
         await Running("validator-1");
-        var key = keys[0].PublicKey.ToString();
+        var key = ValidatorEntity.IdOf(keys[0].PublicKey);
         foreach (var (worker, region) in new[] { ("block-maker-1", "block-makers"), ("validator-1", "validators") })
         {
             var former = await Life(RegionOf(region), key);

@@ -163,12 +163,7 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     [PostgresFact]
     public async Task The_registry_tells_who_is_up_and_forgets_who_is_gone()
     {
-        var database = new DatabaseSettings.PostgreSql(
-            "127.0.0.1",
-            prepared.Server.Port,
-            PostgresServer.Database,
-            PostgresServer.User,
-            await File.ReadAllTextAsync(prepared.Server.PasswordFile));
+        var database = prepared.Settings;
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var lost = new List<string>();
         var first = await NodeRegistry.Register(database, Named("first", 1), genesis, lost.Add, CancellationToken.None);
@@ -181,6 +176,17 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         await first.DisposeAsync();
         Assert.Empty(await second.OthersUp(CancellationToken.None));
         Assert.Empty(lost);
+    }
+
+    [PostgresFact]
+    public async Task Of_many_nodes_that_name_themselves_first_only_one_founds_the_cluster()
+    {
+        var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
+        var rivals = await Task.WhenAll(Enumerable.Range(1, 8).Select(number =>
+            NodeRegistry.Register(prepared.Settings, Named($"rival{number}", number), genesis, Assert.Fail, CancellationToken.None)));
+        var found = await Task.WhenAll(rivals.Select(rival => rival.TryFound(CancellationToken.None)));
+        foreach (var rival in rivals) await rival.DisposeAsync();
+        Assert.Single(found, others => others.Count == 0);
     }
 
     private static ClusterSettings Named(string name, int port) => TestSettings.Of(

@@ -1,3 +1,4 @@
+using Vivim.Actors.Settings;
 using Vivim.Faults.Postgres;
 
 namespace Vivim.Tests.Gateway.Clustering;
@@ -13,6 +14,9 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
     internal string Network => files.PathOf("network");
 
     internal NodeExit Prepared { get; private set; } = null!;
+
+    internal DatabaseSettings.PostgreSql Settings =>
+        new("127.0.0.1", Server.Port, PostgresServer.Database, PostgresServer.User, File.ReadAllText(Server.PasswordFile));
 
     public async Task InitializeAsync()
     {

@@ -1,0 +1,78 @@
+using Npgsql;
+using Vivim.Actors.Parts;
+using Vivim.Gateway.Clustering;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Keys;
+using Vivim.Storage.Postgres;
+
+namespace Vivim.Tests.Gateway.Clustering;
+
+/// <summary>A node believes a write only if a real PostgreSQL has made it as durable as the operator has asked.</summary>
+[Collection(ClusterCollection.Name)]
+[Slow]
+public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
+{
+    [PostgresFact]
+    public async Task A_row_that_the_standby_lacks_is_neither_confirmed_nor_loaded()
+    {
+        // Without a pool, no connection outlives the server's restarts.
+        var address = new NpgsqlConnectionStringBuilder(prepared.Settings.ConnectionString) { Pooling = false };
+        using var patient = PostgresSignerStore.Open(address.ConnectionString);
+        address.CommandTimeout = 3;
+        using var store = PostgresSignerStore.Open(address.ConnectionString);
+        using var key = SigningKey.Generate();
+        patient.Create(key.PublicKey, SignerRow.Initial);
+        var next = SignerRow.Initial with { Version = 1, Height = 1 };
+
+        await With("synchronous_standby_names", "absent", async () =>
+        {
+            Assert.Throws<NpgsqlException>(() => store.Record(key.PublicKey, next));
+            // The primary shows the row although no standby has it.
+            var visible = $"SELECT version FROM signer WHERE key = '\\x{key.PublicKey}'";
+            await Eventually.Async(async () => await prepared.Server.QueryAsync(visible, CancellationToken.None) is ["1"]);
+            Assert.Throws<NpgsqlException>(() => store.Load(key.PublicKey));
+        });
+        Assert.Equal(next.Version, patient.Require(key.PublicKey).Version);
+    }
+
+    [PostgresFact]
+    public Task A_server_without_fsync_is_refused() => With("fsync", "off", async () =>
+    {
+        var refusal = await Assert.ThrowsAsync<StartException>(() => DatabaseServer.Require(prepared.Settings, CancellationToken.None));
+        Assert.EndsWith("switch fsync on", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [PostgresFact]
+    public Task A_node_commits_synchronously_whatever_the_server_prefers() => With("synchronous_commit", "off", async () =>
+        Assert.True((await DatabaseServer.Require(prepared.Settings, CancellationToken.None)).CommitsSynchronously));
+
+    [PostgresFact]
+    public async Task A_server_without_TLS_is_refused_if_an_authority_is_named()
+    {
+        var verifying = prepared.Settings with { Authority = Path.Combine(prepared.Network, "tls", "authority.crt") };
+        var failure = await Assert.ThrowsAsync<NpgsqlException>(() => DatabaseServer.Require(verifying, CancellationToken.None));
+        Assert.EndsWith("vivim.database.tls.authority", DatabaseRefusal.Of(verifying, failure).Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Restarts the server with a setting, because its processes take up a reloaded setting at different times.</summary>
+    private async Task With(string setting, string value, Func<Task> check)
+    {
+        await Alter($"SET {setting} = '{value}'");
+        try
+        {
+            await check();
+        }
+        finally
+        {
+            await Alter($"RESET {setting}");
+        }
+    }
+
+    private async Task Alter(string change)
+    {
+        await prepared.Server.QueryAsync($"ALTER SYSTEM {change}", CancellationToken.None);
+        await prepared.Server.StopAsync(CancellationToken.None);
+        await prepared.Server.StartAsync(CancellationToken.None);
+    }
+}

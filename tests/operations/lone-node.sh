@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# Backs up, wipes and restores a node without a cluster, and replaces its operator key (docs/operations.md).
+. "$(dirname "$0")/site.sh"
+
+mkdir backups
+configure_alone 1 'workers.backup.directory = backups'
+start 1
+commits 1
+vivim 1 backup create --key data1/keys/operator.key
+stop 1
+cp -a data1 early
+start 1
+commits 1
+vivim 1 backup create --key data1/keys/operator.key
+stop 1
+backup=backups/$(ls -t backups | head -n 1)
+says "${backup#backups/}" vivim 1 backup list backups
+vivim 1 backup verify "$backup" --genesis data1/genesis
+pass "a backup is made, listed and verified"
+
+mv data1 former
+vivim 1 backup restore "$backup" --to data1 --genesis former/genesis
+launch 1
+eventually says 'signs nothing' cat node1.log
+eventually says '"matches":true' vivim 1 chain verify --json
+stop 1
+pass "a restored node without keys serves its chain and signs nothing"
+
+cp -a former/keys former/signer.db* data1
+start 1
+commits 1
+stop 1
+pass "with its keys and signer.db, it makes blocks again"
+
+mv data1/signer.db newest-signer.db
+cp -a early/signer.db data1
+launch 1
+eventually says 'the row has gone back in time' cat node1.log
+stop 1
+mv newest-signer.db data1/signer.db
+pass "with an older signer.db, it signs nothing and says why"
+
+mv data1/keys/operator.key former-operator.key
+refuses 'operator.key is missing' node 1
+vivim 1 key new successor
+cp -p vivim/keys/successor.key data1/keys/operator.key
+start 1
+vivim 1 nodes list --key successor
+refuses 'not an operator' vivim 1 nodes list --key ./former-operator.key
+commits 1
+stop 1
+pass "the operator key is replaced, and the former key is refused"

@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# A cluster loses its whole database, and another operator lets its new validator in (docs/operations.md).
+. "$(dirname "$0")/site.sh"
+
+new_database primary
+configure 1 1 'peers.listen = "/ip4/127.0.0.1/tcp/24431"'
+configure_alone 3 'peers.listen = "/ip4/127.0.0.1/tcp/24433"'
+vivim 1 genesis init two-operators
+node 1 init --keys-only
+vivim 1 genesis add-validator ann --network network --address node1=/ip4/127.0.0.1/tcp/24431
+vivim 1 genesis add-validator bob --data data3 --power 3 --address /ip4/127.0.0.1/tcp/24433
+vivim 1 genesis build
+vivim 1 genesis sign --network network
+vivim 1 genesis sign --data data3
+for folder in network data3; do vivim 1 genesis check --install $folder; done
+node 1 init
+start 1 3
+commits 1
+
+stop 1
+server pg_ctl -D pg/primary -m immediate stop
+rm -r pg/primary
+new_database empty
+refuses 'the signer row' node 1 init
+pass "an empty database does not get rows for the former keys"
+
+lost=$(did_of network/keys/validator.key)
+node 1 init --retire-validator "$lost"
+node 1 init
+node 1 init --add-validator
+configure 1 2 'peers.listen = "/ip4/127.0.0.1/tcp/24431"'
+start 1
+set_power 1 "$lost" 0 data3/keys/validator.key
+set_power 1 "$(did_of network/keys/validator-2.key)" 3 data3/keys/validator.key
+says '"matches":true' vivim 1 chain verify --json
+stop 1 3
+pass "the cluster returns with a new validator, and blocks that need its vote commit"

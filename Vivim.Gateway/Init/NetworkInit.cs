@@ -91,9 +91,10 @@ internal static class NetworkInit
             using var signers = new SqliteSignerStore(folder.SignerDatabase);
             return Retire(new SharedNetwork(settings.Reader, signers));
         }
-        catch (Exception e) when (StartFailure.Explain(e, settings) is { } refusal)
+        catch (Exception e)
         {
-            throw refusal;
+            if (StartFailure.Explain(e, settings) is { } refusal) throw refusal;
+            throw;
         }
 
         string Retire(SharedNetwork network) =>

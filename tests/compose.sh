@@ -5,6 +5,7 @@
 #   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
+# Then it has a node leave.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -153,6 +154,29 @@ take_database_away() {
   up
 }
 
+# The engine restarts a node that has left, as it restarts one that was downed.
+leaving_restarts() {
+  local before
+  before=$(restarts_of node4)
+  docker compose exec -T node1 vivim cluster leave node4
+  for _ in $(seq 90); do [ "$(restarts_of node4)" -eq "$before" ] || break; sleep 1; done
+  [ "$(restarts_of node4)" -gt "$before" ]
+  up
+}
+
+# Follows docs/operations.md. The next `up` without the override adds the node again.
+scale_in() {
+  docker compose rm --stop --force node4
+  echo 'services: { node4: { profiles: [removed] } }' > "$work/removed.yml"
+  COMPOSE_FILE=$COMPOSE_FILE:$work/removed.yml up
+  docker compose exec -T node1 vivim nodes forget node4
+  docker compose exec -T node1 vivim nodes list | tee "$work/nodes"
+  if grep node4 "$work/nodes"; then return 1; fi
+  [ "$(grep -c did:key: "$work/nodes")" -eq 4 ]
+  vivim 1 key new bob
+  vivim 1 id register --key bob
+}
+
 stops_in_order() {
   docker compose stop
   [ "$(docker compose ps --all --format '{{.ExitCode}}' | sort -u)" = 0 ]
@@ -181,7 +205,9 @@ if [ -n "$with_faults" ]; then
   check "a node killed under load" load_through 2 kill_node
   check "two nodes split from two under load" load_through 3 split_in_two
   check "PostgreSQL restarted, then away for 30 s under load" load_through 4 take_database_away
+  check "a node that leaves is restarted" leaving_restarts
 fi
+check "a node is removed, and stays away" scale_in
 check "stop: every node ends in order" stops_in_order
 check "up again" up
 check "the chain verifies again" verify 3

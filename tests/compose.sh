@@ -164,7 +164,7 @@ leaving_restarts() {
   up
 }
 
-# Follows docs/operations.md. The next `up` without the override adds the node again.
+# Follows docs/operations/scaling.md. The next `up` without the override adds the node again.
 scale_in() {
   docker compose rm --stop --force node4
   echo 'services: { node4: { profiles: [removed] } }' > "$work/removed.yml"

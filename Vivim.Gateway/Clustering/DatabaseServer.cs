@@ -4,7 +4,7 @@ using Vivim.Actors.Settings;
 
 namespace Vivim.Gateway.Clustering;
 
-/// <summary>The properties of a PostgreSQL server on which acknowledgements and votes depend (docs/operations.md).</summary>
+/// <summary>The properties of a PostgreSQL server on which acknowledgements and votes depend (docs/operations/database.md).</summary>
 /// <param name="Version">The major version.</param>
 /// <param name="CommitsSynchronously">Whether the node's sessions got the <c>synchronous_commit</c> that they ask for.</param>
 /// <param name="HasAsynchronousStandby">Whether a standby follows the server although commits wait for none.</param>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A cluster loses its whole database, and another operator lets its new validator in (docs/operations.md).
+# A cluster loses its whole database, and another operator lets its new validator in (docs/operations/database.md).
 . "$(dirname "$0")/site.sh"
 
 new_database primary

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds, removes and replaces validators (docs/operations.md).
+# Adds, removes and replaces validators (docs/operations/scaling.md).
 . "$(dirname "$0")/site.sh"
 
 keys=network/keys

@@ -38,7 +38,7 @@ internal sealed class ValidatorInbox(IReadOnlySet<PublicKey> own, IActorRef regi
 
     private async Task Settle()
     {
-        Task answers = Task.WhenAll(own.Select(key => region.Ask<EntityStatus>(new CheckEntity(key.ToString()), SettleLimit)));
+        Task answers = Task.WhenAll(own.Select(key => region.Ask<EntityStatus>(new CheckEntity(ValidatorEntity.IdOf(key)), SettleLimit)));
         await answers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -93,6 +93,12 @@ json_page() {
   with_node node tests/interop/json.mjs "$1" artifacts/bin/Vivim.Cli/release/vivim.dll
 }
 
+# tests/operations.sh runs the longer sequences of a cluster too.
+lone_node() {
+  command -v curl > /dev/null || return 77
+  tests/operations/lone-node.sh
+}
+
 packages() {
   local name
   dotnet pack Vivim.sln -c Release --no-build --nologo -v quiet -nodeReuse:false -o "$outcomes/packages" || return
@@ -174,6 +180,8 @@ gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 record samples tests/samples.py $gateway &
 record json json_page $gateway &
 record deploy tests/deploy.sh $gateway artifacts/bin/Vivim.Cli/release/vivim.dll &
+record backup lone_node &
+step "a lone node's backup, restore and keys" outcome_of backup
 step "systemd unit and TLS proxy" outcome_of deploy
 step "Python and TypeScript samples over kill -9" outcome_of samples
 step "docs/json.md against a node and the OpenAPI file" outcome_of json

@@ -120,7 +120,9 @@ public sealed class VivimCommand
         for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)
             names.Insert(0, result.Command.Name);
         names[0] = "vivim";
-        TerminalOf(parsed).Fail("USAGE", $"{parsed.Errors[0].Message.TrimEnd('.')}; see: {string.Join(' ', names)} --help");
+        TerminalOf(parsed).Fail("USAGE", (names.Count, parsed.UnmatchedTokens) is (1, ["config" or "init", ..])
+            ? $"that command belongs to the node's program; see: Vivim.Gateway {parsed.UnmatchedTokens[0]} --help"
+            : $"{parsed.Errors[0].Message.TrimEnd('.')}; see: {string.Join(' ', names)} --help");
         return ExitCodes.Usage;
     }
 }

@@ -62,8 +62,9 @@ public sealed class VivimException : Exception
             };
         }
 
+        var remedy = node.IsLoopback ? "start one with: ./vivim node" : "check the address and the network";
         return e.StatusCode == StatusCode.Unavailable
-            ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; start one with: ./vivim node", e)
+            ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; {remedy}", e)
             {
                 OutcomeUnknown = true,
             }
@@ -75,7 +76,10 @@ public sealed class VivimException : Exception
 
     /// <summary>The node's error message, or a fallback if there is none, as after a timeout.</summary>
     private static string MessageOf(Status status, Uri node) =>
-        status.Detail.Length > 0 ? status.Detail
+        status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } tls
+            ? $"TLS with {node.OriginalString} has failed: {tls.GetBaseException().Message.TrimEnd('.')}; "
+                + "check the port, and name a private authority in SSL_CERT_FILE"
+        : status.Detail.Length > 0 ? status.Detail
         : status.StatusCode == StatusCode.DeadlineExceeded
             ? $"the node at {node.OriginalString} did not answer in time: it may be busy, try again"
         : $"the node at {node.OriginalString} has ended the call with {status.StatusCode}";

@@ -68,7 +68,7 @@ groups:
         expr: histogram_quantile(0.99, sum by (le) (rate(vivim_commit_latency_seconds_bucket[2m]))) > 15
         for: 5m
         annotations:
-          summary: "One in a hundred transactions takes {{ $value }} s to its commit, or longer"
+          summary: "One in a hundred transactions takes {{ $value | humanizeDuration }} to its commit, or longer"
       - alert: ConsensusStruggles
         expr: max(vivim_consensus_round) >= 5
         for: 1m
@@ -78,7 +78,7 @@ groups:
         expr: histogram_quantile(0.99, sum by (instance, journal, le) (rate(vivim_journal_write_seconds_bucket[2m]))) > 0.5
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }}: the journal {{ $labels.journal }} takes {{ $value }} s for a write"
+          summary: "{{ $labels.instance }}: the journal {{ $labels.journal }} takes {{ $value | humanizeDuration }} for a write"
       - alert: MailboxFilling
         expr: vivim_mailbox_depth_messages > 10000
         for: 1m
@@ -88,11 +88,11 @@ groups:
         expr: sum by (instance, kind) (increase(vivim_supervision_events_total{kind=~"restarted|escalated|backed-off"}[5m])) > 10
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }}: {{ $value }} times {{ $labels.kind }} in five minutes"
+          summary: '{{ $labels.instance }}: actors were {{ $labels.kind }} {{ $value | printf "%.0f" }} times in five minutes'
       - alert: DataDamaged
         expr: last_over_time(vivim_data_damaged_files[5m]) > 0
         annotations:
-          summary: "{{ $value }} files of {{ $labels.instance }} are damaged: the node's log names them"
+          summary: "{{ $labels.instance }} has found damage: its log names the files"
       - alert: WorkerUnwell
         expr: max by (worker) (vivim_worker_health{status=~"unhealthy|degraded"}) == 1
         for: 5m
@@ -107,6 +107,11 @@ groups:
         for: 5m
         annotations:
           summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
+      - alert: CertificateExpiring
+        expr: last_over_time(vivim_certificate_remaining_seconds[5m]) < 30 * 86400
+        for: 1m
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
       - alert: MemoryHigh
         expr: dotnet_process_memory_working_set_bytes{job="vivim"} > 1e9
         for: 5m

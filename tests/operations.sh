@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # usage: operations.sh [NAME…]     runs tests/operations/NAME.sh, or all of them
-# Follows the sequences of docs/operations.md with real nodes and a real PostgreSQL. A draft: no script has run yet.
+# Follows the sequences of docs/operations.md with real nodes and a real PostgreSQL. docs/operations/rehearsal.md keeps the output.
 # It needs PostgreSQL, openssl, curl and jq, and the ports 24400 to 24439. It exits with 1 if a sequence fails.
 set -eu
 cd "$(dirname "$0")/.."
@@ -14,7 +14,7 @@ done
 for program in initdb openssl curl jq; do
   command -v $program > /dev/null || { echo "$program is missing (Debian: apt-get install postgresql openssl curl jq)" >&2; exit 2; }
 done
-for project in Vivim.Gateway Vivim.Cli; do dotnet build $project -c Release --nologo -v quiet >&2; done
+for project in Vivim.Gateway Vivim.Cli; do dotnet build $project -c Release --nologo -v quiet -consoleLoggerParameters:NoSummary >&2; done
 
 status=0
 for name; do

@@ -28,7 +28,7 @@ internal static class SettingsFile
     {
         try
         {
-            var top = ConfigurationFactory.ParseString($"{read()}\n{End} = true\n").Root.GetObject().Items;
+            var top = ConfigurationFactory.ParseString($"{read()}\n{End} = true\n", RefuseInclude).Root.GetObject().Items;
             if (!top.ContainsKey(End))
                 throw new SettingsException($"{source} is cut short, or its braces or quotes do not match: complete the file");
             if (top.GetValueOrDefault(Root)?.GetObject() is not { } section)
@@ -41,6 +41,9 @@ internal static class SettingsFile
         {
             throw new SettingsException($"{source} cannot be read as HOCON: {e.Message.ReplaceLineEndings(" ")}");
         }
+
+        HoconRoot RefuseInclude(string file) =>
+            throw new SettingsException($"{source} includes {file}, but the node reads one file only: copy those settings into it");
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Flatten(

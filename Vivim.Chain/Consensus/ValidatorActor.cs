@@ -148,7 +148,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         }
         catch (Exception e)
         {
-            log.Error(e, "{0}: the validator starts again", failure);
+            log.Error("{0}: the validator starts again, because the store has failed: {1}", failure, e.GetBaseException().Message);
             StopBecause(e);
             return null;
         }

@@ -17,6 +17,16 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
 
     private NetworkFolder Files => new(Folder);
 
+    /// <summary>Reads the genesis and the keys as a starting node does, but writes nothing and needs no signer row.</summary>
+    /// <param name="homeOf">The numbers of the validators that are at home on the node.</param>
+    /// <exception cref="StartException">A file is missing or damaged.</exception>
+    public static void RequireFiles(SettingsReader reader, IEnumerable<int> homeOf)
+    {
+        var settings = ChainSettings.From(reader);
+        using var network = new NetworkFolder(settings.Network).Read(settings.Genesis);
+        network.RequireHomes(homeOf);
+    }
+
     /// <inheritdoc cref="NetworkFolder.RetireValidator"/>
     public string RetireValidator(PublicKey validator) => Files.RetireValidator(validator, signers);
 

@@ -24,7 +24,8 @@ internal sealed record Network(GenesisFile Genesis, ImmutableSortedDictionary<in
         if (Validators.Values.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
             throw new StartException(
                 $"the signer row of the validator {Did.OfKey(rowless.PublicKey)} is missing from {place}: "
-                + "without it the key could sign twice; put the row back, or replace the validator's key");
+                + "without it the key could sign twice; put the row back, "
+                + $"or give the key up with: init --retire-validator {Did.OfKey(rowless.PublicKey)}");
     }
 
     /// <summary>Refuses a node that is the home of a validator which it cannot run.</summary>

@@ -55,7 +55,7 @@ internal static class ValidatorCommands
                 ("power", wanted),
                 ("height", receipt.Height));
             context.Terminal.Remark(
-                $"the other validators approve it with: vivim validators approve {authority.KeyDid} {receipt.TransactionId}");
+                $"if it needs more power, others approve it with: vivim validators approve {authority.KeyDid} {receipt.TransactionId}");
             return ExitCodes.Success;
         });
     }

@@ -51,6 +51,14 @@ internal static class LoneOutages
             Meanwhile = run => RestartAsync(run),
         },
         new(Lone("crashes", "fifteen workers crash", CrashAsync), ["ActorsFailing"], _ => Task.CompletedTask),
+        new(
+            Lone("memory", "a native library leaks 1 GiB", LeakAsync),
+            ["MemoryHigh"],
+            run =>
+            {
+                run.Cluster[1].Variables.Clear();
+                return RestartAsync(run);
+            }),
     ];
 
     private static Fault Lone(string number, string name, Func<FaultRun, Task> make) =>
@@ -111,6 +119,20 @@ internal static class LoneOutages
         await run.Cluster.RunCliAsync(["backup", "create"], run.Cancellation);
         await SystemProgram.RunAsync(["chmod", "go+w", Backups(run)], cancellationToken: run.Cancellation);
         await RestartAsync(run, (Clock, $"{TimeSpan.FromDays(3).TotalSeconds}s"));
+    }
+
+    private static async Task LeakAsync(FaultRun run)
+    {
+        var (source, library) = ($"{run.Cluster[1].Data}-leak.c", $"{run.Cluster[1].Data}-leak.so");
+        const string leak = """
+            #include <stdlib.h>
+            #include <string.h>
+            __attribute__((constructor)) static void leak(void) { memset(malloc(1 << 30), 1, 1 << 30); }
+            """;
+        await File.WriteAllTextAsync(source, leak, run.Cancellation);
+        await SystemProgram.RunAsync(["gcc", "-shared", "-fPIC", "-o", library, source], cancellationToken: run.Cancellation);
+        run.Cluster[1].Variables["LD_PRELOAD"] = library;
+        await RestartAsync(run);
     }
 
     private static async Task CrashAsync(FaultRun run)

@@ -71,6 +71,17 @@ internal static class OutageTable
             },
             ["ConsensusStruggles", "ChainStands"],
             run => SkewAsync(run, stepSeconds: 0)),
+        new(
+            new("certificate", "a node's certificate has 20 days left", FaultNeeds.Nothing, ShortenCertificateAsync)
+            {
+                Shape = new ClusterShape(Nodes: 1),
+            },
+            ["CertificateExpiring"],
+            async run =>
+            {
+                await run.Cluster[1].InitAsync(run.Cancellation);
+                await run.Cluster[1].RestartAsync([], run.Cancellation);
+            }),
         .. LoneOutages.All,
     ];
 
@@ -119,6 +130,18 @@ internal static class OutageTable
         {
             if (answer.Refused is { } refused) throw new FaultsException($"a follow was refused: {refused.Reason}: {refused.Message}");
         }
+    }
+
+    private static async Task ShortenCertificateAsync(FaultRun run)
+    {
+        var (host, tls) = (run.Cluster[1].Address.Host, Path.Combine(run.Cluster.NetworkFolder, "tls"));
+        await SystemProgram.RunAsync(
+            [
+                "openssl", "req", "-new", "-days", "20", "-subj", $"/CN={host}", "-addext", $"subjectAltName=IP:{host}",
+                "-CA", $"{tls}/authority.crt", "-CAkey", $"{tls}/authority.key", "-key", $"{tls}/{host}.key", "-out", $"{tls}/{host}.crt",
+            ],
+            cancellationToken: run.Cancellation);
+        await run.Cluster[1].RestartAsync([], run.Cancellation);
     }
 
     /// <summary>No validator then finds the time of another's proposal acceptable.</summary>

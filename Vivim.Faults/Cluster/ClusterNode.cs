@@ -45,6 +45,9 @@ internal sealed class ClusterNode : IAsyncDisposable
 
     public VivimClient Client => client.Value;
 
+    /// <summary>Further environment variables, for its next start.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     /// <summary>Whether it is started again when it ends.</summary>
     public bool IsSupervised { get; private set; }
 
@@ -128,6 +131,10 @@ internal sealed class ClusterNode : IAsyncDisposable
     /// <summary>SIGCONT.</summary>
     public Task ThawAsync() => SystemProgram.SignalAsync("CONT", ProcessId);
 
+    /// <summary>Runs <c>init</c> with its settings.</summary>
+    public Task InitAsync(CancellationToken cancellationToken) =>
+        SystemProgram.RunAsync([.. command, "init"], cancellationToken: cancellationToken);
+
     /// <summary>Runs the same command once more, beside itself.</summary>
     public LoggedProcess LaunchSecond() => LoggedProcess.Start(command, Path.Combine(logFolder, $"{Name}-second.log"));
 
@@ -164,7 +171,8 @@ internal sealed class ClusterNode : IAsyncDisposable
         stop.Dispose();
     }
 
-    private void Launch() => process = LoggedProcess.Start(command, Path.Combine(logFolder, $"{Name}-{++incarnations:D3}.log"));
+    private void Launch() =>
+        process = LoggedProcess.Start(command, Path.Combine(logFolder, $"{Name}-{++incarnations:D3}.log"), Variables);
 
     private async Task SuperviseAsync(CancellationToken cancellationToken)
     {

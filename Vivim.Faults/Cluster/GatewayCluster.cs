@@ -29,6 +29,9 @@ internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? n
     /// <summary>The validator of the <see cref="Twins"/>, or null.</summary>
     public PublicKey? Equivocator => Twins is [var twin, ..] ? ValidatorIn(twin.Data, 1) : null;
 
+    /// <summary>The first node's folder of genesis, keys and certificates.</summary>
+    public string NetworkFolder => networkFolder ?? this[1].Data;
+
     /// <param name="number">From 1.</param>
     public ClusterNode this[int number] => Nodes[number - 1];
 
@@ -111,7 +114,7 @@ internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? n
         foreach (var node in Nodes.Concat(Twins)) await node.DisposeAsync();
     }
 
-    private string OperatorKeyFile => Path.Combine(networkFolder ?? this[1].Data, "keys", "operator.key");
+    private string OperatorKeyFile => Path.Combine(NetworkFolder, "keys", "operator.key");
 
     private static PublicKey ValidatorIn(string folder, int number)
     {

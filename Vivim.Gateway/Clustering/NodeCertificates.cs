@@ -32,6 +32,8 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
 
     private readonly string authorityKey = Path.Combine(Path.GetDirectoryName(TlsSettings.Of(network, "").Authority)!, "authority.key");
 
+    public bool HasAuthority => File.Exists(TlsSettings.Of(network, "").Authority);
+
     /// <summary>
     /// Creates the authority if it is missing. Issues a certificate to each host that has none from this authority, or whose certificate
     /// expires soon or does not fit its key.
@@ -86,7 +88,7 @@ internal sealed class NodeCertificates(string network, TimeProvider clock)
     private X509Certificate2 Authority(string chainId)
     {
         var file = TlsSettings.Of(network, "").Authority;
-        if (!File.Exists(file))
+        if (!HasAuthority)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             var request = new CertificateRequest($"CN=nodes of {chainId}", key, HashAlgorithmName.SHA256);

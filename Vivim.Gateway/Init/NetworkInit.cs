@@ -32,7 +32,9 @@ internal static class NetworkInit
         var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
         await JournalTables.Make(database, parts, cancellation);
         network.RequireSignerRows(database.SignerPlace);
-        var hosts = new NodeCertificates(network.Folder, clock).Issue(genesis.ChainId, Hosts(settings.Cluster));
+        var certificates = new NodeCertificates(network.Folder, clock);
+        var hadAuthority = certificates.HasAuthority;
+        var hosts = certificates.Issue(genesis.ChainId, Hosts(settings.Cluster));
         var place = $"{Path.GetFullPath(network.Folder)} and {database.Place}";
         var done = (isNew, hosts.Count) switch
         {
@@ -46,9 +48,10 @@ internal static class NetworkInit
             (false, 0) => $"The network {genesis.ChainId} is already prepared in {place}: nothing was changed.",
             (false, _) =>
                 $"The network {genesis.ChainId} is already prepared in {place}. "
-                + $"New certificates for {string.Join(", ", hosts)}: start those nodes again, one after another.",
+                + $"New certificates for {string.Join(", ", hosts)}: "
+                + (hadAuthority ? "start those nodes again, one after another." : "their authority is new, so stop all nodes first."),
         };
-        return hasNewOperator ? $"{done}\nThe operator key is new. A running node accepts the former key until it restarts." : done;
+        return hasNewOperator ? $"{done}\nThe operator key is new. Restart the nodes: until then they accept only the former key." : done;
     });
 
     /// <summary>Makes keys and signer rows but no genesis, so that the cluster can found a network with other operators.</summary>
@@ -67,40 +70,24 @@ internal static class NetworkInit
     /// <summary>Makes the key of one more validator, with its signer row.</summary>
     /// <returns>What was done and what to do next, for people.</returns>
     /// <exception cref="StartException">The network is not prepared, or the folder or the database cannot be used.</exception>
-    public static Task<string> AddValidator(NodeSettings settings) => WithDatabase(settings, (database, network) =>
+    public static Task<string> AddValidator(NodeSettings settings) => WithSignerRows(settings, network =>
     {
         var (number, key) = network.AddValidator();
-        return Task.FromResult(
-            $"Validator {number} has the key {Did.OfKey(key)}. "
-            + $"Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them, "
-            + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE");
+        var start = settings.Database is DatabaseSettings.PostgreSql
+            ? $"Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them"
+            : "Start the node";
+        return $"Validator {number} has the key {Did.OfKey(key)}. {start}, "
+            + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE";
     });
 
-    /// <summary>Marks a validator of a cluster, or of a node on its own, as retired.</summary>
+    /// <summary>Marks a validator as retired.</summary>
     /// <returns>What was done and what to do next, for people.</returns>
     /// <exception cref="StartException">The text names none of the operator's validators, or a store cannot be used.</exception>
-    public static async Task<string> RetireValidator(NodeSettings settings, string validator)
-    {
-        if (!Did.TryParseKey(validator, out var key))
-            throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
-        if (settings.Database is DatabaseSettings.PostgreSql)
-            return await WithDatabase(settings, (_, network) => Task.FromResult(Retire(network)));
-        try
-        {
-            using var folder = NodeFolder.Open(settings.Data);
-            using var signers = new SqliteSignerStore(folder.SignerDatabase);
-            return Retire(new SharedNetwork(settings.Reader, signers));
-        }
-        catch (Exception e)
-        {
-            if (StartFailure.Explain(e, settings) is { } refusal) throw refusal;
-            throw;
-        }
-
-        string Retire(SharedNetwork network) =>
+    public static Task<string> RetireValidator(NodeSettings settings, string validator) => Did.TryParseKey(validator, out var key)
+        ? WithSignerRows(settings, network =>
             $"{network.RetireValidator(key)} marks the validator as retired: a node that starts now does not run it. "
-            + "Delete its key file once `vivim validators list` no longer shows it.";
-    }
+            + "Delete its key file once `vivim validators list` no longer shows it.")
+        : throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>
@@ -111,6 +98,24 @@ internal static class NetworkInit
         await using var source = NpgsqlDataSource.Create(database.ConnectionString);
         await using var command = source.CreateCommand("SELECT to_regclass('network') IS NOT NULL");
         return await command.ExecuteScalarAsync() is true;
+    }
+
+    /// <summary>Acts on a cluster's network, or on that of a node on its own, which must be stopped.</summary>
+    private static async Task<string> WithSignerRows(NodeSettings settings, Func<SharedNetwork, string> run)
+    {
+        if (settings.Database is DatabaseSettings.PostgreSql)
+            return await WithDatabase(settings, (_, network) => Task.FromResult(run(network)));
+        try
+        {
+            using var folder = NodeFolder.Open(settings.Data);
+            using var signers = new SqliteSignerStore(folder.SignerDatabase);
+            return run(new SharedNetwork(settings.Reader, signers));
+        }
+        catch (Exception e)
+        {
+            if (StartFailure.Explain(e, settings) is { } refusal) throw refusal;
+            throw;
+        }
     }
 
     private static async Task<string> WithDatabase(

@@ -26,6 +26,11 @@ internal static class NodeMetrics
             description: "1 where a probe of this node's health finds all well, 0 where it does not");
     }
 
+    /// <summary>Adds the time that is left for the certificate which the node shows to the others.</summary>
+    public static void WatchCertificate(PartContext node, DateTimeOffset expiry) => node.Meter.CreateObservableGauge(
+        "vivim.certificate.remaining", () => (expiry - node.Clock.GetUtcNow()).TotalSeconds, "s",
+        "Time until the certificate of this node expires");
+
     /// <summary>Adds the metrics of the data folder, the actors and the cluster.</summary>
     public static void Watch(PartContext node, SupervisionTally supervision, ClusterNodes nodes)
     {

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Storage.Networks;
@@ -17,17 +18,19 @@ internal static class ConfigCommand
     private const int SettingWidth = 56;
 
     /// <summary>Checks what valid settings can still get wrong, and says what a start would do.</summary>
-    /// <exception cref="StartException">The cluster's settings are incomplete, or its genesis or certificates cannot be used.</exception>
+    /// <exception cref="StartException">The cluster's settings are incomplete, or one of its files cannot be used.</exception>
     public static string Check(NodeSettings settings, TimeProvider clock)
     {
         var cluster = settings.Cluster;
         ClusterMembership.RequireWhole(cluster);
+        if (File.Exists(settings.Data)) throw new StartException($"{settings.Data} (vivim.data) is a file: name a folder");
         var shared = settings.Reader.Text("network");
         var folder = new OperatorFolder(shared.Length > 0 ? shared : settings.Data);
         var isNew = !File.Exists(folder.Genesis);
         if (isNew && (!cluster.IsAlone || folder.IsForCeremony))
             throw new StartException($"the genesis {folder.Genesis} is missing: run `init`, install a ceremony's genesis, or put it back");
         if (cluster.Tls is { } tls) _ = RemotingTls.Of(tls, cluster.Address.Host, clock);
+        if (!cluster.IsAlone) SharedNetwork.RequireFiles(settings.Reader, cluster.HomeOf);
 
         var place = cluster.IsAlone
             ? "The node runs alone."

@@ -113,7 +113,13 @@ internal sealed class RunningNode(
         var journals = node.Own(NodeJournals.Open(settings.Database, node.Folder));
         var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        if (settings.Cluster.Tls is { } tls) setup = setup.And(RemotingTls.Of(tls, settings.Cluster.Address.Host, clock));
+        if (settings.Cluster.Tls is { } pem)
+        {
+            var tls = RemotingTls.Of(pem, settings.Cluster.Address.Host, clock);
+            NodeMetrics.WatchCertificate(node, tls.Expiry);
+            setup = setup.And(tls);
+        }
+
         node.System = system = ActorSystem.Create("vivim", setup);
 
         var (name, tally) = (settings.Cluster.NodeName, new SupervisionTally());

@@ -45,6 +45,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("validators", "approve", "ann", "12")]
     [InlineData("cluster", "leave")]
     [InlineData("cluster", "down", "--force")]
+    [InlineData("config", "check")]
     [InlineData("log", "tail", "--since", "")]
     [InlineData("log", "tail", "--since", "4294967295h")]
     public async Task A_wrong_command_line_exits_with_2_and_names_the_help(params string[] arguments)

@@ -74,6 +74,8 @@ public sealed partial class MetricsTests
         var named = texts.SelectMany(text => Figure().Matches(text.Replace("\\", "", StringComparison.Ordinal))).SelectMany(
             match => match.Groups["values"].Value.Split('|'),
             (match, value) => (Name: match.Groups["name"].Value, Label: value == "" ? "" : $"{match.Groups["label"]}=\"{value}\""))
+            // Only a node of a cluster has a certificate, so ClusterFormationTests reads that figure.
+            .Where(figure => figure.Name != "vivim_certificate_remaining_seconds")
             .ToHashSet();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(
@@ -98,7 +100,7 @@ public sealed partial class MetricsTests
     }
 
     /// <summary>Name and labels of each sample, with its value; fails on a line that is not of the format.</summary>
-    private static async Task<Dictionary<string, double>> ScrapeAsync(NodeProcess node)
+    internal static async Task<Dictionary<string, double>> ScrapeAsync(NodeProcess node)
     {
         using var http = new HttpClient();
         using var answer = await http.GetAsync(new Uri(node.Http, "metrics"));

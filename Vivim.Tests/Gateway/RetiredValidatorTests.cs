@@ -38,6 +38,7 @@ public sealed class RetiredValidatorTests : IDisposable
         var stranger = Did.OfKey(Person.KeyOf("stranger").PublicKey).ToString();
         refusal = await Assert.ThrowsAsync<StartException>(() => NetworkInit.RetireValidator(TestSettings.Of(("data", data)), stranger));
         Assert.Contains($"this operator's validators are: {lost}", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Validator 5 ", await NetworkInit.AddValidator(TestSettings.Of(("data", data))), StringComparison.Ordinal);
         await node.Start();
         await node.Reaches(2);
         await node.Stop();

@@ -6,7 +6,7 @@
 alter() { psql -c "ALTER SYSTEM SET $1 = '$2'" -c 'SELECT pg_reload_conf()'; eventually says "^$2\$" psql -Atc "SHOW $1"; }
 
 # copy NAME [OPTION...]: makes a physical copy of the running server.
-copy() { server pg_basebackup -D "pg/$1" --checkpoint fast "${@:2}"; }
+copy() { server pg_basebackup -U replicator -D "pg/$1" --checkpoint fast "${@:2}"; }
 
 fail_over() {
   server pg_ctl -D pg/primary -m immediate stop
@@ -49,6 +49,7 @@ start 1 2
 commits 2
 pass "a dump is made and restored"
 
+psql -c "CREATE ROLE replicator REPLICATION LOGIN PASSWORD '$PGPASSWORD'"
 copy old
 copy standby --write-recovery-conf
 start_database standby 24409
@@ -92,3 +93,14 @@ commits 2
 says '"matches":true' vivim 1 chain verify --json
 stop 1 2
 pass "the only operator of a chain goes on from that copy"
+
+server pg_ctl -D pg/old -m immediate stop
+new_database empty
+for key in network/keys/validator*.key; do node 1 init --retire-validator "$(did_of "$key")"; done
+node 1 init
+psql -U vivim --single-transaction -v ON_ERROR_STOP=1 -f vivim.sql vivim
+configure 1 ""
+launch 1
+eventually says '"matches":true' vivim 1 chain verify --json
+stop 1
+pass "after the loss of the database, the chain has ended, and a node still serves it"

@@ -5,6 +5,16 @@
 mkdir backups
 configure_alone 1 'workers.backup.directory = backups'
 start 1
+stop 1
+mv data1/keys/operator.key former-operator.key
+refuses 'operator.key is missing' node 1
+vivim 1 key new successor
+cp -p vivim/keys/successor data1/keys/operator.key
+start 1
+vivim 1 nodes list --key successor
+refuses 'not an operator' vivim 1 nodes list --key ./former-operator.key
+pass "the operator key is replaced, and the former key is refused"
+
 commits 1
 vivim 1 backup create --key data1/keys/operator.key
 stop 1
@@ -39,14 +49,3 @@ eventually says 'the row has gone back in time' cat node1.log
 stop 1
 mv newest-signer.db data1/signer.db
 pass "with an older signer.db, it signs nothing and says why"
-
-mv data1/keys/operator.key former-operator.key
-refuses 'operator.key is missing' node 1
-vivim 1 key new successor
-cp -p vivim/keys/successor.key data1/keys/operator.key
-start 1
-vivim 1 nodes list --key successor
-refuses 'not an operator' vivim 1 nodes list --key ./former-operator.key
-commits 1
-stop 1
-pass "the operator key is replaced, and the former key is refused"

@@ -33,5 +33,9 @@ start 1
 set_power 1 "$lost" 0 data3/keys/validator.key
 set_power 1 "$(did_of network/keys/validator-2.key)" 3 data3/keys/validator.key
 says '"matches":true' vivim 1 chain verify --json
-stop 1 3
 pass "the cluster returns with a new validator, and blocks that need its vote commit"
+
+for n in 1 3; do eventually get $n /readyz; done
+stop 1 3
+if grep ' fail: ' node3.log; then false; fi
+pass "both operators are ready, and the one that lost nothing has logged no error"

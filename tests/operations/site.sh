@@ -27,16 +27,16 @@ pass() { echo "PASS  $1 (at $SECONDS s)" >&3; }
 eventually() {
   local end=$((SECONDS + 180))
   until "$@"; do
-    [ $SECONDS -lt $end ]
+    [ $SECONDS -lt $end ] || return
     sleep 1
   done
 }
 
 # says TEXT COMMAND...: the command succeeds, and prints the text.
-says() { "${@:2}" > said.log 2>&1 && grep -q -- "$1" said.log; }
+says() { "${@:2}" 2>&1 | tee said.log && grep -q -- "$1" said.log; }
 
 # refuses TEXT COMMAND...: the command fails, and prints the text.
-refuses() { ! "${@:2}" > said.log 2>&1 && grep -q -- "$1" said.log; }
+refuses() { ! "${@:2}" 2>&1 | tee said.log && grep -q -- "$1" said.log; }
 
 # PostgreSQL does not run as root.
 server() { if [ "$(id -u)" -eq 0 ]; then setpriv --reuid postgres --regid postgres --init-groups "$@"; else "$@"; fi; }
@@ -69,8 +69,8 @@ END
 # configure_alone NODE [SETTING]: writes the settings of a node without a cluster.
 configure_alone() { echo "vivim { data = data$1, http.port = 2441$1, grpc.port = 2442$1${2:+, $2} }" > "node$1.conf"; }
 
-# node NODE ARGUMENT...: runs the node's program with the node's settings.
-node() { dotnet "$gateway" "${@:2}" --config "node$1.conf"; }
+# node NODE ARGUMENT...: runs the node's program with the node's settings. The limit ends a node that should have refused to start.
+node() { timeout 120 dotnet "$gateway" "${@:2}" --config "node$1.conf"; }
 
 # vivim NODE ARGUMENT...: runs the command line against a node.
 vivim() { dotnet "$cli" --node "http://127.0.0.1:2442$1" "${@:2}"; }
@@ -136,6 +136,9 @@ under_load() {
 # did_of KEY_FILE
 did_of() { grep -o 'did:key:[[:alnum:]]*' "$1" | head -n 1; }
 
+# power_of NODE DID: prints 0 for a key that is no validator.
+power_of() { vivim "$1" validators list --json | jq --arg did "$2" '[.validators[] | select(.validator == $did) | .power | tonumber] | add // 0'; }
+
 # set_power NODE DID POWER KEY_FILE...: the first authority proposes a power, and the others approve it.
 set_power() {
   local key proposal
@@ -146,4 +149,5 @@ set_power() {
   done
   # The change takes effect two heights later.
   for _ in 1 2 3; do commits "$1"; done
+  [ "$(power_of "$1" "$2")" -eq "$3" ]
 }

@@ -30,7 +30,7 @@ pass "a certificate is renewed, one node at a time"
 
 stop 1 2
 mv network/tls former-tls
-node 1 init
+says 'stop all nodes first' node 1 init
 refuses differ cmp {former-tls,network/tls}/authority.crt
 start 1 2
 whole

@@ -26,6 +26,7 @@ public sealed class ClusterFormationTests(PreparedNetwork prepared) : IClassFixt
         await using var two = await NodeProcess.StartAsync(TracesAcrossNodes.Traced(
             prepared.Node(second, "node2", FreePort.Next(), more: Pki.Settings(pki.Issue("node2", TimeSpan.FromDays(1)), pki.Authority)
                 + $"\ncluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\""), receiver));
+        Assert.InRange((await MetricsTests.ScrapeAsync(two))["vivim_certificate_remaining_seconds"], 1, TimeSpan.FromDays(1).TotalSeconds);
 
         using var foreign = new Pki();
         await using var outside = NodeProcess.Launch(prepared.Node(

@@ -32,6 +32,12 @@ public sealed class SettingsSourceTests : IDisposable
     public void A_file_with_a_brace_out_of_place_is_refused(string text, string pattern) => Assert.Matches(pattern, Refusal(text));
 
     [Theory]
+    [InlineData("include \"more.conf\"\nvivim.data = here")]
+    [InlineData("vivim { include \"more.conf\" }")]
+    public void An_include_is_refused_by_name(string text) =>
+        Assert.Contains("includes more.conf", Refusal(text), StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("VIVIM_GRPC_PROT", "unset it, or write VIVIM_GRPC_PORT")]
     [InlineData("VIVIM_DATABASE_PASSWD", "unset it, or write VIVIM_DATABASE_PASSWORD or VIVIM_DATABASE_PASSWORD_FILE")]
     [InlineData("VIVIM_ZEBRA", "unset it")]
@@ -100,6 +106,7 @@ public sealed class SettingsSourceTests : IDisposable
         Directory.CreateDirectory(files.Data);
         File.WriteAllText(files.Genesis, "");
         Refuses(cluster, "(vivim.cluster.tls.authority) is missing");
+        Refuses([("data", files.Genesis)], "(vivim.data) is a file");
 
         static void Refuses((string, string)[] given, string words) =>
             Assert.Contains(words, Assert.Throws<StartException>(() => Check(TestSettings.Of(given))).Message, StringComparison.Ordinal);

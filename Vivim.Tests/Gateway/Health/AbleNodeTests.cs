@@ -38,6 +38,14 @@ public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_downed_node_says_so_and_does_not_blame_the_shard_regions_that_stop_first()
+    {
+        var cluster = Akka.Cluster.Cluster.Get(node.ActorSystem());
+        cluster.Down(cluster.SelfAddress);
+        Assert.StartsWith("the cluster goes on without", await fault.Task.WaitAsync(TimeSpan.FromSeconds(60)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_ledger_that_hangs_is_told_by_name_and_the_node_is_well_again_with_it()
     {
         using var hangs = new ManualResetEventSlim();

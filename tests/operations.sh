@@ -14,7 +14,7 @@ done
 for program in initdb openssl curl jq; do
   command -v $program > /dev/null || { echo "$program is missing (Debian: apt-get install postgresql openssl curl jq)" >&2; exit 2; }
 done
-for project in Vivim.Gateway Vivim.Cli; do dotnet build $project -c Release --nologo -v quiet -consoleLoggerParameters:NoSummary >&2; done
+for project in Vivim.Gateway Vivim.Cli; do dotnet build $project -c Release --nologo -v quiet >&2; done
 
 status=0
 for name; do

@@ -40,7 +40,7 @@ public sealed class MutualTls : Setup
     }
 
     /// <summary>When the node's certificate or its authority expires. From then on, other nodes refuse new connections.</summary>
-    public DateTimeOffset Expiry => new[] { certificate.TargetCertificate.NotAfter, authority.NotAfter }.Min();
+    public DateTimeOffset Expiry => new(new[] { certificate.TargetCertificate.NotAfter, authority.NotAfter }.Min());
 
     /// <summary>Whether the certificate is signed by the authority and valid now.</summary>
     public static bool IsOf(X509Certificate2 authority, X509Certificate2 certificate)

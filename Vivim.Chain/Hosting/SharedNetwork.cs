@@ -22,8 +22,8 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     /// <exception cref="StartException">A file is missing or damaged.</exception>
     public static void RequireFiles(SettingsReader reader, IEnumerable<int> homeOf)
     {
-        var settings = ChainSettings.From(reader);
-        using var network = new NetworkFolder(settings.Network).Read(settings.Genesis);
+        var chain = ChainSettings.From(reader);
+        using var network = new NetworkFolder(chain.Network).Read(chain.Genesis);
         network.RequireHomes(homeOf);
     }
 

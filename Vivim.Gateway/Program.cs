@@ -72,7 +72,7 @@ var healthCheck = new Command("healthcheck", "Ends with 0 when the node on this 
 healthCheck.SetAction((arguments, _) => Run(arguments, settings => HealthCheckCommand.Run(settings.Http)));
 command.Subcommands.Add(healthCheck);
 
-var check = new Command("check", "Ends with 0 if the settings, keys and certificates are valid, and says what a start would do.");
+var check = new Command("check", "Ends with 0 if the settings and certificates are valid, and says what a start would do.");
 check.SetAction((arguments, _) => Print(arguments, settings => ConfigCommand.Check(settings, TimeProvider.System)));
 var onlyGiven = new Option<bool>("--given") { Description = "omit the defaults" };
 var show = new Command("show", "Prints each setting's effective value and its source. Secrets are hidden.") { onlyGiven };

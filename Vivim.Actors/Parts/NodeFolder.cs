@@ -7,6 +7,9 @@ namespace Vivim.Actors.Parts;
 /// <summary>The folder that holds all of a node's own data. It is locked while the node runs.</summary>
 public sealed class NodeFolder : IDisposable
 {
+    /// <summary>The file with the signer rows of a node on its own.</summary>
+    public const string SignerName = "signer.db";
+
     private const string LockName = "LOCK";
 
     /// <summary>All permissions of a file's owner.</summary>
@@ -39,7 +42,7 @@ public sealed class NodeFolder : IDisposable
     /// <summary>Chunks of a snapshot that the node is downloading.</summary>
     public string Staging => Path.Combine(path, "state-sync");
 
-    public string SignerDatabase => Path.Combine(path, "signer.db");
+    public string SignerDatabase => Path.Combine(path, SignerName);
 
     /// <summary>Whether this folder was restored from a backup.</summary>
     public bool IsRestored => File.Exists(Path.Combine(path, BackupFolder.RestoredMark));

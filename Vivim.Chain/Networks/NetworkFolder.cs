@@ -96,8 +96,9 @@ internal sealed class NetworkFolder(string folder)
     /// <exception cref="StartException">The folder has no genesis, or cannot be used.</exception>
     public (int Number, PublicKey Key) AddValidator(ISignerStore signers) => Guarded(() =>
     {
+        ReadGenesis();
         // Otherwise the new key would take the number of a lost one.
-        RequireKeys(signers);
+        if (LostValidators(signers) is [var lost, ..]) throw KeyMissing($"{Did.OfKey(lost)}");
         RequireNoGap();
         files.MakeKeyFolder();
         var number = FirstFreeNumber();
@@ -115,11 +116,13 @@ internal sealed class NetworkFolder(string folder)
         ReadGenesis();
         var known = KnownValidators();
         var number = known.Find(one => one.Key == validator).Number;
+        var lost = LostValidators(signers);
+        var own = known.Select(one => one.Key).Concat(lost).Select(key => Did.OfKey(key));
         // If a key is lost together with its row, only the gap among the numbers tells of the validator.
-        if (number == 0 && signers.Load(validator) is null && !HasGap())
+        if (number == 0 && (lost.Count > 0 ? !lost.Contains(validator) : !HasGap()))
             throw new StartException(
                 $"{Did.OfKey(validator)} has neither a key nor a signer row here; "
-                + $"this operator's validators are: {string.Join(", ", known.Select(one => Did.OfKey(one.Key)))}");
+                + $"this operator's validators are: {string.Join(", ", own)}");
         var mark = files.RetiredMark(number > 0 ? number : FirstFreeNumber());
         if (!File.Exists(mark)) DurableFile.Create(mark, Encoding.ASCII.GetBytes($"{Did.OfKey(validator)}\n"), OperatorFolder.Readable);
         return mark;
@@ -144,9 +147,9 @@ internal sealed class NetworkFolder(string folder)
     public void RequireKeys(ISignerStore signers, ValidatorSet? validators = null)
     {
         var set = validators ?? ReadGenesis().ValidatorSet;
-        var unknown = Enumerable.Range(0, set.Count).Select(index => set[index].Key)
-            .Except(Guarded(KnownValidators).Select(known => known.Key));
-        if (unknown.Where(key => signers.Load(key) is not null).ToList() is [var lost, ..]) throw KeyMissing($"{Did.OfKey(lost)}");
+        // A row outside the set and without a gap may be that of a key which is yet to be copied to this machine.
+        if (LostValidators(signers).FindAll(key => set.IndexOf(key) >= 0 || HasGap()) is [var lost, ..])
+            throw KeyMissing($"{Did.OfKey(lost)}");
     }
 
     /// <summary>The validators that are marked as retired.</summary>
@@ -185,6 +188,10 @@ internal sealed class NetworkFolder(string folder)
     {
         if (HasGap()) throw KeyMissing("DID");
     }
+
+    /// <summary>The validators that have a signer row, but neither a key file nor a mark.</summary>
+    private List<PublicKey> LostValidators(ISignerStore signers) =>
+        [.. signers.Keys().Except(Guarded(KnownValidators).Select(known => known.Key))];
 
     private bool HasGap() => Guarded(KnownValidators).Exists(known => known.Number > FirstFreeNumber());
 

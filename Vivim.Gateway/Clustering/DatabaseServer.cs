@@ -8,14 +8,17 @@ namespace Vivim.Gateway.Clustering;
 /// <param name="Version">The major version.</param>
 /// <param name="CommitsSynchronously">Whether the node's sessions got the <c>synchronous_commit</c> that they ask for.</param>
 /// <param name="HasAsynchronousStandby">Whether a standby follows the server although commits wait for none.</param>
-internal sealed record DatabaseServer(int Version, bool Fsyncs, bool CommitsSynchronously, bool HasChecksums, bool HasAsynchronousStandby)
+/// <param name="TrustsAnyStandby">Whether any replication client may confirm a commit, even one that can never be promoted.</param>
+internal sealed record DatabaseServer(
+    int Version, bool Fsyncs, bool CommitsSynchronously, bool HasChecksums, bool HasAsynchronousStandby, bool TrustsAnyStandby)
 {
     private const int OldestVersion = 15;
 
     private const string Query = """
         SELECT current_setting('server_version_num')::int / 10000, current_setting('fsync')::boolean,
           current_setting('synchronous_commit') = 'on', current_setting('data_checksums')::boolean,
-          current_setting('synchronous_standby_names') = '' AND EXISTS (SELECT 1 FROM pg_stat_replication)
+          current_setting('synchronous_standby_names') = '' AND EXISTS (SELECT 1 FROM pg_stat_replication),
+          current_setting('synchronous_standby_names') LIKE '%*%'
         """;
 
     /// <summary>Why the server could lose a committed write; null if nothing shows that.</summary>
@@ -33,7 +36,10 @@ internal sealed record DatabaseServer(int Version, bool Fsyncs, bool CommitsSync
                 + "Stop it and run: pg_checksums --enable";
         if (HasAsynchronousStandby)
             yield return "this PostgreSQL has an asynchronous standby. Never promote it, because validators could then sign twice. "
-                + "To make it synchronous, set synchronous_standby_names";
+                + "To make it synchronous, name it in synchronous_standby_names";
+        if (TrustsAnyStandby)
+            yield return "synchronous_standby_names has a *, so a backup program may confirm a commit that the standby lacks. "
+                + "Name the standby there instead";
     }
 
     /// <summary>Asks the server about itself.</summary>
@@ -45,7 +51,8 @@ internal sealed record DatabaseServer(int Version, bool Fsyncs, bool CommitsSync
         await using var command = source.CreateCommand(Query);
         await using var row = await command.ExecuteReaderAsync(cancellation);
         await row.ReadAsync(cancellation);
-        var server = new DatabaseServer(row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4));
+        var server = new DatabaseServer(
+            row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5));
         return server.Problem is { } problem ? throw new StartException($"the database {database} cannot be used: {problem}") : server;
     }
 }

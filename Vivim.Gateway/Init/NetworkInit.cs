@@ -105,6 +105,10 @@ internal static class NetworkInit
     {
         if (settings.Database is DatabaseSettings.PostgreSql)
             return await WithDatabase(settings, (_, network) => Task.FromResult(run(network)));
+        if (!File.Exists(Path.Combine(settings.Data, NodeFolder.SignerName)))
+            throw new StartException(
+                $"{Path.GetFullPath(settings.Data)} has no {NodeFolder.SignerName}: "
+                + "give the --data of a node that has run on its own, or the --config of a cluster's node");
         try
         {
             using var folder = NodeFolder.Open(settings.Data);

@@ -9,6 +9,9 @@ public interface ISignerStore
     /// <summary>The key's row, or null when it never had one.</summary>
     SignerRow? Load(PublicKey key);
 
+    /// <summary>The keys that have a row.</summary>
+    IReadOnlyList<PublicKey> Keys();
+
     /// <summary>Creates the row of a new key.</summary>
     void Create(PublicKey key, SignerRow row);
 

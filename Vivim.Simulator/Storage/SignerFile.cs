@@ -11,6 +11,8 @@ internal sealed class SignerFile : ISignerStore
 
     public SignerRow? Load(PublicKey key) => rows.TryGetValue(key, out var row) ? SignerRow.FromBytes(row.Bytes) : null;
 
+    public IReadOnlyList<PublicKey> Keys() => [.. rows.Keys];
+
     public void Create(PublicKey key, SignerRow row) => rows.Add(key, (row.Version, row.ToBytes()));
 
     public bool CompareAndSet(PublicKey key, ulong expectedVersion, SignerRow row)

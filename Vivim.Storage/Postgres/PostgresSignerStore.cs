@@ -43,7 +43,20 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
     {
         using var command = source.CreateCommand("UPDATE signer SET version = version WHERE key = $1 RETURNING row");
         command.Parameters.AddWithValue(key.Bytes.ToArray());
-        return command.ExecuteScalar() is byte[] row ? SignerRow.FromBytes(row) : null;
+        using var reader = command.ExecuteReader();
+        var row = reader.Read() ? reader.GetFieldValue<byte[]>(0) : null;
+        // A large row arrives before its commit. This call waits for the commit, whose timeout the reader's disposal would swallow.
+        reader.NextResult();
+        return row is null ? null : SignerRow.FromBytes(row);
+    }
+
+    public IReadOnlyList<PublicKey> Keys()
+    {
+        using var command = source.CreateCommand("SELECT key FROM signer ORDER BY key");
+        using var reader = command.ExecuteReader();
+        var keys = new List<PublicKey>();
+        while (reader.Read()) keys.Add(new PublicKey(reader.GetFieldValue<byte[]>(0)));
+        return keys;
     }
 
     public void Create(PublicKey key, SignerRow row)

@@ -36,6 +36,19 @@ public sealed class SqliteSignerStore : ISignerStore, IDisposable
         }
     }
 
+    public IReadOnlyList<PublicKey> Keys()
+    {
+        lock (gate)
+        {
+            using var command = connection.CreateCommand();
+            command.CommandText = "SELECT key FROM signer ORDER BY key";
+            using var reader = command.ExecuteReader();
+            var keys = new List<PublicKey>();
+            while (reader.Read()) keys.Add(new PublicKey(reader.GetFieldValue<byte[]>(0)));
+            return keys;
+        }
+    }
+
     public void Create(PublicKey key, SignerRow row)
     {
         lock (gate)

@@ -47,4 +47,42 @@ public sealed class RetiredValidatorTests : IDisposable
         refusal = await Assert.ThrowsAsync<StartException>(() => node.Start());
         Assert.Contains("would hide the key of another validator", refusal.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task The_lost_key_of_an_added_validator_is_named_and_keeps_its_number()
+    {
+        var key = Person.KeyOf("validator 1");
+        var genesis = TestChain.GenesisWith(new ChainParameters()) with
+        {
+            Validators = [new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), 1)],
+        };
+        await using var node = OperatorNode.Prepare(0, folder, network: null, genesis, [key]);
+        var settings = TestSettings.Of(("data", Path.Combine(folder.FullName, "node-0")));
+        var (second, third) = (await Add(), await Add());
+
+        Lose(2);
+        Assert.EndsWith(second, await Refusal(() => node.Start()), StringComparison.Ordinal);
+        await node.Stop();
+        var stranger = Did.OfKey(Person.KeyOf("stranger").PublicKey).ToString();
+        Assert.EndsWith(second, await Refusal(() => NetworkInit.RetireValidator(settings, stranger)), StringComparison.Ordinal);
+        await NetworkInit.RetireValidator(settings, second);
+
+        Lose(3);
+        Assert.EndsWith(third, await Refusal(Add), StringComparison.Ordinal);
+        await NetworkInit.RetireValidator(settings, third);
+        Assert.StartsWith("Validator 4 ", await NetworkInit.AddValidator(settings), StringComparison.Ordinal);
+
+        async Task<string> Add() => (await NetworkInit.AddValidator(settings)).Split(' ')[5].TrimEnd('.');
+        void Lose(int number) => File.Delete(Path.Combine(settings.Data, "keys", $"validator-{number}.key"));
+    }
+
+    [Fact]
+    public async Task A_folder_without_signer_rows_gets_no_validator_and_is_not_created()
+    {
+        var settings = TestSettings.Of(("data", Path.Combine(folder.FullName, "mistyped")));
+        Assert.Contains("has no signer.db", await Refusal(() => NetworkInit.AddValidator(settings)), StringComparison.Ordinal);
+        Assert.False(Directory.Exists(settings.Data));
+    }
+
+    private static async Task<string> Refusal(Func<Task> act) => (await Assert.ThrowsAsync<StartException>(act)).Message;
 }

@@ -51,14 +51,17 @@ pass "a dump is made and restored"
 
 psql -c "CREATE ROLE replicator REPLICATION LOGIN PASSWORD '$PGPASSWORD'"
 copy old
-copy standby --write-recovery-conf
+copy standby --write-recovery-conf -d application_name=standby
 start_database standby 24409
 eventually says 'asynchronous standby' node 1 init
 alter synchronous_standby_names '*'
+says 'Name the standby' node 1 init
+alter synchronous_standby_names standby
+eventually says '^standby|sync$' psql -Atc 'SELECT application_name, sync_state FROM pg_stat_replication'
 says 'nothing was changed' node 1 init
 if grep Warning said.log; then false; fi
 commits 1
-pass "init warns of an asynchronous standby, and not of a synchronous one"
+pass "init warns of an asynchronous standby and of an unnamed one, and not of a named synchronous one"
 
 server pg_ctl -D pg/standby -m fast stop
 # A block whose votes were all recorded before the stop may still commit.

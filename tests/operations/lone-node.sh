@@ -42,10 +42,11 @@ commits 1
 stop 1
 pass "with its keys and signer.db, it makes blocks again"
 
-mv data1/signer.db newest-signer.db
 cp -a early/signer.db data1
 launch 1
 eventually says 'the row has gone back in time' cat node1.log
+before=$(eventually height 1)
+if timeout 10 dotnet "$cli" --node http://127.0.0.1:24421 load graph --generate people=2,edges=1,seed=1; then false; fi
+[ "$(height 1)" -eq "$before" ]
 stop 1
-mv newest-signer.db data1/signer.db
 pass "with an older signer.db, it signs nothing and says why"

@@ -35,8 +35,12 @@ eventually() {
 # says TEXT COMMAND...: the command succeeds, and prints the text.
 says() { "${@:2}" 2>&1 | tee said.log && grep -q -- "$1" said.log; }
 
-# refuses TEXT COMMAND...: the command fails, and prints the text.
-refuses() { ! "${@:2}" 2>&1 | tee said.log && grep -q -- "$1" said.log; }
+# refuses TEXT COMMAND...: the command exits with 1 or 2, and prints the text.
+refuses() {
+  local status=0
+  "${@:2}" 2>&1 | tee said.log || status=$?
+  [[ $status = [12] ]] && grep -q -- "$1" said.log
+}
 
 # PostgreSQL does not run as root.
 server() { if [ "$(id -u)" -eq 0 ]; then setpriv --reuid postgres --regid postgres --init-groups "$@"; else "$@"; fi; }

@@ -41,6 +41,8 @@ internal sealed class FaultySignerStore(ISignerStore inner, int seed) : ISignerS
 
     public SignerRow? Load(PublicKey key) => inner.Load(key);
 
+    public IReadOnlyList<PublicKey> Keys() => inner.Keys();
+
     public void Create(PublicKey key, SignerRow row) => inner.Create(key, row);
 
     public bool CompareAndSet(PublicKey key, ulong expectedVersion, SignerRow row)

@@ -205,6 +205,8 @@ public sealed class SignerTests : IDisposable
     {
         public SignerRow? Load(PublicKey key) => inner.Load(key);
 
+        public IReadOnlyList<PublicKey> Keys() => inner.Keys();
+
         public void Create(PublicKey key, SignerRow row) => inner.Create(key, row);
 
         public bool CompareAndSet(PublicKey key, ulong expectedVersion, SignerRow row)

@@ -23,6 +23,10 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         using var store = PostgresSignerStore.Open(address.ConnectionString);
         using var key = SigningKey.Generate();
         patient.Create(key.PublicKey, SignerRow.Initial);
+        // From PostgreSQL 17 on, a row of this size reaches the client before its commit is confirmed.
+        using var large = SigningKey.Generate();
+        await prepared.Server.QueryAsync(
+            $"INSERT INTO signer VALUES ('\\x{large.PublicKey}', 0, repeat('x', 30000)::bytea)", CancellationToken.None);
         var next = SignerRow.Initial with { Version = 1, Height = 1 };
 
         await With("synchronous_standby_names", "absent", async () =>
@@ -32,6 +36,7 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
             var visible = $"SELECT version FROM signer WHERE key = '\\x{key.PublicKey}'";
             await Eventually.Async(async () => await prepared.Server.QueryAsync(visible, CancellationToken.None) is ["1"]);
             Assert.Throws<NpgsqlException>(() => store.Load(key.PublicKey));
+            Assert.Throws<NpgsqlException>(() => store.Load(large.PublicKey));
         });
         Assert.Equal(next.Version, patient.Require(key.PublicKey).Version);
     }

@@ -84,7 +84,8 @@ services:
     image: postgres:17
     logging: *logging
     # The default, said because the promise of every acknowledgement and every vote rests on it.
-    command: [postgres, -c, synchronous_commit=on]
+    # A node may open 50 connections, and 20 remain for init, dumps and operators.
+    command: [postgres, -c, synchronous_commit=on, -c, max_connections=220]
     environment:
       POSTGRES_USER: vivim
       POSTGRES_DB: vivim

@@ -87,8 +87,9 @@ worker_crashes() {
   local before
   before=$(done_tasks)
   docker compose exec -T node1 vivim workers crash gc-node2
-  for _ in $(seq 10); do
-    docker compose exec -T node1 timeout 5 vivim supervision watch --node-name node2 --path /system/sharding/workers/gc-node2 --last 6 | tee "$work/seen" || true
+  # On a busy machine the command line needs longer to start.
+  for seconds in 5 5 10 20 40 80; do
+    docker compose exec -T node1 timeout $seconds vivim supervision watch --node-name node2 --path /system/sharding/workers/gc-node2 --last 6 | tee "$work/seen" || true
     ! grep -q 'restarting -> running' "$work/seen" || break
   done
   for sight in 'CrashedOnPurposeException: crashed on purpose by did:key:' '(initialized -> failed)' '(failed -> restarting)' '(restarting -> running)'; do grep -qF -- "$sight" "$work/seen"; done

@@ -99,6 +99,7 @@ pass "the only operator of a chain goes on from that copy"
 
 server pg_ctl -D pg/old -m immediate stop
 new_database empty
+unset VIVIM_DATABASE_TLS_AUTHORITY
 for key in network/keys/validator*.key; do node 1 init --retire-validator "$(did_of "$key")"; done
 node 1 init
 psql -U vivim --single-transaction -v ON_ERROR_STOP=1 -f vivim.sql vivim

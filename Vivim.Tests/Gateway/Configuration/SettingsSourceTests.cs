@@ -1,7 +1,7 @@
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Gateway.Configuration;
-using Vivim.Gateway.Node;
+using Vivim.Gateway.Init;
 
 namespace Vivim.Tests.Gateway.Configuration;
 

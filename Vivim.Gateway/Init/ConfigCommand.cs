@@ -7,7 +7,7 @@ using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Storage.Networks;
 
-namespace Vivim.Gateway.Node;
+namespace Vivim.Gateway.Init;
 
 /// <summary><c>config check</c> and <c>config show</c>. They write no file and open no connection, so a node may run meanwhile.</summary>
 internal static class ConfigCommand

@@ -2,8 +2,17 @@
 # Backs up, wipes and restores a node without a cluster, and replaces its operator key (docs/operations.md).
 . "$(dirname "$0")/site.sh"
 
+# back_up: makes a backup that has the chain's last block. One empty block follows each transaction, to certify its state.
+back_up() {
+  local committed
+  committed=$(commits 1 | awk '$1 == "height" { print $2 }')
+  eventually reaches 1 $((committed + 1))
+  vivim 1 backup create --key data1/keys/operator.key
+}
+
 mkdir backups
-configure_alone 1 'workers.backup.directory = backups'
+# The validator signs again only if the chain has not grown since the backup, so this chain makes no block while it is idle.
+configure_alone 1 'workers.backup.directory = backups, genesis.empty-block-interval = 600s, consensus.stall-limit = 3600s'
 start 1
 stop 1
 mv data1/keys/operator.key former-operator.key
@@ -15,13 +24,11 @@ vivim 1 nodes list --key successor
 refuses 'not an operator' vivim 1 nodes list --key ./former-operator.key
 pass "the operator key is replaced, and the former key is refused"
 
-commits 1
-vivim 1 backup create --key data1/keys/operator.key
+back_up
 stop 1
 cp -a data1 early
 start 1
-commits 1
-vivim 1 backup create --key data1/keys/operator.key
+back_up
 stop 1
 backup=backups/$(ls -t backups | head -n 1)
 says "${backup#backups/}" vivim 1 backup list backups

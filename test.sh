@@ -124,7 +124,9 @@ filter_for() {
 run_tests() {
   local log
   log=$(mktemp)
-  dotnet test Vivim.Tests -c Release --no-build --nologo --logger trx --results-directory artifacts/tests "$@" 2>&1 | tee "$log"
+  # A test that hangs would otherwise hold the run for ever, and nothing would name it. The longest test takes four minutes.
+  dotnet test Vivim.Tests -c Release --no-build --nologo --logger trx --results-directory artifacts/tests \
+    --blame-hang-timeout 10m --blame-hang-dump-type none "$@" 2>&1 | tee "$log"
   local status=${PIPESTATUS[0]}
   # "Passed!  - Failed: 0, Passed: 60, Skipped: 2, Total: 62, ..."
   read -r f p s < <(sed -nE 's/.*Failed: *([0-9]+), Passed: *([0-9]+), Skipped: *([0-9]+).*/\1 \2 \3/p' "$log" | tail -1)

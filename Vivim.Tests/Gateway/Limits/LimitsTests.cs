@@ -34,7 +34,8 @@ public sealed class LimitsTests
     public async Task Streams_that_nobody_reads_are_ended_what_they_held_is_given_back_and_what_merely_waits_goes_on()
     {
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, Quick);
+        // A busy test process can need more than 5 s between a connection and its first call.
+        await using var node = await NodeProcess.StartAsync(files, $"{Quick}\n limits.first-call-within = 600s");
         using var waiting = new V1.Chain.ChainClient(node.Channel).SubscribeEvents(new V1.SubscribeEventsRequest { Watch = true });
         using var submitting = new V1.Chain.ChainClient(node.Channel).SubmitMany();
         // Enough that a stream of them fills what the server takes of an answer.

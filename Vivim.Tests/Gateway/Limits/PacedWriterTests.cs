@@ -55,8 +55,12 @@ public sealed class PacedWriterTests : IDisposable
         }
 
         Assert.False(writing.IsCompleted);
-        clock.Now += Limit;
-        Assert.True(call.EndIfStalled(Limit));
+        // The writer's thread notes its wait only after the chunk has become readable.
+        await Eventually.Async(() =>
+        {
+            clock.Now += Limit;
+            return Task.FromResult(call.EndIfStalled(Limit));
+        });
         Assert.Equal(1, lifetime.Aborts);
         Assert.False(call.EndIfStalled(Limit));
     }

@@ -13,6 +13,7 @@ COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
+COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/
 COPY Vivim.Cli/Vivim.Cli.csproj Vivim.Cli/
 RUN dotnet restore Vivim.Gateway && dotnet restore Vivim.Cli

@@ -42,6 +42,7 @@ install_programs() {
   # A server of the tests' own is started from its files, wherever they are.
   compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null || missing+=(postgresql)
   command -v chromium > /dev/null || command -v chromium-browser > /dev/null || command -v google-chrome > /dev/null || missing+=(chromium)
+  command -v bwrap > /dev/null || missing+=(bubblewrap)
   command -v systemd-analyze > /dev/null || missing+=(systemd)
   command -v nginx > /dev/null || [ -x /usr/sbin/nginx ] || missing+=(nginx)
   # libprotobuf-dev has the .proto files that belong to protoc itself.

@@ -7,6 +7,12 @@ if (args is ["bare-content"])
     return 0;
 }
 
+if (args is ["bare-proxy", var port, var upstream])
+{
+    await BareProxy.Serve(int.Parse(port), upstream);
+    return 0;
+}
+
 if (args is ["transport-peer"])
 {
     await TransportPeer.Serve();
@@ -15,6 +21,7 @@ if (args is ["transport-peer"])
 
 object? report = args switch
 {
+    ["ai", var portkey] => await AiBenchmark.Run(portkey),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
     ["chain"] => await ChainBenchmark.Run(null, CancellationToken.None),
     ["chain", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ChainBenchmark.Run(paced, CancellationToken.None),
@@ -35,7 +42,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|"
-        + "content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+        + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

@@ -64,6 +64,8 @@ public sealed class VivimCommand
             ActorCommands.Actor(runner),
             ActorCommands.ClusterSharding(runner),
             WorkerCommands.Build(runner),
+            ApiKeyCommands.Build(runner),
+            AiCommands.Build(runner),
             PoolCommands.Build(runner),
             PeerCommands.Build(runner),
             BackupCommands.Build(runner),

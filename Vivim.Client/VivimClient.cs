@@ -120,6 +120,12 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Administers the cluster's pool with an operator's key.</summary>
     public PoolOperator OperatePool(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Pool.PoolClient(channel));
 
+    /// <summary>Administers the cluster's API keys with an operator's key.</summary>
+    public ApiKeyOperator OperateApiKeys(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Keys.KeysClient(channel));
+
+    /// <summary>Uses the cluster's AI workers with an operator's or a person's key.</summary>
+    public AiClient Ai(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Ai.AiClient(channel));
+
     /// <summary>Administers this node's connections to other operators with an operator's key.</summary>
     public PeerOperator OperatePeers(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Peers.PeersClient(channel));
 

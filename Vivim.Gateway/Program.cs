@@ -81,6 +81,7 @@ command.Subcommands.Add(new Command("config", "Checks or shows the settings that
 
 // Whoever can open a node's file can lock it, and so stop the node.
 FileMask.KeepToOwner();
+CoreDumps.Forbid();
 NativeHeap.LimitArenas();
 
 var parsed = command.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });

@@ -1,5 +1,7 @@
 using Vivim.Actors.Parts;
+using Vivim.Agents;
 using Vivim.Chain;
+using Vivim.Gateway.Ai;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
 using Vivim.Gateway.Rpc;
@@ -19,5 +21,6 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new TransportPart(), app => app.MapGrpcService<PeersService>()),
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
+        new(new AgentsPart(), AiServices.Map, AiServices.Configure),
     ];
 }

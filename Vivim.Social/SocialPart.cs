@@ -16,6 +16,7 @@ using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
 using Vivim.Storage.Content;
 using Vivim.Storage.Feeds;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Social;
 
@@ -40,7 +41,7 @@ public sealed class SocialPart : INodePart
         var database = node.Own(Open(folder));
         node.Databases.Add(folder.Database);
         SqlDatabase claims = node.Database is DatabaseSettings.PostgreSql shared
-            ? node.Own(new ClusterClaims(shared.ConnectionString))
+            ? node.Own(new SharedDatabase(shared.ConnectionString, ContentDatabase.SharedSchema))
             : database;
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
         // With another table the node still serves its files. Only the gc refuses to work, and says why.

@@ -15,6 +15,7 @@ public static class FileRemedy
         "journal-consensus.db" => $"{FromCopy}, or put an empty file in its place to go on without the block that was under way",
         "journal-tasks.db" => "put an empty file in its place to go on without the workers' tasks and schedules that are kept in it",
         "content.db" => "restore a backup. In a cluster, you can instead remove it and the folder content: other nodes hold the replicas",
+        "ai.db" => $"{FromCopy}, or put an empty file in its place to go on without the API keys, their log and the notes",
         _ => "put back a copy",
     };
 }

@@ -15,7 +15,8 @@ public sealed class NodeFolder : IDisposable
     /// <summary>All permissions of a file's owner.</summary>
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static readonly string[] OwnFiles = [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*", "content.db*"];
+    private static readonly string[] OwnFiles =
+        [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*", "content.db*", "ai.db*"];
 
     private readonly string path;
     private readonly FileStream heldLock;

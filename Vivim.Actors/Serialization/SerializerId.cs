@@ -10,6 +10,7 @@ public enum SerializerId
     Bus = 7420,
     Peers = 7430,
     Logs = 7450,
+    Agents = 7460,
 
     /// <summary>The first id for parts that do not ship with the node.</summary>
     FirstUnlisted = 7900,

@@ -49,7 +49,8 @@ public sealed partial class WorkerActor
         }
 
         (isThrottled, hasAskedTurn) = (false, true);
-        settings.Turns.Tell(new AskTurn(Id, config.Priority), self);
+        if (settings.Registry.TypeOf(Id) is { MostlyWaits: true }) self.Tell(TurnGranted.Instance);
+        else settings.Turns.Tell(new AskTurn(Id, config.Priority), self);
     }
 
     /// <summary>Counts a delay once, however often the worker wakes up during it.</summary>

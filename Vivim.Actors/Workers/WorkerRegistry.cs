@@ -22,6 +22,11 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
     /// The bounds within which load or an operator sets the number of active partitions. Null if all partitions always run.
     /// </summary>
     public ScaleLimits? Scale { get; init; }
+
+    /// <summary>
+    /// Whether the tasks mostly wait for something outside the node. Such a worker needs no turn, which it would keep from the others.
+    /// </summary>
+    public bool MostlyWaits { get; init; }
 }
 
 /// <summary>The known worker types. The registry checks that names are unique, and that dependencies exist and can be met.</summary>

@@ -69,6 +69,9 @@ internal sealed class FaultRun : IAsyncDisposable
     /// <summary>For faults that need it.</summary>
     public NamespaceNetwork Network => (NamespaceNetwork)network;
 
+    /// <summary>Where the nodes reach this process.</summary>
+    public string HostAddress => network.HostAddress;
+
     /// <summary>Makes the cluster, registers the people and starts the load.</summary>
     /// <param name="folder">Becomes the run's own.</param>
     public static async Task<FaultRun> StartAsync(

@@ -3,7 +3,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Table;
 
-/// <summary>The faults that a cluster of four must survive, and from 15 on those of four operators.</summary>
+/// <summary>The faults that a cluster of four must survive, and from 15 to 17 those of four operators.</summary>
 internal static class FaultTable
 {
     private const string Journal = "journal.sql";
@@ -53,6 +53,10 @@ internal static class FaultTable
         new("17b", "an operator's validator down, its other node accepts", FaultNeeds.Nothing, OperatorFaults.ValidatorDownAsync)
         {
             Operators = Operators.FourAndFollower,
+        },
+        new("18", "kill -9 of an API key's node under 100 parallel calls", FaultNeeds.Nothing, BudgetFault.SurviveAsync)
+        {
+            Shape = new ClusterShape(Settings: BudgetFault.Settings),
         },
     ];
 

@@ -40,6 +40,11 @@ internal static class PublicMethods
         "GET,HEAD /ipfs/{cid}",
         "GET,HEAD /v1/files/{cid}",
         "OPTIONS /tus",
+        // These need a virtual key instead of a token, which OpenAiCall checks before it reads the request.
+        "POST /v1/chat/completions",
+        "POST /v1/responses",
+        "POST /v1/embeddings",
+        "GET /v1/models",
         "GET /",
         "GET /status.css",
         "GET /status.js",

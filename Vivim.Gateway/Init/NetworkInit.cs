@@ -1,6 +1,7 @@
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Secrets;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
@@ -32,6 +33,8 @@ internal static class NetworkInit
         var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
         await JournalTables.Make(database, parts, cancellation);
         network.RequireSignerRows(database.SignerPlace);
+        // Nodes may have the folder read-only, so they cannot create the key when they first need it.
+        if (isNew) new MasterKeys(settings.Reader).CreateIfNone();
         var certificates = new NodeCertificates(network.Folder, clock);
         var hadAuthority = certificates.HasAuthority;
         var hosts = certificates.Issue(genesis.ChainId, Hosts(settings.Cluster));

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
@@ -62,7 +63,7 @@ internal static class StatusEndpoint
             return Task.CompletedTask;
         });
         http.Response.Headers.CacheControl = "no-store";
-        var stream = new StatusStream(nodes, chain, offers.Find<NodeContent>(), offers.Find<FeedQueries>());
+        var stream = new StatusStream(nodes, chain, offers.Find<NodeContent>(), offers.Find<FeedQueries>(), offers.Find<ApiKeys>());
         return TypedResults.ServerSentEvents(stream.Read(end.Token));
     }
 

@@ -6,6 +6,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Agents.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Clustering;
 using Vivim.Protocol;
@@ -19,7 +20,7 @@ namespace Vivim.Gateway.StatusPage;
 /// What one open status page is sent: the node's status every second, and what fails, moves, joins or leaves as it happens, without paths,
 /// addresses and causes.
 /// </summary>
-internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content, FeedQueries? feeds)
+internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content, FeedQueries? feeds, ApiKeys? keys)
 {
     /// <summary>Events from before to begin with.</summary>
     private const int Past = 20;
@@ -159,6 +160,7 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent?
             Validators = validators,
             Content = content?.Summary,
             FeedLag = feeds?.Lag,
+            Ai = keys?.Spend,
         };
     }
 

@@ -19,7 +19,7 @@ const meanings = {
   "peer-banned": ["has banned a peer", "bad"],
 };
 const subjects = {
-  pool: "a part of the pool", "block-makers": "a block maker", validators: "a validator", workers: "a worker",
+  pool: "a part of the pool", "block-makers": "a block maker", validators: "a validator", workers: "a worker", keys: "an API key",
 };
 const ofNodes = ["member-up", "reachable", "unreachable", "down", "member-removed", "peer-connected", "peer-disconnected", "peer-banned"];
 const byId = id => document.getElementById(id);
@@ -55,6 +55,14 @@ function showStatus(status) {
     validator.isJailed ? ["in jail", "bad"] : [validator.isNextProposer ? "proposes next" : "", "faint"])));
   if (status.content) showContent(status.content);
   if (status.feedLag) showFeeds(status.feedLag);
+  if (status.ai) showAi(status.ai);
+}
+
+function showAi({ usedMicros, budgetMicros, callsInDoubt }) {
+  const dollars = micros => (micros / 1e6).toLocaleString("en", { style: "currency", currency: "USD", maximumFractionDigits: 4 });
+  byId("ai").replaceChildren(
+    row(["Spent or reserved today"], [dollars(usedMicros) + (budgetMicros ? ` of ${dollars(budgetMicros)}` : ""), "right"]),
+    row(["Calls in doubt"], [callsInDoubt.toLocaleString("en"), callsInDoubt ? "right warn" : "right good"]));
 }
 
 function showFeeds({ posts, notifications }) {

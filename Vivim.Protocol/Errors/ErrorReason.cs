@@ -199,6 +199,49 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "the node has no transport: set peers.listen or peers.connect, and restart it");
     public static readonly ErrorReason PeerUnreachable =
         Row(StatusCode.FailedPrecondition, "the message names each address with its cause; ShowPeer has a long one in full");
+
+    // AI
+    public static readonly ErrorReason ApiKeyInvalid =
+        Row(StatusCode.Unauthenticated, "send authorization: Bearer with a virtual key of this cluster");
+    public static readonly ErrorReason ApiKeyRevoked =
+        Row(StatusCode.Unauthenticated, "the key is revoked or has expired: ask the operator for another");
+    public static readonly ErrorReason ApiKeyLocked =
+        Row(StatusCode.FailedPrecondition, "the operator must look at the key and unlock it: the message says why");
+    public static readonly ErrorReason ApiKeyForbids =
+        Row(StatusCode.PermissionDenied, "ask only for the providers, models and tools that the key permits");
+    public static readonly ErrorReason ApiKeyUnknown = Row(StatusCode.NotFound, "take a name that ListApiKeys has");
+    public static readonly ErrorReason ApiKeyExists = Row(StatusCode.AlreadyExists, "choose another name: a revoked key keeps its name");
+    public static readonly ErrorReason ApiKeyRateLimited =
+        Temporary(StatusCode.ResourceExhausted, "the key has used its requests or tokens of this minute: wait");
+    public static readonly ErrorReason BudgetExceeded =
+        Row(StatusCode.ResourceExhausted, "the worst case of the call does not fit: ask for less output, or wait until the budget renews");
+    public static readonly ErrorReason MasterKeyUnusable =
+        Row(StatusCode.FailedPrecondition, "the operator must give the node the master key that sealed the provider key");
+    public static readonly ErrorReason ModelUnknown =
+        Row(StatusCode.NotFound, "take a model that /v1/models lists, or write PROVIDER/MODEL");
+    public static readonly ErrorReason ModelUnpriced =
+        Row(StatusCode.FailedPrecondition, "add the model to the price table, or use a key that allows unpriced models");
+    public static readonly ErrorReason PromptTooLong =
+        Row(StatusCode.InvalidArgument, "shorten the question, or raise the budget of input tokens");
+    public static readonly ErrorReason ProviderAddressForbidden =
+        Row(StatusCode.FailedPrecondition, "add the key with --allow-private-address if the address is meant");
+    public static readonly ErrorReason ProviderRateLimited =
+        Temporary(StatusCode.ResourceExhausted, "the provider has answered 429: wait, or add another provider key");
+    public static readonly ErrorReason ProviderUnavailable =
+        Temporary(StatusCode.Unavailable, "the provider is down or overloaded, and has charged nothing: try again");
+    public static readonly ErrorReason ProviderBrokeOff =
+        Temporary(StatusCode.Unavailable, "the provider's answer was cut, late or malformed, and the call is in doubt: try again");
+    public static readonly ErrorReason ProviderRefusedKey =
+        Row(StatusCode.FailedPrecondition, "the provider does not accept the provider key: the operator must rotate it");
+    public static readonly ErrorReason ProviderRefusedRequest =
+        Row(StatusCode.InvalidArgument, "change the request: the message has the provider's words");
+    public static readonly ErrorReason ToolForbidden = Row(StatusCode.PermissionDenied, "call only a tool that exists and was granted");
+    public static readonly ErrorReason ToolFailed =
+        Row(StatusCode.Aborted, "the tool has failed, was killed or gave a wrong result: the message says which");
+    public static readonly ErrorReason AiRecordUnknown =
+        Row(StatusCode.NotFound, "take the id of an open call, a batch or a note that exists");
+    public static readonly ErrorReason AiLimited =
+        Row(StatusCode.ResourceExhausted, "there are as many keys, open calls or notes as there may be: end or delete some");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -1,5 +1,7 @@
+using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Content;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Social.Content;
 

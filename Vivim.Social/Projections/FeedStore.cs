@@ -1,3 +1,4 @@
+using Vivim.Actors.Dispatch;
 using Vivim.Social.Content;
 using Vivim.Storage.Feeds;
 

@@ -1,5 +1,6 @@
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Content;
 

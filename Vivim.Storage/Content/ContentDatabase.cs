@@ -1,14 +1,15 @@
-using System.Data.Common;
-using Microsoft.Data.Sqlite;
-using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Content;
 
 /// <summary>
 /// A node's file <c>content.db</c>: the index of its files, its small files, its uploads and, without a cluster, pins and preferences.
 /// </summary>
-public sealed class ContentDatabase(string path) : SqlDatabase
+public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
 {
+    /// <summary>The tables that a cluster's nodes keep in their shared database instead.</summary>
+    public const string SharedSchema = ClaimTable.Schema + PreferenceTable.Schema;
+
     internal const string Schema = $"""
         CREATE TABLE IF NOT EXISTS file (
           cid TEXT PRIMARY KEY, size INTEGER NOT NULL, media_type TEXT NOT NULL, is_damaged INTEGER NOT NULL, is_inline INTEGER NOT NULL,
@@ -23,22 +24,4 @@ public sealed class ContentDatabase(string path) : SqlDatabase
         {ClaimTable.Schema}
         {PreferenceTable.Schema}
         """;
-
-    private readonly Lock gate = new();
-    private readonly SqliteConnection connection = SqliteDatabase.OpenWriter(path, Schema);
-
-    public override void Dispose()
-    {
-        lock (gate) connection.Dispose();
-    }
-
-    internal override T Use<T>(Func<DbConnection, T> work)
-    {
-        lock (gate) return work(connection);
-    }
-
-    /// <summary>The one connection already admits one caller at a time.</summary>
-    internal override void Exclude(Sql transaction, string name)
-    {
-    }
 }

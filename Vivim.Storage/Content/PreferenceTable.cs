@@ -1,4 +1,5 @@
 using Vivim.Protocol.Errors;
+using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Storage.Content;

@@ -242,7 +242,7 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Messages_are_sealed() =>
-        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social"), t =>
+        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Agents"), t =>
             t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
 
     [Fact]

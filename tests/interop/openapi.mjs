@@ -140,7 +140,7 @@ function operationOf(method, { pattern, body }) {
   };
 }
 
-const services = [...registry].filter(type => type.kind === "service");
+const services = [...registry].filter(type => type.kind === "service" && type.methods.some(method => hasOption(method, http)));
 const paths = {};
 for (const method of services.flatMap(service => service.methods).filter(method => hasOption(method, http))) {
   const rule = getOption(method, http);

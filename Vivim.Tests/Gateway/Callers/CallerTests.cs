@@ -47,7 +47,10 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
             endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
             (await AsksForTokenAsync(endpoint) ? shut : open).Add(PublicMethods.NameOf(endpoint)!);
 
-        Assert.Equal(new SortedSet<string>(PublicMethods.All), open);
+        // These need no token, but they refuse a call without a virtual key.
+        string[] keyed = ["POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models"];
+        Assert.Equal(new SortedSet<string>(PublicMethods.All.Except(keyed)), open);
+        Assert.Empty(keyed.Except(shut));
         Assert.Empty(shut.Intersect(open));
         Assert.Contains("POST /", shut.ToList());
         Assert.Contains(shut, name => name.EndsWith("TraceService/Export", StringComparison.Ordinal));

@@ -4,7 +4,10 @@ using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Ai;
 using Vivim.Storage.Postgres;
+using Vivim.Storage.Tables;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -39,6 +42,25 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
             Assert.Throws<NpgsqlException>(() => store.Load(large.PublicKey));
         });
         Assert.Equal(next.Version, patient.Require(key.PublicKey).Version);
+    }
+
+    [PostgresFact]
+    public void The_AI_tables_understand_PostgreSQL_and_refuse_a_stale_entity()
+    {
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AiFile.Schema);
+        var (keys, calls, notes, jobs) = (new KeyTable(database), new CallTable(database), new NoteTable(database), new JobTable(database));
+        var call = new V1.AiCall { Id = "a", ProviderKey = "k", AtMs = 5, CostMicros = 7 };
+
+        Assert.Equal([true, false], keys.Commit([new("k", 0, 1, [1], [call]), new("k", 2, 3, [2], [new(call) { Id = "stale" }])]));
+        Assert.All(Enum.GetValues<V1.CostGroup>(), group => Assert.Equal(7, calls.Report(new(), group).Rows.Single().CostMicros));
+        Assert.Equal([call], calls.List(new(), onlyInDoubt: false, 10));
+        Assert.Equal(1, calls.DeleteBefore(6));
+        notes.Add("ann", new() { Id = "n", Text = "text" });
+        jobs.Add("j", "ann", 1, [1]);
+        jobs.Finish("j", []);
+        Assert.NotNull(jobs.OutcomeOf("j"));
+        Assert.Equal((0, 1), (notes.Delete("ben", ""), notes.Delete("ann", "")));
+        Assert.Null(jobs.RequestOf("j"));
     }
 
     [PostgresFact]

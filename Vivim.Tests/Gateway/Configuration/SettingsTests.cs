@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
 using Vivim.Protocol.Keys;
@@ -25,6 +26,29 @@ public sealed class SettingsTests : IDisposable
     /// <summary>Every setting there is, with a value that is not the default.</summary>
     private static readonly Dictionary<string, string> Others = new()
     {
+        ["ai.master-key-file"] = "master",
+        ["ai.marks"] = "marks",
+        ["ai.prices"] = "prices.json",
+        ["ai.default-models"] = "gpt-4o",
+        ["ai.off-peak.hours"] = "22-6",
+        ["ai.off-peak.models"] = "gpt-4o-mini",
+        ["ai.max-output-tokens"] = "7",
+        ["ai.max-input-tokens"] = "700",
+        ["ai.timeout"] = "7s",
+        ["ai.stalled-after"] = "7s",
+        ["ai.rounds"] = "7",
+        ["ai.longest-pause"] = "7s",
+        ["ai.write-off-after"] = "7s",
+        ["ai.keep-calls-days"] = "70",
+        ["ai.tools"] = "tools",
+        ["ai.scale.least"] = "2",
+        ["ai.scale.most"] = "2",
+        ["ai.scale.shrink-after-samples"] = "2",
+        ["workers.gc.ai-schedule"] = "every 7s",
+        ["workers.assistant.priority"] = "7",
+        ["workers.context-prep.priority"] = "7",
+        ["workers.memory.priority"] = "7",
+        ["workers.tool-exec.priority"] = "7",
         ["data"] = "elsewhere",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
@@ -408,7 +432,7 @@ public sealed class SettingsTests : IDisposable
         null => "null",
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
-            + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)),
+            + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
             value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties()

@@ -33,9 +33,10 @@ public sealed class WorkersTests : IDisposable
         // The chain's own actors are workers too, which say what they are at.
         string[] all =
         [
-            "block-maker-1", "datasync-local", "feedagg-local", Gc, "messageidx-local", "notifmgr-local", "pinmanager-0",
+            "assistant-0", "block-maker-1", "context-prep-0", "datasync-local", "feedagg-local", Gc, "memory-0", "messageidx-local",
+            "notifmgr-local", "pinmanager-0",
             .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"),
-            "state-sync-local", "validator-1",
+            "state-sync-local", "tool-exec-0", "validator-1",
         ];
         await Eventually.Async(async () =>
         {
@@ -50,10 +51,12 @@ public sealed class WorkersTests : IDisposable
         // Its inbox is known to the cluster's mediator in a moment.
         await Eventually.Async(async () => (await JsonAsync(node, "ping", Gc)).GetProperty("tookUs").GetInt64() is > 0 and < 10_000_000);
         var shown = await JsonAsync(node, "show", Gc);
-        Assert.Equal("every 500ms", Text(shown.GetProperty("schedules")[0], "when"));
+        var schedule = shown.GetProperty("schedules").EnumerateArray().Single(one => Text(one, "job") == "free-space");
+        Assert.Equal("every 500ms", Text(schedule, "when"));
         Assert.Equal(25, shown.GetProperty("config").GetProperty("maxCpuPercent").GetInt32());
-        var tasks = (await JsonAsync(node, "tasks", Gc, "--phase", "done")).GetProperty("tasks").EnumerateArray().ToList();
-        Assert.All(tasks, task => Assert.StartsWith("free-space@", Text(task, "id"), StringComparison.Ordinal));
+        // The worker's other jobs run at certain minutes of the hour, which this test may meet.
+        var tasks = (await JsonAsync(node, "tasks", Gc, "--phase", "done")).GetProperty("tasks").EnumerateArray()
+            .Where(task => Text(task, "id").StartsWith("free-space@", StringComparison.Ordinal)).ToList();
         Assert.Contains("files", Text(tasks[0], "outcome"), StringComparison.Ordinal);
 
         await JsonAsync(node, "restart", Gc);

@@ -1,6 +1,6 @@
 using System.Data.Common;
 
-namespace Vivim.Storage.Content;
+namespace Vivim.Storage.Tables;
 
 /// <summary>SQLite or PostgreSQL, for tables whose statements both understand. Thread-safe. Every call blocks its thread.</summary>
 public abstract class SqlDatabase : IDisposable
@@ -25,6 +25,11 @@ public abstract class SqlDatabase : IDisposable
 
     internal abstract T Use<T>(Func<DbConnection, T> work);
 
+    /// <summary>Removes the copies of deleted rows that the database still keeps, as far as a client can.</summary>
+    internal virtual void Purge()
+    {
+    }
+
     /// <summary>Makes other transactions that exclude the same name wait until this one ends.</summary>
     internal abstract void Exclude(Sql transaction, string name);
 }
@@ -47,6 +52,18 @@ internal sealed class Sql(DbConnection connection, DbTransaction? transaction)
     {
         using var command = Command(text, values);
         return command.ExecuteNonQuery();
+    }
+
+    /// <summary>Runs one statement for each row of values, and compiles it only once.</summary>
+    public void ExecuteEach(string text, IEnumerable<object[]> rows)
+    {
+        if (rows.ToList() is not [var first, ..] all) return;
+        using var command = Command(text, first);
+        foreach (var values in all)
+        {
+            foreach (var (i, value) in values.Index()) command.Parameters[i].Value = value;
+            command.ExecuteNonQuery();
+        }
     }
 
     private DbCommand Command(string text, object[] values)

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Social.Content;
+namespace Vivim.Actors.Dispatch;
 
 /// <summary>
 /// Runs blocking work in order of arrival. A sync on the shared thread pool would stall the actors, and so the chain.
 /// Each call and each worker waits for its own work, so the gateway's limit on calls bounds the queue.
 /// </summary>
-internal sealed class BlockingThreads : IDisposable
+public sealed class BlockingThreads : IDisposable
 {
     private readonly BlockingCollection<Action> queue = [];
     private readonly List<Thread> threads;

@@ -1,18 +1,17 @@
 using System.Data.Common;
 using Npgsql;
 
-namespace Vivim.Storage.Content;
+namespace Vivim.Storage.Tables;
 
-/// <summary>
-/// The PostgreSQL database in which a cluster's nodes share their <see cref="ClaimTable"/> and <see cref="PreferenceTable"/>.
-/// </summary>
-public sealed class ClusterClaims : SqlDatabase
+/// <summary>Tables in the PostgreSQL database that a cluster's nodes share.</summary>
+public sealed class SharedDatabase : SqlDatabase
 {
     private readonly NpgsqlDataSource source;
 
     /// <summary>Connects, and creates the tables if they are missing.</summary>
+    /// <param name="schema">The statements that make the tables, each with IF NOT EXISTS.</param>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
-    public ClusterClaims(string connectionString)
+    public SharedDatabase(string connectionString, string schema)
     {
         source = NpgsqlDataSource.Create(connectionString);
         try
@@ -20,7 +19,7 @@ public sealed class ClusterClaims : SqlDatabase
             Transact(sql =>
             {
                 Exclude(sql, "schema");
-                sql.Execute(ClaimTable.Schema + PreferenceTable.Schema);
+                sql.Execute(schema);
             });
         }
         catch

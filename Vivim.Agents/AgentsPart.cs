@@ -1,0 +1,131 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Sharding;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Budgets;
+using Vivim.Agents.Calls;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Keys;
+using Vivim.Agents.Prices;
+using Vivim.Agents.Providers;
+using Vivim.Agents.Secrets;
+using Vivim.Agents.Settings;
+using Vivim.Agents.Stores;
+using Vivim.Agents.Tools;
+using Vivim.Agents.Workers;
+using Vivim.Chain.Queries;
+using Vivim.Storage.Ai;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents;
+
+/// <summary>
+/// API keys, providers and the AI workers, as a part of a node (docs/ai.md).
+/// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
+/// </summary>
+public sealed class AgentsPart : INodePart
+{
+    private const int Shards = 16;
+
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("agents")
+    {
+        Serializer = (typeof(KeySerializer), KeySerializer.All),
+        Regions = [KeyActor.Region],
+    };
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings) => AiSettings.From(settings);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (settings, clock, log) = (AiSettings.From(node.Settings), node.Clock, node.Loggers.CreateLogger<AgentsPart>());
+        var (prices, programs) = (PriceList.Read(settings.Prices), ProgramTool.Read(settings.Tools));
+
+        yield return NodeStage.Stores;
+        var stores = OpenStores(node);
+        var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : Path.Combine(node.Folder.FullPath, KeyWitness.FileName));
+
+        yield return NodeStage.Entities;
+        await ClusterSharding.Get(node.System).StartAsync(
+            KeyActor.Region,
+            name => Props.Create(() => new KeyActor(name, stores, witness, settings.WriteOffAfter, clock)),
+            ShardRegions.Settings(node.System),
+            HashCodeMessageExtractor.Create(Shards, message => (message as KeyCommand)?.Key));
+        var ledger = new KeyLedger(() => ShardRegions.WhileRunning(node.System, KeyActor.Region), stores, witness, clock, log);
+        var watch = node.OwnAsync(new KeyWatch(ledger, stores, witness, clock, log));
+        await watch.Start(node.Stopping);
+
+        yield return NodeStage.Workers;
+        var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
+        var reservations = new Reservations(ledger, prices, meter);
+        var attempts = new Attempts(settings, reservations, masterKeys, node.Own(new ProviderNetwork()), meter, clock, log);
+        var calls = node.Offers.Add(new AiCalls(settings, ledger, prices, reservations, attempts, clock));
+        var batches = node.Offers.Add(new AiBatches(calls, attempts, reservations, ledger, stores));
+        node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
+        node.Offers.Add(new Allocations(ledger, calls, log));
+        node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
+        WatchSpend(node, watch);
+
+        var starter = node.Own(new BlockingThreads("ai tools", 1));
+        var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
+            .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
+        AddWorkers(node, settings, stores, new Toolbox(tools, clock, log));
+    }
+
+    private static AiStores OpenStores(PartContext node)
+    {
+        if (node.Database is DatabaseSettings.PostgreSql shared)
+        {
+            var database = node.Own(new SharedDatabase(shared.ConnectionString, AiFile.Schema));
+            return node.Own(new AiStores(database, database));
+        }
+
+        var path = Path.Combine(node.Folder.FullPath, AiFile.FileName);
+        node.Databases.Add(path);
+        return node.Own(new AiStores(node.Own(new AiFile(path)), node.Own(new AiFile(path))));
+    }
+
+    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, Toolbox tools)
+    {
+        var (jobs, offers) = (new AiJobs(stores, node.Offers, node.Clock), node.Offers);
+        var (calls, allocations) = (offers.Require<AiCalls>(), offers.Require<Allocations>());
+        offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
+        node.WorkerTypes.AddRange(settings.Workers.Select(config =>
+            new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
+
+        ServiceWorker Create(WorkerConfig config) => config.WorkerType switch
+        {
+            AiSettings.Assistant => new AssistantWorker(stores, jobs, calls, allocations, tools),
+            AiSettings.ContextPrep => new ContextWorker(stores),
+            AiSettings.Memory => new MemoryWorker(stores),
+            _ => new ToolWorker(stores, tools),
+        };
+    }
+
+    private static void WatchSpend(PartContext node, KeyWatch watch)
+    {
+        var meter = node.Meter;
+        meter.CreateObservableGauge("vivim.ai.used.today.micros", () => watch.Spend.UsedMicros, description: "Spent or reserved today");
+        meter.CreateObservableGauge(
+            "vivim.ai.daily.budget.micros", () => watch.Spend.BudgetMicros, description: "Sum of the daily budgets");
+        meter.CreateObservableGauge("vivim.ai.calls.in.doubt", () => watch.Spend.CallsInDoubt, description: "Calls of unknown cost");
+    }
+
+    private static async Task<string> Upkeep(
+        AiSettings settings, AiStores stores, AiBatches batches, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var (oldMs, deleted) = ((now - settings.KeepCalls).ToUnixTimeMilliseconds(), 0);
+        await stores.Run(() => stores.Jobs.DeleteBefore((now - AiJobs.Retention).ToUnixTimeMilliseconds()), cancellation);
+        await stores.Run(stores.Notes.Purge, cancellation);
+        await stores.Run(() => stores.Batches.DeleteBefore(oldMs), cancellation);
+        while (await stores.Run(() => stores.Calls.DeleteBefore(oldMs), cancellation) is var more and > 0) deleted += more;
+        return $"{await batches.PollOpen(cancellation)} batches have ended, and {deleted} old calls are deleted";
+    }
+}

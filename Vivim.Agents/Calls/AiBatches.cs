@@ -1,0 +1,143 @@
+using Google.Protobuf;
+using Microsoft.Extensions.AI;
+using Vivim.Agents.Budgets;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Prices;
+using Vivim.Agents.Providers;
+using Vivim.Agents.Stores;
+using Vivim.Protocol.Errors;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Calls;
+
+/// <summary>Sends prompts to a provider's batch endpoint. Each prompt is a call of its own in the ledger, at the batch's price.</summary>
+public sealed class AiBatches
+{
+    private const int MaxPrompts = 100;
+
+    /// <summary>Providers promise a day. The rest leaves time for the next poll.</summary>
+    private static readonly TimeSpan Window = TimeSpan.FromHours(30);
+
+    private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(25);
+
+    private readonly AiCalls calls;
+    private readonly Attempts attempts;
+    private readonly Reservations reservations;
+    private readonly KeyLedger ledger;
+    private readonly AiStores stores;
+
+    internal AiBatches(AiCalls calls, Attempts attempts, Reservations reservations, KeyLedger ledger, AiStores stores) =>
+        (this.calls, this.attempts, this.reservations, this.ledger, this.stores) = (calls, attempts, reservations, ledger, stores);
+
+    /// <summary>Reserves all prompts on the first key that can batch the model, and submits them.</summary>
+    /// <exception cref="CallRefusedException">No key can batch the model, the budget is too small, or the provider has refused.</exception>
+    public async Task<V1.AiBatch> Submit(V1.SubmitBatchRequest request, string caller, CancellationToken cancellation)
+    {
+        if (request.Prompts.Count is 0 or > MaxPrompts) throw ErrorReason.InvalidArgument.Because($"a batch has 1 to {MaxPrompts} prompts");
+        var (order, output) = (new CallOrder(request.Model, caller), calls.OutputLimit(request.MaxOutputTokens));
+        var route = (await calls.Routes(order, CanBatch, "has a price for batches", cancellation))[0];
+        var record = new BatchRecord { Price = route.Price };
+        ProviderLine? line = null;
+        try
+        {
+            foreach (var prompt in request.Prompts)
+            {
+                var input = TokenBound.OfCall(route.Price.Tokenizer, 0, [new ChatMessage(ChatRole.User, prompt)], new());
+                var entry = reservations.Entry(order, route, new(input, output), route.Price.BatchPercent);
+                record.Calls.Add((await reservations.Reserve(order, entry, Window)).Call);
+            }
+
+            var prompts = record.Calls.Select(call => call.Id).Zip(request.Prompts);
+            line = await Open(route.Key.Name, cancellation);
+            record.RemoteId = await Ask(line, limit => route.Provider.Batches!.Submit(line, route.Model, prompts, output, limit));
+        }
+        catch (Exception e)
+        {
+            var phase = line is { MayBeCharged: true } ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed;
+            var reason = (e as CallRefusedException)?.Reason ?? ErrorReason.CallCancelled;
+            await Task.WhenAll(record.Calls.Select(call => reservations.Settle(Reservations.Ended(call, phase, reason.Name))));
+            throw;
+        }
+        finally
+        {
+            line?.Dispose();
+        }
+
+        var id = $"batch-{record.Calls[0].Id}";
+        await stores.Run(() => stores.Batches.Add(id, ledger.NowMs, record.ToByteArray()), CancellationToken.None);
+        return new() { Id = id };
+    }
+
+    /// <summary>
+    /// Asks the provider for a batch. If it has ended, matches the results to the calls by their ids, and settles the calls.
+    /// </summary>
+    /// <exception cref="CallRefusedException">AI_RECORD_UNKNOWN, or the provider cannot be asked.</exception>
+    public async Task<V1.AiBatch> Get(V1.GetBatchRequest request, CancellationToken cancellation)
+    {
+        var record = BatchRecord.Parser.ParseFrom(
+            await stores.Run(() => stores.Batches.Find(request.Id), cancellation)
+                ?? throw ErrorReason.AiRecordUnknown.Because("there is no such batch"));
+        var endpoint = Provider.Find(record.Calls[0].Provider)!.Batches!;
+        using var line = await Open(record.Calls[0].ProviderKey, cancellation);
+        line.MaxAnswerBytes = 48 << 20;
+        var results = await Ask(line, async limit =>
+        {
+            var found = await endpoint.Poll(line, record.RemoteId, limit);
+            if (found is null && request.Cancel) await endpoint.Cancel(line, record.RemoteId, limit);
+            return found?.DistinctBy(result => result.Id).ToDictionary(result => result.Id);
+        });
+        if (results is null) return new() { Id = request.Id };
+        var answers = record.Calls.Select(call => results.GetValueOrDefault(call.Id) is { Usage: { } usage } result
+            ? new V1.BatchAnswer
+            {
+                Call = Reservations.Answered(call, record.Price, usage, record.Price.BatchPercent),
+                Answer = result.Text
+            }
+            : new V1.BatchAnswer { Call = Reservations.Ended(call, V1.AiCallPhase.Failed, "NOT_ANSWERED_IN_BATCH") }).ToList();
+        var keys = await Task.WhenAll(answers.Select(answer => ledger.Settle(answer.Call.ProviderKey, answer.Call)));
+        if (keys.All(key => key is not null)) await stores.Run(() => stores.Batches.Close(request.Id), cancellation);
+        return new() { Id = request.Id, HasEnded = true, Answers = { answers } };
+    }
+
+    /// <summary>Settles the batches that have ended without anybody asking for them.</summary>
+    /// <returns>How many batches have ended.</returns>
+    internal async Task<int> PollOpen(CancellationToken cancellation)
+    {
+        var ended = 0;
+        foreach (var id in await stores.Run(stores.Batches.Open, cancellation))
+        {
+            try
+            {
+                if ((await Get(new() { Id = id }, cancellation)).HasEnded) ended++;
+            }
+            catch (CallRefusedException)
+            {
+                // The next run asks again. If no run gets an answer, the batch's calls end in doubt.
+            }
+        }
+
+        return ended;
+    }
+
+    private static bool CanBatch(Route route) => route is { Provider.Batches: not null, Price.BatchPercent: > 0 };
+
+    /// <summary>A caller who leaves must not break off a submission, which would leave every prompt in doubt.</summary>
+    private static async Task<T> Ask<T>(ProviderLine line, Func<CancellationToken, Task<T>> ask)
+    {
+        using var limit = new CancellationTokenSource(RequestLimit);
+        try
+        {
+            return await ask(limit.Token);
+        }
+        catch (Exception e)
+        {
+            throw line.Explain(e);
+        }
+    }
+
+    private async Task<ProviderLine> Open(string key, CancellationToken cancellation)
+    {
+        var record = (await ledger.Keys(cancellation, TimeSpan.Zero))[key];
+        return record.Current is null ? throw record.Key.Unusable(ledger.NowMs)! : attempts.Open(record.Key, record.Current);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using Vivim.Actors.Dispatch;
+using Vivim.Storage.Ai;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents.Stores;
+
+/// <summary>The AI tables, and the threads that may block on them. Thread-safe.</summary>
+/// <param name="reports">A second connection, so that a long report delays no reservation.</param>
+internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDisposable
+{
+    private readonly BlockingThreads thread = new("ai ledger", 1);
+    private readonly BlockingThreads reportThread = new("ai reports", 1);
+    private readonly ConcurrentQueue<(KeyCommit Commit, TaskCompletionSource<bool> Done)> waiting = new();
+
+    public KeyTable Keys { get; } = new(database);
+
+    public CallTable Calls { get; } = new(database);
+
+    public BatchTable Batches { get; } = new(database);
+
+    public JobTable Jobs { get; } = new(database);
+
+    public NoteTable Notes { get; } = new(database);
+
+    /// <summary>Runs every use of the tables.</summary>
+    public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => thread.Run(work, cancellation);
+
+    /// <inheritdoc cref="Run{T}"/>
+    public Task Run(Action work, CancellationToken cancellation) => thread.Run(work, cancellation);
+
+    /// <summary>Reads the log of calls.</summary>
+    public Task<T> Report<T>(Func<CallTable, T> read, CancellationToken cancellation) =>
+        reportThread.Run(() => read(new CallTable(reports)), cancellation);
+
+    /// <summary>Commits a key's changes. All commits that arrive during one sync share the next.</summary>
+    /// <returns>False if another incarnation has written the key.</returns>
+    public async Task<bool> Commit(KeyCommit commit)
+    {
+        var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        waiting.Enqueue((commit, done));
+        await thread.Run(CommitWaiting, CancellationToken.None);
+        return await done.Task;
+    }
+
+    public void Dispose()
+    {
+        thread.Dispose();
+        reportThread.Dispose();
+    }
+
+    private void CommitWaiting()
+    {
+        List<(KeyCommit Commit, TaskCompletionSource<bool> Done)> group = [];
+        while (waiting.TryDequeue(out var next)) group.Add(next);
+        if (group.Count == 0) return;
+        try
+        {
+            var areWritten = Keys.Commit(group.ConvertAll(item => item.Commit));
+            foreach (var (i, item) in group.Index()) item.Done.SetResult(areWritten[i]);
+        }
+        catch (Exception e)
+        {
+            group.ForEach(item => item.Done.SetException(e));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System.Text.Json;
+using Json.Schema;
+using Vivim.Chain.Queries;
+
+namespace Vivim.Agents.Tools;
+
+/// <summary>Something that a model may have the node do.</summary>
+/// <param name="Arguments">A JSON Schema 2020-12 for the arguments.</param>
+/// <param name="Run">Takes the arguments and the idempotency key, and returns JSON.</param>
+internal sealed record Tool(
+    string Name, string Description, JsonElement Arguments, Func<JsonElement, string, CancellationToken, Task<string>> Run)
+{
+    public const int MaxNameLength = 64;
+
+    /// <summary>A JSON Schema 2020-12 for the result. By default any JSON fits.</summary>
+    public JsonElement Result { get; init; } = JsonElement.Parse("true");
+
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether a second run with the same key does no harm. Otherwise an operator decides after a crash.</summary>
+    public bool IsIdempotent { get; init; }
+
+    /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
+    /// <exception cref="JsonSchemaException">The schema is invalid.</exception>
+    public static JsonSchema Compile(JsonElement schema) =>
+        JsonSchema.Build(schema, new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() });
+
+    /// <summary>The tools that come with the node.</summary>
+    public static IEnumerable<Tool> BuiltIn(IChain chain, TimeProvider clock)
+    {
+        var none = JsonElement.Parse("""{"type":"object","properties":{},"additionalProperties":false}""");
+        yield return new("chain_status", "Returns the id of this network's chain, and its height.", none, (_, _, _) =>
+            Task.FromResult(JsonSerializer.Serialize(new { chainId = chain.Genesis.ChainId, height = chain.Blocks.Newest })))
+        { IsIdempotent = true };
+        yield return new("current_time", "Returns the date and time in UTC.", none, (_, _, _) =>
+            Task.FromResult(JsonSerializer.Serialize(new { utc = clock.GetUtcNow().UtcDateTime })))
+        { IsIdempotent = true };
+    }
+}

@@ -1,0 +1,86 @@
+using Akka.Actor;
+using Google.Protobuf;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Tasks;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Stores;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Agents.Workers;
+
+/// <summary>A job for a worker of a type.</summary>
+internal sealed record AiJob(string WorkerType, string Name, IMessage Request)
+{
+    /// <summary>The idempotency key. If empty, the job is deleted as soon as its caller has the answer or has left.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>Whose notes the answer may quote.</summary>
+    public string Owner { get; init; } = "";
+}
+
+/// <summary>Gives a job to an AI worker anywhere in the cluster, as a durable task, and waits for its outcome. Thread-safe.</summary>
+internal sealed class AiJobs(AiStores stores, Offers offers, TimeProvider clock)
+{
+    /// <summary>How long the outcome of a job with an idempotency key is kept, at least.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromHours(1);
+
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often the task itself is asked for, in case it has failed or is in doubt.</summary>
+    private static readonly TimeSpan TaskInterval = TimeSpan.FromSeconds(2);
+
+    /// <exception cref="CallRefusedException">The job's own refusal, or the task cannot be done.</exception>
+    public async Task<T> Run<T>(AiJob job, MessageParser<T> answer, CancellationToken cancellation)
+        where T : IMessage<T>
+    {
+        var (id, request) = ($"{job.WorkerType}-{(job.Id.Length > 0 ? job.Id : $"{Guid.NewGuid():n}")}", job.Request.ToByteArray());
+        try
+        {
+            await stores.Run(() => Add(id, job.Owner, request), cancellation);
+            var outcome = JobOutcome.Parser.ParseFrom(await Await(new SubmitTask(job.WorkerType, id, job.Name, id, 0), cancellation));
+            return outcome.Refusal is { } refusal ? throw refusal.ToException() : answer.ParseFrom(outcome.Answer);
+        }
+        finally
+        {
+            if (job.Id.Length == 0) await stores.Run(() => stores.Jobs.Delete(id), CancellationToken.None);
+        }
+    }
+
+    private void Add(string id, string owner, byte[] request)
+    {
+        stores.Jobs.Add(id, owner, clock.GetUtcNow().ToUnixTimeMilliseconds(), request);
+        if (!request.AsSpan().SequenceEqual(stores.Jobs.RequestOf(id)))
+            throw ErrorReason.TaskIdTaken.Because("another request has this id: choose another id");
+    }
+
+    private async Task<byte[]> Await(SubmitTask submit, CancellationToken cancellation)
+    {
+        WorkerTask? task = null;
+        long? askedAt = null;
+        for (var pauseMs = 2; ; pauseMs = Math.Min(100, pauseMs * 3 / 2))
+        {
+            if (await stores.Run(() => stores.Jobs.OutcomeOf(submit.Id), cancellation) is { } outcome) return outcome;
+            if (task is { Phase: TaskPhase.InDoubt or TaskPhase.Failed })
+                throw ErrorReason.NotAnswered.Because(
+                    $"the task {task.Id} has failed or is in doubt (see vivim workers tasks): {task.Outcome}");
+            if (task is { Phase: TaskPhase.Done })
+                throw ErrorReason.TaskIdTaken.Because("the answer for this id is gone: choose another id");
+            if (askedAt is not { } then || clock.GetElapsedTime(then) > TaskInterval)
+                (task, askedAt) = (await Submit(submit, cancellation), clock.GetTimestamp());
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), clock, cancellation);
+        }
+    }
+
+    /// <summary>Submitting a task again returns its state.</summary>
+    private async Task<WorkerTask> Submit(SubmitTask submit, CancellationToken cancellation)
+    {
+        var answer = await offers.Require<NodeWorkers>().Region.Ask<TaskAnswer>(submit, AnswerLimit, cancellation);
+        return answer.Task ?? throw (answer.Refusal switch
+        {
+            TaskRefusal.QueueFull => ErrorReason.WorkerBusy,
+            TaskRefusal.IdTaken => ErrorReason.TaskIdTaken,
+            _ => ErrorReason.WorkerAway,
+        }).Because(answer.Message);
+    }
+}

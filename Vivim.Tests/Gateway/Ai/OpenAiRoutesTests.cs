@@ -1,0 +1,87 @@
+using Microsoft.SemanticKernel;
+using Microsoft.SemanticKernel.Connectors.OpenAI;
+using Vivim.Faults.Providers;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Gateway.Ai;
+
+[Collection(AiCollection.Name)]
+[Slow]
+public sealed class OpenAiRoutesTests(AiNode node)
+{
+    [InteropFact]
+    public async Task The_official_npm_client_gives_the_transcript_of_the_docs()
+    {
+        var (key, stalling) = (await node.AddAsync("openai"), await node.AddAsync("local"));
+        node.AccountOf(stalling).Faults.Enqueue(ProviderFault.Stall);
+        var (_, secret) = await node.CreateAsync(
+            [key, stalling], app => app.Allowances.Add(new V1.Allowance { Meter = V1.ApiKeyMeter.MicrosPerDay, Limit = 1_000_000 }));
+
+        var transcript = (await Interop.RunAsync("ai.mjs", "openai", $"{node.Process.Http}v1", secret)).GetRawText();
+
+        Assert.True(
+            (await File.ReadAllTextAsync(Repository.PathOf("docs", "ai.md"))).Contains(transcript, StringComparison.Ordinal), transcript);
+        await Eventually.Async(async () => (await node.LogAsync(stalling)).Single().Phase == V1.AiCallPhase.InDoubt);
+    }
+
+    [Fact]
+    public async Task Semantic_Kernels_connector_chats_streams_calls_tools_and_sees_errors()
+    {
+        var (_, secret) = await node.CreateAsync([await node.AddAsync("anthropic")]);
+        List<string> cities = [];
+        var kernel = KernelOf(secret);
+        kernel.Plugins.AddFromFunctions("town", [KernelFunctionFactory.CreateFromMethod((string city) => cities.Add(city), "weather")]);
+        var withTools = new KernelArguments(new OpenAIPromptExecutionSettings { FunctionChoiceBehavior = FunctionChoiceBehavior.Auto() });
+
+        Assert.Equal(FakeAnswer.Text, $"{await kernel.InvokePromptAsync("hello")}");
+        Assert.Equal(FakeAnswer.Text, $"{await kernel.InvokePromptAsync("hello", withTools)}");
+        Assert.Equal(FakeAnswer.Text, string.Concat(await kernel.InvokePromptStreamingAsync("hello", withTools).ToListAsync()));
+        Assert.Equal(["Oslo", "Oslo"], cities);
+        Assert.Contains("401", (await Assert.ThrowsAnyAsync<Exception>(() => KernelOf("stolen").InvokePromptAsync("hello"))).Message,
+            StringComparison.Ordinal);
+
+        Kernel KernelOf(string key) =>
+            Kernel.CreateBuilder().AddOpenAIChatCompletion("claude-haiku-4-5", new Uri(node.Process.Http, "v1"), key).Build();
+    }
+
+    [Fact]
+    public async Task A_client_that_stops_reading_loses_its_connection_and_its_call_is_settled()
+    {
+        var key = await node.AddAsync("openai");
+        var (_, secret) = await node.CreateAsync([key]);
+        node.AccountOf(key).Faults.Enqueue(ProviderFault.Talkative);
+        const string body = """{"stream":true,"max_tokens":200000,"messages":[{"role":"user","content":"hello"}]}""";
+        using var socket = await Limits.TestCallers.SocketAsync(node.Process.Http, null);
+
+        await socket.SendAsync(System.Text.Encoding.ASCII.GetBytes(
+            $"POST /v1/chat/completions HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {secret}\r\n"
+            + $"Content-Length: {body.Length}\r\n\r\n{body}"));
+
+        await Eventually.Async(async () => await node.LogAsync(key) is [{ Phase: V1.AiCallPhase.InDoubt, Reason: "CALL_CANCELLED" }]);
+    }
+
+    [Fact]
+    public async Task Bad_input_gets_a_reason_and_never_reaches_the_provider()
+    {
+        var key = await node.AddAsync("openai");
+        var (_, secret) = await node.CreateAsync([key]);
+        const string hello = """ "messages":[{"role":"user","content":"hello"}] """;
+        string[] bodies =
+        [
+            "", "[]", "{}", """{"messages":[]}""", """{"messages":[1]}""", """{"messages":[{"role":"user","content":"\ud800"}]}""",
+            $$"""{"model":"gpt\u001b[2J",{{hello}}}""", $$"""{"model":"openai/../x",{{hello}}}""", $$"""{"n":9,{{hello}}}""",
+            $$"""{"max_tokens":-1,{{hello}}}""", $$"""{"max_tokens":9e99,{{hello}}}""", $$"""{"tools":[{"type":"web_search"}],{{hello}}}""",
+            $$"""{"temperature":1e99,{{hello}}}""", $$"""{"tool_choice":{"name":"nosuch"},{{hello}}}""",
+            $$"""{"tools":[{"name":"f","parameters":["\ud800"]}],{{hello}}}""",
+            """{"messages":[{"type":"function_call","call_id":"a","name":"f","arguments":"{\"a\":\"\\ud800\"}"}]}""",
+            $$"""{"metadata":{{new string('[', 50_000)}}""",
+        ];
+        foreach (var body in bodies) Assert.Equal((body, "invalid_argument"), (body, (await node.PostAsync(secret, body)).Error));
+        Assert.Equal("message_too_large", (await node.ChatAsync(secret, content: new string('a', 20 << 20))).Error);
+        Assert.Equal("model_unknown", (await node.ChatAsync(secret, "nosuch")).Error);
+        var (_, other) = await node.CreateAsync([key]);
+        foreach (var stolen in (string[])["", "vk-", secret[..^48] + other[^48..], $"vk-{key}-{other[^48..]}", AiNode.SecretOf(key)])
+            Assert.Equal("api_key_invalid", (await node.ChatAsync(stolen)).Error);
+        Assert.Equal(0, node.AccountOf(key).Requests);
+    }
+}

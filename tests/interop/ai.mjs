@@ -1,0 +1,88 @@
+// Independent clients for the AI part. Each command prints one JSON object.
+//   clients ROOT        the providers' own clients against the fake provider
+//   openai BASE SECRET  the official openai package against a node
+//   tokens FILE         js-tiktoken's counts for a JSON list of texts
+import { readFileSync } from 'node:fs'
+
+const [command, first, second] = process.argv.slice(2)
+const messages = [{ role: 'user', content: 'hello there' }]
+const parameters = { type: 'object', properties: { city: { type: 'string' } } }
+const joined = async (stream, textOf) => {
+  let text = ''
+  for await (const piece of stream) text += textOf(piece) ?? ''
+  return text
+}
+
+// For each provider: a whole answer, a streamed one, and the input tokens.
+async function clients(root) {
+  const [{ OpenAI }, { Anthropic }, { GoogleGenAI }, { Mistral }, { Ollama }] =
+    await Promise.all(['openai', '@anthropic-ai/sdk', '@google/genai', '@mistralai/mistralai', 'ollama'].map(name => import(name)))
+  const [apiKey, request, seen] = ['npm', { model: 'm', messages }, {}]
+  for (const name of ['openai', 'local']) {
+    const { completions } = new OpenAI({ apiKey, baseURL: `${root}/${name}/v1` }).chat
+    const [whole, streamed] = [await completions.create(request), await completions.stream(request).finalContent()]
+    seen[name] = [whole.choices[0].message.content, streamed, whole.usage.prompt_tokens]
+  }
+  const [claude, limited] = [new Anthropic({ apiKey, baseURL: `${root}/anthropic` }).messages, { ...request, max_tokens: 20 }]
+  const { content, usage } = await claude.create(limited)
+  const input = usage.input_tokens + usage.cache_read_input_tokens + usage.cache_creation_input_tokens
+  seen.anthropic = [content[0].text, await claude.stream(limited).finalText(), input]
+  const { models } = new GoogleGenAI({ apiKey, httpOptions: { baseUrl: `${root}/google` } })
+  const prompt = { model: 'm', contents: 'hello there' }
+  const gemini = await models.generateContent(prompt)
+  seen.google = [gemini.text, await joined(await models.generateContentStream(prompt), p => p.text), gemini.usageMetadata.promptTokenCount]
+  const { chat } = new Mistral({ apiKey, serverURL: `${root}/mistral` })
+  const [mistral, pieces] = [await chat.complete(request), await joined(await chat.stream(request), p => p.data.choices[0].delta.content)]
+  seen.mistral = [mistral.choices[0].message.content, pieces, mistral.usage.promptTokens]
+  const ollama = new Ollama({ host: root, fetch: (url, options) => fetch(url.replace('/api/', '/ollama/api/'), options) })
+  const [llama, lines] = [await ollama.chat(request), await joined(await ollama.chat({ ...request, stream: true }), p => p.message.content)]
+  seen.ollama = [llama.message.content, lines, llama.prompt_eval_count]
+  return seen
+}
+
+async function openai(baseURL, apiKey) {
+  const { OpenAI } = await import('openai')
+  const client = new OpenAI({ baseURL, apiKey })
+  const [{ completions }, { responses }, model] = [client.chat, client, 'gpt-4o-mini']
+  const refusal = call => call.then(() => 'answered', e => `${e.constructor.name} ${e.status} ${e.code}`)
+  const weather = { name: 'weather', description: 'The weather', parameters }
+  const { data, response } = await completions.create({ model, messages }).withResponse()
+  const seen = { chat: `${data.choices[0].message.content}, ${data.usage.total_tokens} tokens` }
+  seen.headers = ['provider', 'cost-micros'].map(name => response.headers.get(`vivim-${name}`)).join(' ')
+  const streamed = await completions.stream({ model, messages, stream_options: { include_usage: true } }).finalChatCompletion()
+  seen.stream = `${streamed.choices[0].message.content}, ${streamed.usage.total_tokens} tokens`
+  for (const stream of [false, true]) {
+    let asked
+    const tools = [{ type: 'function', function: { ...weather, parse: JSON.parse, function: ({ city }) => `rain in ${(asked = city)}` } }]
+    const answer = await completions.runTools({ model, messages, tools, stream }).finalContent()
+    seen[stream ? 'streamed tools' : 'tools'] = `${asked}: ${answer}`
+  }
+  seen.response = (await responses.create({ model, input: 'hello' })).output_text
+  seen['streamed response'] = (await responses.stream({ model, input: 'hello' }).finalResponse()).output[0].content[0].text
+  const tools = [{ type: 'function', ...weather }]
+  const [call] = (await responses.stream({ model, input: 'hello', tools }).finalResponse()).output
+  const { name, call_id } = call
+  const result = { type: 'function_call_output', call_id, output: 'rain' }
+  const input = [...messages, { type: call.type, name, call_id, arguments: call.arguments }, result]
+  seen['response with tools'] = `${name} ${call.arguments}: ${(await responses.create({ model, input, tools })).output_text}`
+  const embedded = await client.embeddings.create({ model: 'text-embedding-3-small', input: 'hello', encoding_format: 'float' })
+  seen.embeddings = embedded.data[0].embedding.join(' ')
+  seen.models = (await client.models.list()).data.map(one => one.id).filter(id => id.startsWith('gpt-4o')).join(' ')
+  seen['wrong key'] = await refusal(new OpenAI({ baseURL, apiKey: 'sk-stolen' }).models.list())
+  seen['wrong model'] = await refusal(completions.create({ model: 'nosuch', messages }))
+  seen['over budget'] = await refusal(completions.create({ model: 'gpt-4o', messages, max_tokens: 200000 }))
+  // The fake stalls in the middle of this stream.
+  for await (const piece of await completions.create({ model: 'local/stalling', messages, stream: true })) {
+    seen.cancelled = `after "${piece.choices[0].delta.content}"`
+    break
+  }
+  return seen
+}
+
+async function tokens(file) {
+  const [{ getEncoding }, texts] = [await import('js-tiktoken'), JSON.parse(readFileSync(file, 'utf8'))]
+  const count = encoding => texts.map(text => encoding.encode(text, [], []).length)
+  return Object.fromEntries(['o200k_base', 'cl100k_base'].map(name => [name, count(getEncoding(name))]))
+}
+
+console.log(JSON.stringify(await { clients, openai, tokens }[command](first, second), null, 1))

@@ -116,5 +116,5 @@ public sealed class AiNode : IAsyncLifetime, IDisposable
     }
 
     private async Task StartAsync() => Process = await NodeProcess.StartAsync(
-        Files, $"ai {{ prices = \"{Files.PathOf("prices.json")}\", rounds = 2, stalled-after = 8s }}\n{Settings}");
+        Files, $"ai {{ prices = \"{Files.PathOf("prices.json")}\", rounds = 2, stalled-after = 20s }}\n{Settings}");
 }

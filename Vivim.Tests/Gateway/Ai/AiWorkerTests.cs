@@ -158,7 +158,7 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
 
         public async Task InitializeAsync()
         {
-            var hang = new { description = "Hangs.", command = (string[])["/bin/sleep", "1000"], arguments = new { }, timeoutMs = 15_000 };
+            var hang = new { description = "Hangs.", command = (string[])["/bin/sleep", "1000"], arguments = new { }, timeoutMs = 30_000 };
             await File.WriteAllTextAsync(Path.Combine(tools.FullName, "hang.json"), JsonSerializer.Serialize(hang));
             if (!OperatingSystem.IsWindows()) tools.UnixFileMode |= UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
             await Node.InitializeAsync();

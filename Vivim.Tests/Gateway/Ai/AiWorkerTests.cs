@@ -63,12 +63,13 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
     {
         await node.RunAsync("workers", "scale", "tool-exec", "2");
         var ids = Enumerable.Range(0, 20).Select(i => $"id{i}").ToLookup(id => TaskPlacement.Of($"tool-exec-{id}", 2));
-        var hanging = node.Ai.RunToolAsync(new() { Tool = "hang", Id = ids[0].First() });
+        // The tool outlasts one call, so the command line must ask again.
+        var hanging = node.RunAsync("ai", "tool", "hang", "--id", ids[0].First());
         var time = new V1.RunToolRequest { Tool = "current_time", Id = ids[1].First() };
 
         var first = await node.Ai.RunToolAsync(time);
         Assert.False(hanging.IsCompleted);
-        Assert.Equal("TOOL_FAILED", await AiNode.ReasonAsync(hanging));
+        Assert.Contains("took longer than 30 s", await hanging, StringComparison.Ordinal);
         Assert.Equal(first, await node.Ai.RunToolAsync(time));
         Assert.Equal("TASK_ID_TAKEN", await AiNode.ReasonAsync(node.Ai.RunToolAsync(new(time) { Tool = "chain_status" })));
     }

@@ -8,8 +8,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Budgets;
 
 /// <summary>
-/// The ledger of one API key. It reserves a call's worst case before the call begins, and never charges more than it has reserved.
-/// So no limit is exceeded, whatever happens to the call. An answer may leave only after <see cref="TakeCommit"/>'s result is durable.
+/// The ledger of one API key. It reserves a call's worst case before the call begins, so no call exceeds a limit.
+/// Only an operator can charge more than a reservation, by settling a call or unlocking the key.
+/// An answer may leave only after <see cref="TakeCommit"/>'s result is durable.
 /// </summary>
 /// <param name="stored">The stored record, or null if the key does not exist.</param>
 /// <param name="openCalls">The stored calls that are started or in doubt.</param>

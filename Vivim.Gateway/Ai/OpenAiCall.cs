@@ -20,8 +20,6 @@ internal sealed class OpenAiCall(HttpContext http, AiCalls calls, CallOrder orde
     /// <summary>The longest request, with its images.</summary>
     public const int MaxRequestBytes = 2 << 20;
 
-    private const string Scheme = "Bearer ";
-
     /// <summary>A request is held as bytes, as text, and as the bytes for the provider.</summary>
     private const int MemoryPerByte = 4;
 
@@ -43,9 +41,8 @@ internal sealed class OpenAiCall(HttpContext http, AiCalls calls, CallOrder orde
         var services = http.RequestServices;
         try
         {
-            var (calls, authorization) =
-                (services.GetRequiredService<Offered<AiCalls>>().Value, http.Request.Headers.Authorization.ToString());
-            var secret = authorization.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? authorization[Scheme.Length..] : "";
+            var calls = services.GetRequiredService<Offered<AiCalls>>().Value;
+            var secret = TokenGate.TextOf(http.Request.Headers.Authorization) ?? "";
             var order = await calls.Authenticate(secret, http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
             await serve(new OpenAiCall(http, calls, order, services.GetRequiredService<TimeProvider>()));
         }

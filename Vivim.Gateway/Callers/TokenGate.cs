@@ -56,7 +56,8 @@ internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogg
         throw Refuse(call, ErrorReason.NotAnOperator, message, token.Caller.ToString());
     }
 
-    private static string? TextOf(string? authorization) =>
+    /// <summary>The text after "Bearer" in an authorization header, or null if the header has another form.</summary>
+    public static string? TextOf(string? authorization) =>
         authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) == true ? authorization[Scheme.Length..] : null;
 
     private CallerToken Verify(TokenCall call, NetworkIdentity network)

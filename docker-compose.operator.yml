@@ -1,5 +1,5 @@
 # Makes docker-compose.yml the cluster of one operator among several on this machine: two nodes and their database.
-# two-operators.sh starts it once for each operator, and sets the variables. docs/network.md explains it. Needs Compose 2.24.4.
+# two-operators.sh starts it once for each operator, and sets the variables. docs/guides/network.md explains it. Needs Compose 2.24.4.
 #
 # Each node is on two networks. Its service name exists on both, and at every operator, so each network gets a name of its own:
 #   default   the operator's own network   node1.internal   Akka.Remote (4053), PostgreSQL

@@ -1,4 +1,4 @@
-# A cluster of four nodes with a validator each, their database, and a Prometheus that watches them. docs/operations.md explains it.
+# A cluster of four nodes with a validator each, their database, and a Prometheus that watches them. See docs/operations/cluster.md.
 #   docker compose up -d --wait        docker compose down -v
 # Everything is published on loopback only. The database's password is for demonstration: set VIVIM_DATABASE_PASSWORD before the first start.
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Ann and Bob each run a cluster on this machine, and share one chain. docs/network.md explains it.
+# Ann and Bob each run a cluster on this machine, and share one chain. docs/guides/network.md explains it.
 #
 #   ./two-operators.sh up              founds the network unless it exists, and starts both clusters
 #   ./two-operators.sh ann|bob ARG...  runs docker compose for one operator, e.g. ./two-operators.sh bob kill

@@ -25,7 +25,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Agents;
 
 /// <summary>
-/// API keys, providers and the AI workers, as a part of a node (docs/ai.md).
+/// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).
 /// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
 /// </summary>
 public sealed class AgentsPart : INodePart

@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Parts;
 
-/// <summary>Advises the operator how to recover from a damaged or missing file in the data folder. See docs/operations.md.</summary>
+/// <summary>Advises the operator how to recover from a damaged or missing data file (docs/operations/troubleshooting.md).</summary>
 public static class FileRemedy
 {
     private const string FromCopy = "remove it with its -wal and -shm files; then put back a copy";

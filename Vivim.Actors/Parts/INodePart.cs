@@ -2,7 +2,7 @@ using Vivim.Actors.Settings;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>A part of the node, such as the chain. The host starts all parts stage by stage (docs/parts.md).</summary>
+/// <summary>A part of the node, such as the chain. The host starts all parts stage by stage (docs/internals/extending.md).</summary>
 public interface INodePart
 {
     /// <summary>What the host must know before it creates the actor system.</summary>

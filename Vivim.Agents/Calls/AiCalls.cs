@@ -13,7 +13,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Calls;
 
 /// <summary>
-/// Calls models within the budgets of the keys (docs/ai.md). Every call is logged before it begins.
+/// Calls models within the budgets of the keys (docs/guides/ai.md). Every call is logged before it begins.
 /// Each method throws <see cref="CallRefusedException"/> with a reason of the section AI in docs/spec/errors.md. Thread-safe.
 /// </summary>
 public sealed class AiCalls

@@ -17,7 +17,7 @@ internal sealed record Route(V1.ApiKey Key, string Model, V1.ModelPrice Price)
     public long Rate => Price.InputMicros + Price.OutputMicros;
 }
 
-/// <summary>Lists the routes of a call, in the order in which the call tries them (docs/ai.md#which-key-a-call-takes).</summary>
+/// <summary>Lists the routes of a call, in the order in which the call tries them (docs/guides/ai.md#which-key-a-call-takes).</summary>
 /// <param name="keys">All keys by name.</param>
 internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceList prices, long nowMs)
 {

@@ -12,7 +12,7 @@ using Vivim.Protocol.Errors;
 namespace Vivim.Agents.Tools;
 
 /// <summary>
-/// A tool that is a program, as its file NAME.json describes it (docs/ai.md#tools). It runs in a bubblewrap sandbox.
+/// A tool that is a program, as its file NAME.json describes it (docs/guides/ai.md#tools). It runs in a bubblewrap sandbox.
 /// There it sees only /usr and the tools' folder, and both read-only. When the sandbox is killed, all its processes die.
 /// </summary>
 internal sealed record ProgramTool(string Description, string[] Command, JsonElement Arguments)

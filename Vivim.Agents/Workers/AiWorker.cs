@@ -47,7 +47,7 @@ internal abstract class AiWorker<TRequest>(AiStores stores, MessageParser<TReque
     protected abstract Task<IMessage> Answer(TRequest request, string key, CancellationToken cancellation);
 }
 
-/// <summary>The mission's ToolExec.</summary>
+/// <summary>Runs one tool call. Only idempotent tools are retried.</summary>
 internal sealed class ToolWorker(AiStores stores, Toolbox tools) : AiWorker<ToolJob>(stores, ToolJob.Parser)
 {
     private const string Once = "run-once", Repeatable = "run";
@@ -61,7 +61,7 @@ internal sealed class ToolWorker(AiStores stores, Toolbox tools) : AiWorker<Tool
         new V1.ToolRun { Tool = request.Request.Tool, Result = await tools.Run(request, key, cancellation) };
 }
 
-/// <summary>The mission's MemoryMgr: keeps and deletes notes.</summary>
+/// <summary>Keeps and deletes notes.</summary>
 internal sealed class MemoryWorker(AiStores stores) : AiWorker<NoteJob>(stores, NoteJob.Parser)
 {
     private const string Change = "change";
@@ -83,7 +83,7 @@ internal sealed class MemoryWorker(AiStores stores) : AiWorker<NoteJob>(stores, 
     }
 }
 
-/// <summary>The mission's ContextPrep: finds the notes for a question, and fits the prompt into its budget.</summary>
+/// <summary>Finds the notes for a question, and fits the prompt into its budget.</summary>
 internal sealed class ContextWorker(AiStores stores) : AiWorker<ContextJob>(stores, ContextJob.Parser)
 {
     private const string Prepare = "prepare";

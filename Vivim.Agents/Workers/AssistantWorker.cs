@@ -17,7 +17,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Workers;
 
 /// <summary>
-/// Answers a question: the mission's executeWithAI. It has the context prepared, calls a model, and has the model's tools run.
+/// Answers a question. It has the context prepared, calls a model, and has the model's tools run.
 /// An answer costs money, so after a crash an operator decides whether to repeat it.
 /// </summary>
 internal sealed class AssistantWorker(AiStores stores, AiJobs jobs, AiCalls calls, Allocations allocations, Toolbox tools)

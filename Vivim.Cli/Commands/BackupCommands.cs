@@ -166,7 +166,7 @@ internal static class BackupCommands
         if (target is not null)
             context.Terminal.Remark(
                 $"The node started with this folder signs nothing with a key that has no signer row: "
-                + $"see docs/operations.md, \"Back up and restore a node\".");
+                + $"see docs/operations/backup.md.");
         return ExitCodes.Success;
     }
 

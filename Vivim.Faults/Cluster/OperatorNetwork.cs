@@ -20,7 +20,7 @@ internal enum Operators
     FourAndFollower,
 }
 
-/// <summary>Founds a network of several operators by the ceremony of docs/network.md. Only the transport connects their nodes.</summary>
+/// <summary>Founds a network of operators by the ceremony of docs/guides/network.md. Only the transport connects their nodes.</summary>
 internal static class OperatorNetwork
 {
     public const int Founders = 4;

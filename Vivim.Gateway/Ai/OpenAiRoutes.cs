@@ -5,7 +5,7 @@ using Vivim.Gateway.Errors;
 
 namespace Vivim.Gateway.Ai;
 
-/// <summary>The routes by which a program that speaks OpenAI's protocol uses the node's keys (docs/ai.md#the-openai-routes).</summary>
+/// <summary>The OpenAI-compatible routes, through which programs use the node's keys (docs/guides/ai.md#the-openai-routes).</summary>
 internal static class OpenAiRoutes
 {
     public static void Map(IEndpointRouteBuilder app)

@@ -11,7 +11,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Gateway.Logging;
 
-/// <summary>Writes each record as one line of JSON; docs/operations.md tells its fields.</summary>
+/// <summary>Writes each record as one line of JSON; docs/operations/monitoring.md tells its fields.</summary>
 internal sealed class JsonLineFormatter(NodeSettings settings, TimeProvider clock) : ConsoleFormatter(FormatName)
 {
     public const string FormatName = "vivim-json";

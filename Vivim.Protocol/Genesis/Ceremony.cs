@@ -4,7 +4,7 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Protocol.Genesis;
 
 /// <summary>
-/// Builds and checks the genesis of operators who do not trust each other (docs/network.md).
+/// Builds and checks the genesis of operators who do not trust each other (docs/guides/network.md).
 /// No result depends on the order of the entries or on the names of their files, except that problems name the files.
 /// </summary>
 public sealed class Ceremony

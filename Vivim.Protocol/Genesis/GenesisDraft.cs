@@ -3,7 +3,7 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Genesis;
 
-/// <summary>A genesis without validators. Operators agree to a draft when they sign their entries (docs/network.md).</summary>
+/// <summary>A genesis without validators. Operators agree to a draft when they sign their entries (docs/guides/network.md).</summary>
 public sealed record GenesisDraft
 {
     /// <summary>The maximum size of a draft's file, in bytes.</summary>

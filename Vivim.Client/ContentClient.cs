@@ -169,8 +169,9 @@ public sealed class ContentClient
         calls.CallAsync(
             o => content.ListPinsAsync(new V1.ListPinsRequest { AllOwners = allOwners, PageToken = pageToken }, o), cancellationToken);
 
+    /// <param name="answers">Ends with the call. A write that is under way then may wait for ever for HTTP/2 credit.</param>
     private static async Task SendPartAsync(
-        IClientStreamWriter<V1.UploadChunkRequest> stream, string session, int part, ReadOnlyMemory<byte> bytes)
+        IClientStreamWriter<V1.UploadChunkRequest> stream, string session, int part, ReadOnlyMemory<byte> bytes, Task answers)
     {
         var request = new V1.UploadChunkRequest
         {
@@ -181,7 +182,9 @@ public sealed class ContentClient
         };
         try
         {
-            await stream.WriteAsync(request, CancellationToken.None);
+            var writing = stream.WriteAsync(request, CancellationToken.None);
+            if (await Task.WhenAny(writing, answers) != writing) throw new InvalidOperationException("the call has ended");
+            await writing;
         }
         catch (IOException e)
         {
@@ -232,7 +235,7 @@ public sealed class ContentClient
                 foreach (var part in Enumerable.Range(leaf * Part.PerLeaf, Part.PerLeaf).Where(missing.Contains))
                 {
                     var data = bytes.Slice(part % Part.PerLeaf * Part.Bytes, Part.Size(size, part));
-                    await SendPartAsync(call.RequestStream, session.SessionId, part, data);
+                    await SendPartAsync(call.RequestStream, session.SessionId, part, data, receipts);
                 }
             }
 

@@ -110,7 +110,7 @@ public sealed class SubmitPipeline : IDisposable
     {
         TransactionEnvelope[] resent;
         lock (gate) resent = [.. unanswered];
-        foreach (var transaction in resent) await requests.WriteAsync(Request(transaction), cancellationToken);
+        foreach (var transaction in resent) await WriteAsync(transaction);
         while (await input.Reader.WaitToReadAsync(cancellationToken))
         {
             TransactionEnvelope? transaction;
@@ -120,10 +120,14 @@ public sealed class SubmitPipeline : IDisposable
                 unanswered.Enqueue(transaction);
             }
 
-            await requests.WriteAsync(Request(transaction), cancellationToken);
+            await WriteAsync(transaction);
         }
 
         await requests.CompleteAsync();
+
+        // If the node ends the call during a write, HttpClient may wait for ever for HTTP/2 credit, and ignore the token.
+        Task WriteAsync(TransactionEnvelope transaction) =>
+            requests.WriteAsync(new() { Transaction = transaction.ToMessage() }, cancellationToken).WaitAsync(cancellationToken);
     }
 
     /// <summary>The next answer; null at the stream's end or when the connection broke.</summary>
@@ -157,6 +161,4 @@ public sealed class SubmitPipeline : IDisposable
         var answer = responses.Current;
         return new Submission(transaction, answer.Accepted, answer.Refused);
     }
-
-    private static V1.SubmitRequest Request(TransactionEnvelope transaction) => new() { Transaction = transaction.ToMessage() };
 }

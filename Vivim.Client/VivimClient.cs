@@ -71,7 +71,8 @@ public sealed partial class VivimClient : IDisposable
         node ??= DefaultNode;
         var handler = new SocketsHttpHandler
         {
-            ConnectTimeout = TimeSpan.FromSeconds(5),
+            // It includes the TLS handshake, for which a busy machine has needed more than 5 s.
+            ConnectTimeout = TimeSpan.FromSeconds(15),
             KeepAlivePingDelay = TimeSpan.FromSeconds(10),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
             EnableMultipleHttp2Connections = true,

@@ -63,7 +63,7 @@ public sealed class VivimException : Exception
         }
 
         var remedy = node.IsLoopback ? "start one with: ./vivim node" : "check the address and the network";
-        return e.StatusCode == StatusCode.Unavailable
+        return IsUnreachable(e)
             ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; {remedy}", e)
             {
                 OutcomeUnknown = true,
@@ -73,6 +73,10 @@ public sealed class VivimException : Exception
                 OutcomeUnknown = IsUnknown(e),
             };
     }
+
+    /// <summary>A handshake that takes too long ends as a cancellation without a detail. A caller's cancellation has one.</summary>
+    private static bool IsUnreachable(RpcException e) => e.StatusCode == StatusCode.Unavailable
+        || e.Status is { StatusCode: StatusCode.Cancelled, Detail: "", DebugException: OperationCanceledException };
 
     /// <summary>The node's error message, or a fallback if there is none, as after a timeout.</summary>
     private static string MessageOf(Status status, Uri node) =>

@@ -166,6 +166,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
 
     public void Dispose()
     {
+        using var closing = gate.EnterScope();
         heights.Dispose();
         read.Dispose();
         sizeOf.Dispose();

@@ -33,6 +33,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         "DELETE FROM blocks; DELETE FROM transactions; DELETE FROM set_changes; DELETE FROM changes; "
         + "DELETE FROM event_summaries; DELETE FROM section_summaries; DELETE FROM replacing;";
 
+    // Lets Dispose wait for a write: on a slow disk, a stopping node gives up waiting for the ledger's actor.
+    private readonly Lock gate = new();
     private readonly SqliteConnection connection;
     private readonly SqliteChainReader reader;
     private readonly HeldFile file;
@@ -77,6 +79,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)
     {
+        using var writing = gate.EnterScope();
         using var transaction = connection.BeginTransaction();
         InsertBlock(record, transactionIds);
         using var change = connection.Statement("INSERT INTO changes (height, changes) VALUES ($0, $1)", 2);
@@ -96,12 +99,14 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public void DropChangesUpTo(ulong height)
     {
+        using var writing = gate.EnterScope();
         using var command = connection.Statement("DELETE FROM changes WHERE height <= $0", 1).With((long)height);
         command.ExecuteNonQuery();
     }
 
     public void DropBlocksBelow(ulong height)
     {
+        using var writing = gate.EnterScope();
         using var transaction = connection.BeginTransaction();
         using var position = connection.Statement("DELETE FROM transactions WHERE id = $0", 1);
         // Delete by the ids in the receipts. A search by height would read all stored positions, and an index on height would be as large
@@ -126,10 +131,15 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         }
     }
 
-    public void BeginReplacing() => connection.Execute("INSERT OR IGNORE INTO replacing (id) VALUES (0)");
+    public void BeginReplacing()
+    {
+        using var writing = gate.EnterScope();
+        connection.Execute("INSERT OR IGNORE INTO replacing (id) VALUES (0)");
+    }
 
     public void Replace(BlockRecord record, IReadOnlyList<Hash256> transactionIds, IReadOnlyList<ValidatorSetChange> setChanges)
     {
+        using var writing = gate.EnterScope();
         using var transaction = connection.BeginTransaction();
         connection.Execute(Forget);
         InsertBlock(record, transactionIds);
@@ -139,6 +149,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public void Clear()
     {
+        using var writing = gate.EnterScope();
         using var transaction = connection.BeginTransaction();
         connection.Execute(Forget);
         transaction.Commit();
@@ -146,6 +157,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public void Dispose()
     {
+        using var closing = gate.EnterScope();
         reader.Dispose();
         connection.Dispose();
     }

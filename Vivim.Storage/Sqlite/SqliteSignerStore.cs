@@ -78,5 +78,8 @@ public sealed class SqliteSignerStore : ISignerStore, IDisposable
         }
     }
 
-    public void Dispose() => connection.Dispose();
+    public void Dispose()
+    {
+        lock (gate) connection.Dispose();
+    }
 }

@@ -17,6 +17,8 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     private const string Forget = "DELETE FROM state; DELETE FROM head;";
 
+    // Lets Dispose wait for a flush, which runs on its own thread and may outlast the actors.
+    private readonly Lock gate = new();
     private readonly SqliteConnection writer;
     private readonly SqliteConnection reader;
     private readonly SqliteCommand get;
@@ -67,6 +69,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes)
     {
+        using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
         using var put = writer.Statement(
             "INSERT INTO state (key, hash, value) VALUES ($0, $1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value", 3);
@@ -83,6 +86,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows)
     {
+        using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
         writer.Execute(Forget);
         using var put = writer.Statement("INSERT INTO state (key, hash, value) VALUES ($0, $1, $2)", 3);
@@ -93,6 +97,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public void Clear()
     {
+        using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
         writer.Execute(Forget);
         transaction.Commit();
@@ -100,6 +105,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public void Dispose()
     {
+        using var closing = gate.EnterScope();
         get.Dispose();
         findKey.Dispose();
         reader.Dispose();

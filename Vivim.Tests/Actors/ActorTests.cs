@@ -113,6 +113,8 @@ public abstract class ActorTests : TestKit
     protected override void AfterAll()
     {
         base.AfterAll();
+        // TestKit stops the actors only after this method, so they would go on writing to closed stores.
+        Shutdown(3 * Patience, verifySystemShutdown: true);
         reader.Dispose();
         stateStore.Dispose();
         chainStore.Dispose();

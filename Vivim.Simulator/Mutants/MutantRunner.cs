@@ -15,7 +15,8 @@ internal sealed class MutantRunner : IDisposable
 
     private static readonly string[] Projects =
         ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Simulator"];
-    private static readonly string[] BuildFiles = ["Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig"];
+    private static readonly string[] BuildFiles =
+        ["Directory.Build.props", "Directory.Packages.props", "Package.props", "global.json", ".editorconfig"];
     private static readonly JsonSerializerOptions JsonForm = new(JsonSerializerDefaults.Web);
 
     private readonly string root = FindRoot();

@@ -12,9 +12,20 @@ internal static class AlertsCommand
         var names = new Argument<string[]>("outages") { Description = "All when none is named.", Arity = ArgumentArity.ZeroOrMore }
             .AcceptOnlyFromAmong([.. OutageTable.All.Select(outage => outage.Fault.Number)]);
         var keep = new Option<string?>("--keep") { Description = "A folder in which settings, databases and logs of every run are left." };
-        var command = new Command("alerts", "Makes outages, and asks a real Prometheus when alerts fire and resolve.") { names, keep };
+        var list = new Option<bool>("--list") { Description = "Name the outages." };
+        var command = new Command("alerts", "Makes outages, and asks a real Prometheus when alerts fire and resolve.")
+        {
+            names, keep, list,
+        };
         command.SetAction(async (parsed, cancellation) =>
         {
+            if (parsed.GetValue(list))
+            {
+                foreach (var fault in OutageTable.All.Select(outage => outage.Fault))
+                    await output.WriteLineAsync($"{fault.Number,-12} {fault.Name}");
+                return 0;
+            }
+
             var (wanted, failures) = (parsed.GetValue(names) ?? [], 0);
             await output.WriteLineAsync("| outage | lasted | alert | fired after | resolved after the repair | also fired |");
             await output.WriteLineAsync("|---|---|---|---|---|---|");

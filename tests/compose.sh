@@ -2,6 +2,7 @@
 # docker-compose.yml as users run it, in a real Docker engine: up, load, verify, lose a node, stop, start, down.
 #
 #   tests/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
+#   tests/compose.sh --short                 only up, load, verify, the README's commands, and down
 #   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
@@ -13,6 +14,8 @@ cd "$(dirname "$0")/.."
 
 with_faults=
 if [ "${1:-}" = --faults ]; then with_faults=yes; shift; fi
+short=
+if [ "${1:-}" = --short ]; then short=yes; shift; fi
 build_only=
 if [ "${1:-}" = --build-only ]; then build_only=yes; shift; fi
 graph=${1:-}
@@ -165,7 +168,7 @@ leaving_restarts() {
   up
 }
 
-# Follows docs/operations/scaling.md. The next `up` without the override adds the node again.
+# Follows docs/operations/cluster.md. The next `up` without the override adds the node again.
 scale_in() {
   docker compose rm --stop --force node4
   echo 'services: { node4: { profiles: [removed] } }' > "$work/removed.yml"
@@ -189,6 +192,12 @@ nothing_left() {
   [ -z "$(docker ps -aq --filter $label)$(docker volume ls -q --filter $label)$(docker network ls -q --filter $label)" ]
 }
 
+finish() {
+  check "README.md's commands for a cluster" tests/newcomer.py docker
+  check "down leaves nothing" nothing_left
+  exit
+}
+
 prepare
 check "the image builds" docker compose build
 [ -z "$build_only" ] || exit 0
@@ -196,6 +205,7 @@ check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
+[ -z "$short" ] || finish
 check "a file travels between nodes" file_travels
 check "a post travels between nodes, with its proofs" vivim 1 demo social --reader-node http://127.0.0.1:8082
 check "Prometheus sees every node" watched
@@ -212,5 +222,4 @@ check "a node is removed, and stays away" scale_in
 check "stop: every node ends in order" stops_in_order
 check "up again" up
 check "the chain verifies again" verify 3
-check "README.md's commands for a cluster" tests/newcomer.py docker
-check "down leaves nothing" nothing_left
+finish

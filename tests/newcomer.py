@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Does what a newcomer does: runs every command of README.md in a fresh copy of this checkout, with an empty home.
+"""Does what a newcomer does: runs every command of README.md and the tutorial in a fresh copy of this checkout, with an empty home.
 
-    tests/newcomer.py            all but the blocks that use docker, then the launcher `./vivim` from elsewhere
-    tests/newcomer.py docker     the blocks that use docker, here, with the engine of the environment
+    tests/newcomer.py                 all but the blocks that use docker, then the launcher `./vivim` from elsewhere
+    tests/newcomer.py --reuse-build   the same, with the programs that this checkout has built
+    tests/newcomer.py docker          the blocks that use docker, here, with the engine of the environment
 
 A command is a line that begins with "$ ". What follows it is its output, and must have the same words in the same layout. These may differ:
 numbers other than 0, times, identities, keys, hashes, the chain's name, the width of columns. "…" stands for anything: within a line for a
@@ -23,6 +24,7 @@ import threading
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+PAGES = ("README.md", "docs/tutorial.md")
 PORTS = (8080, 8081)
 SKIPPED = 77
 
@@ -119,7 +121,7 @@ class Walk:
         if process.returncode != 0:
             return f"exit code {process.returncode}: {output}{errors}"
         difference = first_difference(command.output, self.lines_of(output))
-        return difference and f"README.md has: {difference}\nit printed:\n{output}"
+        return difference and f"the page has: {difference}\nit printed:\n{output}"
 
     def run_until_seen(self, command, stays):
         """Runs a command that does not end by itself until it has printed what README.md shows; other lines may come before."""
@@ -131,7 +133,7 @@ class Walk:
         while not self.has_shown(command, list(printed)):
             if process.poll() is not None or time.monotonic() > deadline:
                 process.kill()
-                return f"README.md has other output than:\n{''.join(printed)}"
+                return f"the page has other output than:\n{''.join(printed)}"
             time.sleep(0.1)
         if stays:
             self.node = process
@@ -169,7 +171,9 @@ def walk(blocks, steps):
     """Runs the commands in order, up to the first that fails: what comes after builds on it."""
     for command in (command for block in blocks for command in block):
         start = time.monotonic()
-        if not report(command.text, start, steps.do(command)):
+        if command.text.startswith("grpcurl") and not shutil.which("grpcurl"):
+            print("SKIPPED: grpcurl is not installed")
+        elif not report(command.text, start, steps.do(command)):
             return False
     return True
 
@@ -181,6 +185,14 @@ def copy_checkout(to):
         if name and (ROOT / name).is_file():
             (to / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, to / name)
+
+
+def copy_build(to):
+    """Gives the copy this checkout's programs, and the stamps by which the launcher takes them for current."""
+    for project in ("Vivim.Gateway", "Vivim.Cli"):
+        built = pathlib.Path("artifacts", "bin", project, "release")
+        shutil.copytree(ROOT / built, to / built)
+        (to / "artifacts" / f"{project}.stamp").touch()
 
 
 def newcomers_environment(home):
@@ -230,8 +242,8 @@ def require_free_ports():
                 sys.exit(SKIPPED)
 
 
-def main():
-    blocks = list(read_blocks((ROOT / "README.md").read_text(encoding="utf-8")))
+def check_page(page):
+    blocks = list(read_blocks((ROOT / page).read_text(encoding="utf-8")))
     of_docker = [block for block in blocks if any(command.text.startswith("docker") for command in block)]
     if sys.argv[1:] == ["docker"]:
         return walk(of_docker, Walk(ROOT, dict(os.environ), pathlib.Path.home()))
@@ -240,6 +252,8 @@ def main():
         home, checkout = pathlib.Path(folder) / "home", pathlib.Path(folder) / "vivim"
         home.mkdir()
         copy_checkout(checkout)
+        if "--reuse-build" in sys.argv:
+            copy_build(checkout)
         steps = Walk(checkout, newcomers_environment(home), home)
         try:
             passed = walk([block for block in blocks if block not in of_docker], steps) and check_launcher(steps, home)
@@ -250,4 +264,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(0 if main() else 1)
+    sys.exit(0 if all(map(check_page, PAGES)) else 1)

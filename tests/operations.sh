@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # usage: operations.sh [NAME…]     runs tests/operations/NAME.sh, or all of them
-# Follows the sequences of docs/operations.md with real nodes and a real PostgreSQL. docs/operations/rehearsal.md keeps the output.
+# Follows the procedures in docs/operations/ with real nodes and a real PostgreSQL.
 # It needs PostgreSQL, openssl, curl and jq, and the ports 24400 to 24439. It exits with 1 if a sequence fails.
 set -eu
 cd "$(dirname "$0")/.."

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # two-operators.sh as users run it, in a real Docker engine: found a network, use it from both sides, kill each cluster, down.
-# It takes some minutes, so ./test.sh does not run it.
+# `./test.sh soak operators` runs it.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
 cd "$(dirname "$0")/.."

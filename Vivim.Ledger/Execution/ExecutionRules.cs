@@ -53,6 +53,7 @@ public sealed record ExecutionRules
         MaxSetsByAuthorities = ValidatorSchedule.MaxEntries - ValidatorSet.MaxValidators,
     };
 
+    // Versions 1 and 2 are released, and therefore frozen. New actions go into version 3.
     private static readonly ExecutionRules[] Table = [Version1, Version2];
 
     private ExecutionRules()

@@ -11,7 +11,6 @@ namespace Vivim.Tests.Actors;
 
 /// <summary>Two members of a cluster that waits for a third, so that none is up.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class PeerRouterTests() : TestKit(Settings)
 {
     private const string Settings = """

@@ -10,8 +10,10 @@ public abstract class SerializerTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-serializer-");
 
+    // A graceful shutdown would wait 5 s for a cluster extension that is still starting.
     protected SerializerTests() =>
         System = ActorSystem.Create("serializer", ConfigurationFactory.ParseString("akka.loggers = [], akka.stdout-loglevel = OFF")
+            .WithFallback("akka.coordinated-shutdown.run-by-actor-system-terminate = off")
             .WithFallback(TestSettings.Akka(folder, "OFF")));
 
     protected ActorSystem System { get; }

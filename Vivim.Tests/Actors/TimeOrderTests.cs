@@ -1,11 +1,10 @@
-using FsCheck.Xunit;
 using Vivim.Actors;
 
 namespace Vivim.Tests.Actors;
 
 public sealed class TimeOrderTests
 {
-    [Property]
+    [SeededProperty]
     public void Each_node_keeps_its_order_whatever_its_clock_says(long[][] times)
     {
         var logs = times.Select((log, node) => log.Select((atMs, index) => (Node: node, Index: index, AtMs: atMs)).ToList()).ToList();

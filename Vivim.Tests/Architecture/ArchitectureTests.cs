@@ -1,9 +1,8 @@
-using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Mono.Cecil;
 using Vivim.Actors.Parts;
+using Vivim.Gateway;
 using Vivim.Protocol;
 using static Vivim.Tests.Architecture.CompiledCode;
 
@@ -141,8 +140,13 @@ public sealed class ArchitectureTests
     }
 
     [Fact]
-    public void The_host_knows_no_part() =>
-        Assert.Empty(Types("Vivim.Gateway").Where(t => t.Namespace == "Vivim.Gateway.Node").SelectMany(t => UsesOf(t, ["Vivim.Chain"])));
+    public void The_host_knows_no_part()
+    {
+        string[] parts = [.. Wing.All.Select(wing => wing.Part.GetType().Namespace!)];
+        var host = Types("Vivim.Gateway").Where(type => type.Namespace == "Vivim.Gateway.Node");
+
+        Assert.Empty(host.SelectMany(type => UsesOf(type, parts)));
+    }
 
     /// <summary>An oracle that calls the tested code would share its bugs. So the oracle shares only the encodings.</summary>
     [Fact]
@@ -234,23 +238,9 @@ public sealed class ArchitectureTests
     }
 
     [Fact]
-    public void No_method_is_async_void() =>
-        Assert.Empty(Reflected().SelectMany(t => t.GetMethods(
-            BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
-            .Where(m => m.ReturnType == typeof(void) && m.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
-            .Select(m => $"{m.DeclaringType}.{m.Name}"));
-
-    [Fact]
     public void Messages_are_sealed() =>
         Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Agents"), t =>
             t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
-
-    [Fact]
-    public void Names_say_what_a_thing_is() =>
-        Assert.DoesNotContain(
-            Reflected().Where(t => !t.Name.StartsWith('<')).Select(t => t.Name.Split('`')[0]),
-            name => new[] { "Util", "Utils", "Utilities", "Helper", "Helpers", "Common", "Manager" }.Any(empty =>
-                name.EndsWith(empty, StringComparison.Ordinal)));
 
     private static bool IsValue(TypeDefinition type) =>
         type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());

@@ -4,10 +4,10 @@ namespace Vivim.Tests.Architecture;
 
 public sealed class TestLayoutTests
 {
-    private static readonly string[] ProcessesAndServers =
+    private static readonly string[] NodesAndPrograms =
     [
-        "System.Diagnostics.Process.Start", "System.Net.Sockets.TcpListener", "Microsoft.AspNetCore.Builder.WebApplication",
-        "Akka.Cluster.Cluster.Join", "Akka.Cluster.Cluster.JoinAsync", "Vivim.Gateway.Node.RunningNode",
+        "Vivim.Tests.Gateway.NodeProcess", "Vivim.Gateway.Node.RunningNode", "Vivim.Cli.Demo.GatewayProcess",
+        "Vivim.Faults.Processes.SystemProgram",
     ];
 
     private readonly Dictionary<string, TypeDefinition> known = CompiledCode.Written("Vivim.Tests", "Vivim.Faults");
@@ -16,24 +16,35 @@ public sealed class TestLayoutTests
         known.Values.Where(type => !type.IsAbstract && type.Name.EndsWith("Tests", StringComparison.Ordinal));
 
     [Fact]
-    public void A_class_that_reaches_a_process_or_a_server_is_marked_slow()
+    public void Only_the_smoke_test_of_the_quick_tier_reaches_a_node_or_another_program()
     {
         var used = known.Values.ToDictionary(type => type, type => CompiledCode.Used(type, known).ToList());
-        var starts = known.Values.ToDictionary(type => type, type => CompiledCode.UsesOf(type, ProcessesAndServers).ToList());
-        Assert.NotEmpty(starts[known["Vivim.Tests.Gateway.NodeProcess"]]);
+        var starters = known.Values.Where(type => CompiledCode.UsesOf(type, NodesAndPrograms).Any()).ToHashSet();
 
-        var unmarked = string.Join('\n', TestClasses
-            .Where(test => !test.CustomAttributes.Any(attribute => attribute.AttributeType.Name is nameof(SlowAttribute)))
-            .SelectMany(test => CompiledCode.Reach(test, type => used[type]).Append(test).SelectMany(type => starts[type]).Take(1)
-                .Select(reason => $"{test.Name} needs [Slow]: {reason}")));
-        Assert.True(unmarked.Length == 0, unmarked);
+        var unmarked = TestClasses.Where(test => !test.CustomAttributes.Any(IsTier))
+            .Where(test => starters.Overlaps(CompiledCode.Reach(test, type => used[type]).Append(test)));
+
+        Assert.Equal([nameof(Cli.SmokeTests)], unmarked.Select(test => test.Name));
+    }
+
+    [Theory]
+    [InlineData("system", typeof(SystemPart))]
+    [InlineData("soak", typeof(SoakPart))]
+    public void A_tier_runs_each_of_its_parts(string tier, Type parts)
+    {
+        var script = File.ReadAllText(Repository.PathOf("tests", "harness", $"{tier}.sh"));
+
+        Assert.All(Enum.GetNames(parts), part => Assert.Matches($@"run_{tier}_tests {part}\b", script));
     }
 
     [Fact]
     public void The_folders_of_the_tests_mirror_the_projects()
     {
         string[] folders = [.. CompiledCode.Written(CompiledCode.Layers).Values.Select(type => type.Namespace).Distinct(),
-            .. CompiledCode.Layers, "Vivim.Architecture", "Vivim.SamplePart"];
+            .. CompiledCode.Layers, "Vivim.Architecture", "Vivim.Releases", "Vivim.SamplePart"];
         Assert.All(TestClasses, test => Assert.Contains(test.Namespace.Replace(".Tests", "", StringComparison.Ordinal), folders));
     }
+
+    private static bool IsTier(CustomAttribute attribute) =>
+        attribute.AttributeType.Name is nameof(SystemTestAttribute) or nameof(SoakTestAttribute);
 }

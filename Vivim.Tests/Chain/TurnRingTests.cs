@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Chain.Turns;
 using Vivim.Cli.Demo;
 
@@ -9,7 +8,7 @@ public sealed class TurnRingTests
 {
     private static readonly string[] Callers = ["a", "b", "c", "d"];
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void Nobody_waits_longer_than_for_one_turn_of_each_other_caller(int seed)
     {
         var random = new Random(seed);

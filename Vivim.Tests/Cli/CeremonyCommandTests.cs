@@ -11,8 +11,7 @@ using Vivim.Tests.Gateway.Content;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Operators found a network with the command line, and their nodes start on the result.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class CeremonyCommandTests : IAsyncLifetime
 {
     private const string Address = "/ip4/127.0.0.1/tcp/1";

@@ -5,8 +5,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Cli;
 
 /// <summary>The demonstration, with its own node.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class DemoTests
 {
     [Fact]

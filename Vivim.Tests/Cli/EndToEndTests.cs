@@ -11,8 +11,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Cli;
 
 /// <summary>The command line against a real node.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixture>
 {
     private async Task<(string Ann, string Bob)> TwoPeopleAsync(string suffix)

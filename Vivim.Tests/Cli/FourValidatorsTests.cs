@@ -10,7 +10,7 @@ namespace Vivim.Tests.Cli;
 
 /// <summary>One node that runs four validators, as its own process, killed under load.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class FourValidatorsTests : IDisposable
 {
     private const int Validators = 4;

@@ -12,7 +12,6 @@ using Vivim.Tests.Protocol;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Files that a user is handed, or names by mistake: no command hangs on one, reads without end, or writes over one.</summary>
-[Slow]
 public sealed class HostileFileTests : IDisposable
 {
     private const string Nowhere = "http://127.0.0.1:1";

@@ -10,7 +10,6 @@ namespace Vivim.Tests.Cli;
 /// <summary>
 /// Whatever a node answers, no command prints what a terminal obeys, feigns a line or ends by an exception that nobody catches.
 /// </summary>
-[Slow]
 public sealed class HostileNodeTests : IDisposable
 {
     private const string Address = "akka.tcp://vivim@127.0.0.1:4053";
@@ -184,7 +183,9 @@ public sealed class HostileNodeTests : IDisposable
         RecoveryFile.Create(code, _ => Examples.Bob.Did);
         await using var node = await HostileNode.StartAsync(hostility);
 
-        await Task.WhenAll(Commands().Except(Local).Select(async command =>
+        // The node shares this thread pool. With all commands queued at once, it would answer after their timeouts.
+        var few = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForEachAsync(Commands().Except(Local), few, async (command, _) =>
         {
             string[] line =
             [
@@ -200,7 +201,7 @@ public sealed class HostileNodeTests : IDisposable
                 Assert.True(exitCode == ExitCodes.Failure && Shows(error, json), $"{command} ends with {exitCode} and says {error}");
             if (hostility == Hostility.Plausible && Showing.Contains(command))
                 Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
-        }));
+        });
     }
 
     [Theory]

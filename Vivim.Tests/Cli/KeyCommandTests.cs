@@ -8,8 +8,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Rotation, recovery and devices, by the command line against a real node.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class KeyCommandTests(NodeFixture fixture) : IClassFixture<NodeFixture>
 {
     private KeyStore Keys => new(fixture.PathOf("keys"));

@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Cli.Load;
 using Vivim.Protocol;
 
@@ -189,7 +188,7 @@ public sealed class SendPlanTests
         Assert.Equal(1, plan.Unsettled);
     }
 
-    [Property(MaxTest = 300, Replay = "7,9")]
+    [SeededProperty(cases: 300)]
     public Property Against_a_pool_that_refuses_at_random_everything_is_committed_in_order()
     {
         var cases = from work in Gen.Choose(0, 20).ListOf(5)

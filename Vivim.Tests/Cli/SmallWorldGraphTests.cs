@@ -1,13 +1,12 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Cli.Load;
 
 namespace Vivim.Tests.Cli;
 
 public sealed class SmallWorldGraphTests
 {
-    [Property(MaxTest = 200, Replay = "1,3")]
+    [SeededProperty(cases: 200)]
     public Property Any_size_has_exactly_its_edges_all_distinct_and_none_of_oneself()
     {
         var sizes = from people in Gen.Choose(2, 60)

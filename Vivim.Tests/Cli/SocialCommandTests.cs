@@ -9,8 +9,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Posts, feeds and moderation, by the command line against a whole node that follows one labeler.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder folder = new();

@@ -3,7 +3,7 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Tests.Cli;
 
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class UnfinishedFileTests
 {
     [LinuxFact]

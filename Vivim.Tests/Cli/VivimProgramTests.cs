@@ -7,8 +7,7 @@ namespace Vivim.Tests.Cli;
 /// <summary>
 /// Runs <c>vivim</c> from a shell against a real node, with pipes, full disks, closed streams and different working folders.
 /// </summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     /// <summary>For a program that ends at once, on a machine that may be busy.</summary>

@@ -7,7 +7,6 @@ using Vivim.Tests.Protocol;
 namespace Vivim.Tests.Client;
 
 /// <summary>What an operator's client sends along with its calls.</summary>
-[Slow]
 public sealed class ClusterOperatorTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -8,16 +8,13 @@ namespace Vivim.Tests.Client;
 public sealed class PackageTests
 {
     [Fact]
-    public async Task The_public_API_changes_only_on_purpose()
+    public void The_public_API_changes_only_on_purpose()
     {
         // The compiler numbers its state machines, so that attribute changes with every private method.
         string[] ignored = [typeof(System.Runtime.CompilerServices.AsyncIteratorStateMachineAttribute).FullName!];
         var api = typeof(VivimClient).Assembly.GeneratePublicApi(new() { IncludeAssemblyAttributes = false, ExcludeAttributes = ignored });
-        var actual = $"{api.TrimEnd()}\n";
-        var (approved, received) = (Repository.PathOf("Vivim.Client", "PublicApi.txt"), Repository.PathOf("artifacts", "PublicApi.txt"));
-        await File.WriteAllTextAsync(received, actual);
 
-        Assert.True(actual == await File.ReadAllTextAsync(approved), $"if the change is meant, run: cp {received} {approved}");
+        GeneratedFile.AssertCurrent(Repository.PathOf("Vivim.Client", "PublicApi.txt"), $"{api.TrimEnd()}\n");
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Google.Protobuf.WellKnownTypes;
 using Google.Rpc;
 using Grpc.Core;
@@ -11,7 +13,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Client;
 
 /// <summary>Streams across broken connections.</summary>
-[Slow]
 public sealed class StreamTests
 {
     private static readonly string[] History = ["1:0", "1:1", "3:0", "3:1", "3:2"];
@@ -218,6 +219,20 @@ public sealed class StreamTests
     public async Task Without_a_node_a_stream_fails_at_once()
     {
         using var client = VivimClient.Connect(new Uri("http://127.0.0.1:1"));
+
+        var failure = await Assert.ThrowsAsync<VivimException>(async () =>
+            await client.EventsAsync(watch: true).GetAsyncEnumerator().MoveNextAsync());
+
+        Assert.Equal(VivimException.Unreachable, failure.Reason);
+    }
+
+    [Fact]
+    [SoakTest(SoakPart.Nodes)]
+    public async Task A_node_that_never_finishes_its_TLS_handshake_is_unreachable()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        using var client = VivimClient.Connect(new Uri($"https://{silent.LocalEndpoint}"));
 
         var failure = await Assert.ThrowsAsync<VivimException>(async () =>
             await client.EventsAsync(watch: true).GetAsyncEnumerator().MoveNextAsync());

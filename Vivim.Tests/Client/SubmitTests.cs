@@ -8,7 +8,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Client;
 
 /// <summary>Submissions across broken connections: the same bytes again, one outcome each.</summary>
-[Slow]
 public sealed class SubmitTests
 {
     private static readonly Uri Nowhere = new("http://127.0.0.1:1");
@@ -37,6 +36,40 @@ public sealed class SubmitTests
                     new V1.SubmitManyResponse { Accepted = new V1.SubmitResponse { State = V1.TransactionState.Pending } });
             }
         }
+    }
+
+    /// <summary>A call as HttpClient can leave it: the node refuses it during a write, and that write never ends.</summary>
+    private sealed class StuckCall : IClientStreamWriter<V1.SubmitRequest>, IAsyncStreamReader<V1.SubmitManyResponse>
+    {
+        private readonly TaskCompletionSource<bool> answer = new();
+
+        public WriteOptions? WriteOptions { get; set; }
+
+        public V1.SubmitManyResponse Current => throw new InvalidOperationException();
+
+        public Task WriteAsync(V1.SubmitRequest message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(V1.SubmitRequest message, CancellationToken cancellationToken)
+        {
+            answer.SetException(new RpcException(new Status(StatusCode.PermissionDenied, "refused")));
+            return new TaskCompletionSource().Task;
+        }
+
+        public Task CompleteAsync() => Task.CompletedTask;
+
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => answer.Task;
+    }
+
+    [Fact]
+    public async Task A_write_that_never_ends_does_not_outlive_its_call()
+    {
+        var stuck = new StuckCall();
+        using var pipeline = new SubmitPipeline(
+            _ => new(stuck, stuck, Task.FromResult(new Metadata()), () => default, () => [], () => { }), Nowhere, new(TimeProvider.System));
+
+        var submitting = pipeline.RunAsync(TransactionsAsync(1), CancellationToken.None).ToListAsync().AsTask();
+
+        await Assert.ThrowsAsync<VivimException>(() => submitting.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
     private static async IAsyncEnumerable<TransactionEnvelope> TransactionsAsync(int count)

@@ -11,7 +11,7 @@ namespace Vivim.Tests.Faults;
 
 /// <summary>The alerts as a real Prometheus evaluates them. <c>tests/faults.sh alerts</c> makes the longer outages.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class AlertTests(ITestOutputHelper output)
 {
     [PrometheusFact]
@@ -27,6 +27,7 @@ public sealed class AlertTests(ITestOutputHelper output)
     }
 
     [PrometheusFact]
+    [SystemTest(SystemPart.Cluster)]
     public Task The_rules_pass_their_cases_of_recorded_series() =>
         SystemProgram.RunAsync(["promtool", "test", "rules", Repository.PathOf("monitoring", "alerts.test.yml")]);
 

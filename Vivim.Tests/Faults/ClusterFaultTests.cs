@@ -8,13 +8,16 @@ namespace Vivim.Tests.Faults;
 /// Runs some faults of tests/faults.sh on four real nodes. No acknowledged transaction may be lost, doubled or contradicted.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ClusterFaultTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
 
+    [PostgresFact]
+    [SystemTest(SystemPart.Cluster)]
+    public Task A_cluster_survives_the_kill_of_a_node() => A_cluster_survives("1a");
+
     [ClusterTheory]
-    [InlineData("1a")]
     [InlineData("9")]
     [InlineData("10")]
     public async Task A_cluster_survives(string number)

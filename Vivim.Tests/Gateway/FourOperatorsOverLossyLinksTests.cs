@@ -4,7 +4,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>The network between the operators loses, repeats and reorders messages.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class FourOperatorsOverLossyLinksTests : FourOperatorsTests
 {
     private readonly PeerNetwork network;

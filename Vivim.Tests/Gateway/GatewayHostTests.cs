@@ -6,7 +6,7 @@ using Vivim.Gateway.Limits;
 
 namespace Vivim.Tests.Gateway;
 
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class GatewayHostTests
 {
     [Fact]

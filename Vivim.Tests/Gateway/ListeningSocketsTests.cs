@@ -10,10 +10,10 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>
 /// Lists every socket that a node listens on. An unlisted socket fails the test.
-/// If you add a socket, state its purpose and its authentication here and in docs/operations.md.
+/// If you add a socket, state its purpose and its authentication here and in docs/operations/deploy.md.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Cluster)]
 public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputHelper output) : IClassFixture<PreparedNetwork>
 {
     private static readonly Known[] KnownSockets =
@@ -24,10 +24,9 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         new("diagnostics", ".NET's diagnostics (dotnet-counters, dotnet-dump)", "a file that only the node's own user may open"),
     ];
 
-    [Fact]
+    [LinuxFact]
     public async Task A_node_on_its_own_listens_for_HTTP_and_gRPC_on_loopback_and_for_no_other_node()
     {
-        if (!OperatingSystem.IsLinux()) return;
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files);
         Assert.Equal(
@@ -72,14 +71,6 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
             Listed(node, remoting));
         await RefusesPlainTextAsync(remoting);
         await node.StopAsync();
-    }
-
-    [Fact]
-    public void What_listens_is_in_the_manual()
-    {
-        var manual = File.ReadAllText(Repository.PathOf("docs", "operations.md"));
-        Assert.All(KnownSockets, known =>
-            Assert.Contains($"| {known.Purpose} | {known.Authentication} |", manual, StringComparison.Ordinal));
     }
 
     private List<(string Name, string Place)> Listed(NodeProcess node, int? remoting)

@@ -5,8 +5,7 @@ using Vivim.Actors.Workers;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>/metrics of a real node, read as Prometheus would.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed partial class MetricsTests
 {
     [Fact]

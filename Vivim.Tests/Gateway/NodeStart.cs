@@ -8,6 +8,9 @@ internal sealed record NodeStart(NodeFiles Files)
     /// <summary>What stands in the section <c>vivim {}</c> of its <c>--config</c>; null for none.</summary>
     public string? Settings { get; init; }
 
+    /// <summary>The Vivim.Gateway.dll to run.</summary>
+    public string Assembly { get; init; } = NodeProcess.Assembly;
+
     public string Data { get; init; } = Files.Data;
 
     public IReadOnlyList<string> Arguments { get; init; } = ["--http-port", "0", "--grpc-port", "0"];
@@ -20,7 +23,7 @@ internal sealed record NodeStart(NodeFiles Files)
     public ProcessStartInfo Info()
     {
         string[] settings = Settings is null ? [] : ["--config", Files.Settings(Settings)];
-        string[] command = [.. Under, "dotnet", NodeProcess.Assembly, "--data", Data, .. settings, .. Arguments];
+        string[] command = [.. Under, "dotnet", Assembly, "--data", Data, .. settings, .. Arguments];
         var info = new ProcessStartInfo(command[0], command[1..])
         {
             UseShellExecute = false,

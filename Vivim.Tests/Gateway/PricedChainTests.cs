@@ -4,8 +4,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>The client library at a node whose chain asks a price for registrations.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class PricedChainTests
 {
     [Fact]

@@ -15,7 +15,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>Four whole nodes of different operators, one of which has lost its chain and gets the state from the others.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class StateSyncNodesTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

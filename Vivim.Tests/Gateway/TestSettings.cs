@@ -10,6 +10,12 @@ namespace Vivim.Tests.Gateway;
 /// <summary>Settings as hocon/vivim.conf has them, but for what is given.</summary>
 internal static class TestSettings
 {
+    /// <summary>
+    /// For tests that count proposals. On a busy machine a lone validator may miss the default timeout of 1 s,
+    /// and then proposes the same transactions again in the next round.
+    /// </summary>
+    public const string OneRoundPerHeight = "consensus.timeout-propose = 30s";
+
     public static string ReferenceFile { get; } = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
 
     /// <summary>The parts that a node ships with.</summary>

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -24,7 +23,7 @@ public sealed class EventScanTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    [Property(MaxTest = 20)]
+    [SeededProperty(cases: 20)]
     public void A_scan_finds_what_a_look_at_every_event_finds(int seed)
     {
         using var own = new TemporaryFolder();

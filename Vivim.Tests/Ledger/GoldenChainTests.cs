@@ -74,7 +74,9 @@ public sealed class GoldenChainTests
             .Select(envelope => TestChain.Decode(envelope).Action.GetType().Name);
 
         Assert.Superset(
-            Enum.GetValues<V1.TransactionBody.ActionOneofCase>().Where(action => action >= V1.TransactionBody.ActionOneofCase.KeyOperation)
+            Enum.GetValues<V1.TransactionBody.ActionOneofCase>()
+                .Where(action => action >= V1.TransactionBody.ActionOneofCase.KeyOperation)
+                .Where(action => action <= V1.TransactionBody.ActionOneofCase.Appeal)
                 .Select(action => $"{action}Action").ToHashSet(),
             held.ToHashSet());
     }

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.State;
@@ -150,7 +149,7 @@ public sealed class InclusionRulesTests
         Assert.Equal([Carol.Register()], chain.Assemble([Carol.Register()]).Transactions);
     }
 
-    [Property(MaxTest = 30)]
+    [SeededProperty(cases: 30)]
     public void No_block_that_is_made_is_refused(int seed, int time, byte limit)
     {
         var traffic = new RandomTraffic(seed);

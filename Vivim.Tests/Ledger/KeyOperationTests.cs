@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
@@ -131,7 +130,7 @@ public sealed class KeyOperationTests
     }
 
     /// <summary>The model is the list of operations in force, as the did:plc specification describes it.</summary>
-    [Property(MaxTest = 25)]
+    [SeededProperty(cases: 25)]
     public void Random_operations_agree_with_a_plain_list(int seed)
     {
         var (random, own) = (new Random(seed), new TestChain(rulesVersion: 2));

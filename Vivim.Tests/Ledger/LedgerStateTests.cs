@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
@@ -9,21 +8,21 @@ namespace Vivim.Tests.Ledger;
 
 public sealed class LedgerStateTests
 {
-    [Property(MaxTest = 10)]
+    [SeededProperty(cases: 10)]
     public void Every_kept_height_reads_ranges_and_proves_as_it_was_however_flushes_fall(int seed)
     {
         using var folder = new TemporaryFolder();
         Play(seed, () => new SqliteStateStore(folder.PathOf("state.db")));
     }
 
-    [Property(MaxTest = 25)]
+    [SeededProperty(cases: 25)]
     public void Any_store_will_do(int seed)
     {
         var store = new MemoryStateStore();
         Play(seed, () => store);
     }
 
-    [Property(MaxTest = 15)]
+    [SeededProperty(cases: 15)]
     public void Without_a_store_everything_is_in_memory(int seed) => Play(seed, () => null);
 
     [Fact]

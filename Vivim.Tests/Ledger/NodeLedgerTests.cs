@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
@@ -19,7 +18,7 @@ public sealed class NodeLedgerTests
     private static readonly Person Alice = new("alice");
     private static readonly Person Bob = new("bob");
 
-    [Property(MaxTest = 15)]
+    [SeededProperty(cases: 15)]
     public void A_node_that_restarts_anywhere_goes_on_with_the_same_chain(int seed)
     {
         using var folder = new TemporaryFolder();
@@ -65,7 +64,7 @@ public sealed class NodeLedgerTests
         stores.Dispose();
     }
 
-    [Property(MaxTest = 15)]
+    [SeededProperty(cases: 15)]
     public void Anyone_who_executes_the_chain_again_finds_the_same(int seed)
     {
         var chain = RandomChain(seed);
@@ -84,7 +83,7 @@ public sealed class NodeLedgerTests
             (verifier.Height, verifier.BlockId, verifier.StateRoot, verifier.KeyCount));
     }
 
-    [Property(MaxTest = 15)]
+    [SeededProperty(cases: 15)]
     public void A_chain_with_anything_tampered_is_refused(int seed)
     {
         var chain = RandomChain(seed);

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Keys;
@@ -10,7 +9,7 @@ namespace Vivim.Tests.Ledger;
 
 public sealed class RulesTests
 {
-    [Property(MaxTest = 30)]
+    [SeededProperty(cases: 30)]
     public void Random_traffic_does_what_the_rules_say(int seed)
     {
         var traffic = new RandomTraffic(seed);
@@ -88,7 +87,7 @@ public sealed class RulesTests
         Assert.Equal(ofInclusion, reasons.Order());
     }
 
-    [Property(MaxTest = 20)]
+    [SeededProperty(cases: 20)]
     public void A_failed_action_changes_nonce_and_quota_and_nothing_else(int seed)
     {
         var traffic = new RandomTraffic(seed);

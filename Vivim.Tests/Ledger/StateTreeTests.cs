@@ -1,7 +1,6 @@
 using System.Text.Json;
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Proofs;
@@ -63,7 +62,7 @@ public sealed class StateTreeTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void Every_version_kept_has_the_root_and_the_paths_of_its_definition(History history)
     {
         var (tree, expected) = Play(history);
@@ -81,7 +80,7 @@ public sealed class StateTreeTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void The_latest_version_knows_its_keys(History history)
     {
         var (tree, expected) = Play(history);
@@ -91,7 +90,7 @@ public sealed class StateTreeTests
         Assert.All(AllKeys(), key => Assert.Equal(latest.Contains(key), tree.Contains(key)));
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void Absent_keys_have_their_nearest_leaves_as_neighbours(History history, byte probe)
     {
         var (tree, expected) = Play(history);
@@ -112,7 +111,7 @@ public sealed class StateTreeTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void Existence_and_absence_of_every_key_are_provable_in_ics23_and_a_changed_byte_is_noticed(
         History history, byte probe, int tamper)
     {
@@ -143,7 +142,7 @@ public sealed class StateTreeTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void A_present_key_cannot_be_proven_absent_by_leaves_around_it(History history)
     {
         var (tree, expected) = Play(history);
@@ -159,7 +158,7 @@ public sealed class StateTreeTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void Pruning_keeps_the_rest_right_and_leaks_nothing(History history, byte keepFrom)
     {
         var (tree, expected) = Play(history);
@@ -182,7 +181,7 @@ public sealed class StateTreeTests
         Assert.Equal(fresh.NodeCount, tree.NodeCount);
     }
 
-    [Property(Arbitrary = [typeof(Histories)])]
+    [SeededProperty(Arbitrary = [typeof(Histories)])]
     public void Freed_places_are_used_again_without_harm(History history)
     {
         var tree = new StateTree();

@@ -12,7 +12,6 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Tests.Ledger;
 
 /// <summary>How the authorities change the validators, and what follows from it.</summary>
-[Slow]
 public sealed class ValidatorChangeTests
 {
     private static readonly Person[] V = [.. Enumerable.Range(0, 10).Select(TestChain.ValidatorOf)];

@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using FsCheck;
-using FsCheck.Xunit;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Tokens;
 using Vivim.Tests.Ledger;
@@ -16,7 +15,7 @@ public sealed class CallerTokenTests
     private static readonly CallerToken Token =
         CallerToken.Sign(TestChain.ChainId, "127.0.0.1", Examples.Alice.Key, Now, TimeSpan.FromMilliseconds(Lifetime));
 
-    [Property]
+    [SeededProperty]
     public void A_token_is_read_as_it_was_signed_and_proves_its_owner(PositiveInt issuedAt, PositiveInt lifetime, NonEmptyString letters)
     {
         var chainId = Convert.ToHexString(System.Text.Encoding.UTF8.GetBytes(letters.Get));

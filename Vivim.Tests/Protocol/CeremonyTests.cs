@@ -1,5 +1,4 @@
 using System.Text;
-using FsCheck.Xunit;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -13,7 +12,7 @@ public sealed class CeremonyTests
     private static readonly GenesisEntry Ann = Entry("ann"), Bob = Entry("bob", validators: 2), Cat = Entry("cat");
     private static readonly GenesisFile Genesis = Of(Ann, Bob, Cat).Build().Genesis;
 
-    [Property(MaxTest = 50)]
+    [SeededProperty(cases: 50)]
     public void The_same_entries_in_any_order_and_under_any_file_names_give_the_same_bytes(int seed)
     {
         var random = new Random(seed);
@@ -138,7 +137,7 @@ public sealed class CeremonyTests
         GenesisEntry.FromJson(Encoding.UTF8.GetBytes(
             Encoding.UTF8.GetString(Ann.ToJson()).Replace(text, replacement, StringComparison.Ordinal))));
 
-    [Property(MaxTest = 1_000)]
+    [SeededProperty(cases: 1_000)]
     public void An_entry_with_a_changed_byte_is_refused_or_says_the_same(int seed)
     {
         var (random, bytes) = (new Random(seed), Bob.ToJson());

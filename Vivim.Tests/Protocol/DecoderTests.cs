@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using System.Text.Json.Nodes;
-using FsCheck.Xunit;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.State;
@@ -155,13 +154,13 @@ public sealed class DecoderTests
         if (name != "cursor") Assert.False(IsTaken(decoder, shorter));
     }
 
-    [Property(MaxTest = 400)]
+    [SeededProperty(cases: 400)]
     public void Random_bytes_do_no_harm(byte[] bytes)
     {
         foreach (var decoder in Decoders.Values) IsTaken(decoder, bytes);
     }
 
-    [Property(MaxTest = 400)]
+    [SeededProperty(cases: 400)]
     public void Damaged_encodings_do_no_harm(int seed)
     {
         var random = new System.Random(seed);
@@ -239,7 +238,7 @@ public sealed class DecoderTests
         Assert.Contains(
             "write height:index", Assert.Throws<FormatException>(() => EventCursor.Parse(text)).Message, StringComparison.Ordinal);
 
-    [Property]
+    [SeededProperty]
     public void A_cursor_is_read_as_written(ulong height, uint index)
     {
         var cursor = new EventCursor(height, index);

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using FsCheck.Xunit;
 using SimpleBase;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
@@ -32,7 +31,7 @@ public sealed class DidTests
         });
     }
 
-    [Property]
+    [SeededProperty]
     public void Every_did_is_read_back_from_its_spelling(byte[] content, bool isKey)
     {
         var did = new Did(isKey ? DidMethod.Key : DidMethod.Vivim, Hash256.Of(content));
@@ -40,7 +39,7 @@ public sealed class DidTests
         Assert.InRange(did.ToString().Length, 1, Did.MaxLength);
     }
 
-    [Property(MaxTest = 2000)]
+    [SeededProperty(cases: 2000)]
     public void A_changed_spelling_is_refused_or_is_the_one_spelling_of_another(int seed)
     {
         var random = new System.Random(seed);
@@ -51,7 +50,7 @@ public sealed class DidTests
         Assert.Equal(text == original.ToString(), did == original);
     }
 
-    [Property(MaxTest = 2000)]
+    [SeededProperty(cases: 2000)]
     public void Any_text_is_refused_or_written_back_as_it_was(string? text, bool isKey)
     {
         foreach (var tried in new[] { text, (isKey ? "did:key:z" : "did:vivim:b") + text })

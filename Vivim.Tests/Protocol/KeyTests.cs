@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using FsCheck.Xunit;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Protocol;
@@ -72,7 +71,7 @@ public sealed class KeyTests
         for (var message = 0; message < 64; message++) Assert.False(Verifies(key, message.ToString("x4"), key + new string('0', 64)));
     });
 
-    [Property]
+    [SeededProperty]
     public void A_signature_holds_for_its_message_and_key_alone(byte[] message, byte seed, int flip)
     {
         using var key = new SigningKey(Enumerable.Repeat(seed, SigningKey.SeedSize).ToArray());

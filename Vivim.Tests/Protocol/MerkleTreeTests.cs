@@ -1,5 +1,4 @@
 using System.Text.Json;
-using FsCheck.Xunit;
 using Vivim.Protocol;
 using Vivim.Protocol.Merkle;
 
@@ -52,7 +51,7 @@ public sealed class MerkleTreeTests
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.ConsistencyProof(Leaves(3), 4));
     }
 
-    [Property]
+    [SeededProperty]
     public void Every_leaf_is_proven_in_its_place_only(byte sizeMinusOne, byte place, byte tamper)
     {
         var leaves = Leaves(sizeMinusOne + 1);
@@ -75,7 +74,7 @@ public sealed class MerkleTreeTests
         }
     }
 
-    [Property]
+    [SeededProperty]
     public void Every_prefix_is_consistent_with_the_list_and_nothing_else_is(byte sizeMinusOne, byte prefix, byte tamper)
     {
         var leaves = Leaves(sizeMinusOne + 1);

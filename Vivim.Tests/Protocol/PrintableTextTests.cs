@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using FsCheck;
-using FsCheck.Xunit;
 using Vivim.Protocol;
 
 namespace Vivim.Tests.Protocol;
@@ -60,7 +59,7 @@ public sealed class PrintableTextTests
         }
     }
 
-    [Property(MaxTest = 2_000)]
+    [SeededProperty(cases: 2_000)]
     public void Any_text_becomes_printable_once_and_for_all_and_no_longer_than_its_bound(string? random, int[] codePoints, byte bound)
     {
         var text = (random ?? "") + string.Concat(codePoints.Select(c => (char)(ushort)c))
@@ -81,7 +80,7 @@ public sealed class PrintableTextTests
         }
     }
 
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Json_that_is_made_printable_is_the_same_json(string? random, int[] codePoints)
     {
         var text = (random ?? "") + string.Concat(codePoints.Select(c => Hostile[(int)((uint)c % Hostile.Length)]));

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
@@ -186,7 +185,7 @@ public sealed class ProofFileTests
             StringComparison.Ordinal);
     }
 
-    [Property(MaxTest = 20)]
+    [SeededProperty(cases: 20)]
     public void The_whole_state_of_a_random_chain_is_proven(int seed)
     {
         var traffic = new RandomTraffic(seed);

@@ -3,7 +3,7 @@ using Vivim.Faults.Processes;
 namespace Vivim.Tests.Protocol;
 
 /// <summary>The .proto files, as a developer in another language gets them.</summary>
-[Slow]
+[SystemTest(SystemPart.Clients)]
 public sealed class ProtoFileTests
 {
     [ProtocFact]

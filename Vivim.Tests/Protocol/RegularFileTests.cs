@@ -7,7 +7,6 @@ namespace Vivim.Tests.Protocol;
 /// <summary>
 /// Of files from elsewhere only regular ones are read, no further than the limit, and secrets only where nobody else can read them.
 /// </summary>
-[Slow]
 public sealed class RegularFileTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -101,10 +100,9 @@ public sealed class RegularFileTests : IDisposable
     /// <summary>
     /// What a container engine mounts, root's and readable by a group, is not the reader's to change. Only root can make such a file.
     /// </summary>
-    [LinuxFact]
+    [RootFact]
     public void A_secret_of_another_user_is_that_users_to_protect()
     {
-        if (!Environment.IsPrivilegedProcess) return;
         var path = folder.PathOf("mounted");
         File.WriteAllText(path, "secret");
         PrivateFile.SetMode(path, OwnerOnly | UnixFileMode.GroupRead);

@@ -1,5 +1,4 @@
 using System.Text;
-using FsCheck.Xunit;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -119,10 +118,10 @@ public sealed class StateProofTests
         Assert.Throws<ArgumentException>(() => new StateProof.Absence(new byte[257], new ProvenLeaf(one, one, []), null));
     }
 
-    [Property(MaxTest = 1000)]
+    [SeededProperty(cases: 1000)]
     public void Random_bytes_are_malformed_or_prove_nothing(byte[] bytes) => Assert.False(Holds(bytes, out _));
 
-    [Property(MaxTest = 1000)]
+    [SeededProperty(cases: 1000)]
     public void A_mutated_proof_is_malformed_or_fails_or_is_about_another_absent_key(int seed)
     {
         var random = new System.Random(seed);
@@ -135,7 +134,7 @@ public sealed class StateProofTests
         Assert.DoesNotContain(Encoding.UTF8.GetString(proof.Key.Span), Keys.Values);
     }
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void What_decodes_encodes_to_the_same_bytes(int seed)
     {
         var random = new System.Random(seed);

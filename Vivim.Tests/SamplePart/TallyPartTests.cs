@@ -8,8 +8,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.SamplePart;
 
 /// <summary>A wing is a folder, and one line in a list.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class TallyPartTests
 {
     private static readonly Wing Line = new(new TallyPart(), app => app.MapGrpcService<TallyService>());

@@ -4,7 +4,6 @@ using Vivim.Simulator.Runs;
 namespace Vivim.Tests.Simulator;
 
 /// <summary>Fixed seeds of the simulator; random ones are for its command line.</summary>
-[Slow]
 public sealed class SimulationTests
 {
     private const ulong Heights = 20;

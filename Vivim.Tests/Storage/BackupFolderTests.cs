@@ -1,21 +1,19 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
-using FsCheck.Xunit;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Storage;
 
 /// <summary>What is a backup and what is not, on real files.</summary>
-[Slow]
 public sealed class BackupFolderTests
 {
     private static readonly string[] Files = ["manifest.json", "manifest.sha256", "genesis", "chain.db", "state.db", "journal-pool.db"];
 
     public static TheoryData<string> EachFile => [.. Files];
 
-    [Property(MaxTest = 15)]
+    [SeededProperty(cases: 15)]
     public void Taken_at_any_moment_of_flushes_and_commits_it_restores_to_that_height_and_root(int seed)
     {
         var random = new System.Random(seed);

@@ -10,8 +10,7 @@ namespace Vivim.Tests.Storage;
 /// Changes random bytes and bits of a real data folder, one at a time. The node must either read the same data or name the damaged file.
 /// <c>VIVIM_CHANGED_BYTES</c> sets the number of changes, and <c>VIVIM_SEED</c> chooses them.
 /// </summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class ChangedBytesTests(FilledDataFolder folder, ITestOutputHelper output) : IClassFixture<FilledDataFolder>
 {
     [Fact]

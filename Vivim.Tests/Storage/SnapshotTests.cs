@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using FsCheck.Xunit;
 using Vivim.Ledger;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.State;
@@ -17,7 +16,7 @@ namespace Vivim.Tests.Storage;
 /// <summary>Snapshots as such: what is cut, proven, refused and installed.</summary>
 public sealed class SnapshotTests
 {
-    [Property(MaxTest = 25)]
+    [SeededProperty(cases: 25)]
     public void A_random_state_is_the_same_after_it_is_cut_sent_and_installed_and_goes_on(int seed)
     {
         var random = new System.Random(seed);
@@ -41,7 +40,7 @@ public sealed class SnapshotTests
         ledger.Prove([source.Rows().First().Key])!.Verify(source.Genesis);
     }
 
-    [Property(MaxTest = 100)]
+    [SeededProperty(cases: 100)]
     public void Chunks_of_any_size_fold_to_the_root_of_the_tree(int seed)
     {
         var random = new System.Random(seed);
@@ -136,7 +135,7 @@ public sealed class SnapshotTests
             "hashes to", Assert.Throws<SnapshotException>(() => ChunkBody.Open(chunks, index, body)).Message, StringComparison.Ordinal);
     }
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void A_manifest_that_is_changed_anywhere_is_refused_or_another(int seed)
     {
         var random = new System.Random(seed);

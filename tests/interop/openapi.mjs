@@ -151,7 +151,7 @@ for (const method of services.flatMap(service => service.methods).filter(method 
 const retryAfter = { description: "The seconds to wait before sending the request again, if that can help.", schema: { type: "integer" } };
 const text = JSON.stringify({
   openapi: "3.1.0",
-  info: { title: "VIVIM", version: "v1", description: "Made from the .proto files by tests/interop/openapi.mjs. See docs/json.md." },
+  info: { title: "VIVIM", version: "v1", description: "Made from the .proto files by tests/interop/openapi.mjs. See docs/reference/json.md." },
   servers: [{ url: "http://127.0.0.1:8080" }],
   tags: services.map(service => ({ name: service.name, description: [service.file, service].map(commentOf).join("\n").trim() })),
   paths,

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds, restarts, rebuilds and removes the nodes of a cluster with four validators (docs/operations/scaling.md).
+# Adds, restarts, rebuilds and removes the nodes of a cluster with four validators (docs/operations/cluster.md).
 . "$(dirname "$0")/site.sh"
 
 # runs NODE KEY_FILE: that validator runs on that node.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds, removes and replaces validators (docs/operations/scaling.md).
+# Adds, removes and replaces validators (docs/operations/validators.md).
 . "$(dirname "$0")/site.sh"
 
 keys=network/keys

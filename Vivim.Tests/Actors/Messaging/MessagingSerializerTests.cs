@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using FsCheck;
-using FsCheck.Xunit;
 using Google.Protobuf;
 using Vivim.Actors.Messaging;
 
@@ -42,7 +41,7 @@ public sealed class MessagingSerializerTests : SerializerTests
     }
 
     /// <summary>Whatever bytes come: a message within its limits, or a refusal that remoting knows.</summary>
-    [Property(MaxTest = 2_000)]
+    [SeededProperty(cases: 2_000)]
     public void Bytes_of_any_kind_are_a_possible_message_or_refused(
         byte[] tail, byte priority, long ttl, long timestamp, NonNull<string> name)
     {

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Actors.Messaging;
 
 namespace Vivim.Tests.Actors.Messaging;
@@ -11,7 +10,7 @@ public sealed class PriorityLanesTests
     /// <summary>
     /// Compares the lanes with lists. Each item leaves once and in its lane's order. A lane's bounds do not depend on other lanes.
     /// </summary>
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Lanes_keep_their_order_and_their_bounds(byte[] steps)
     {
         var lanes = new PriorityLanes<int>(MaxItems, MaxBytes);
@@ -42,7 +41,7 @@ public sealed class PriorityLanesTests
     }
 
     /// <summary>However the turns stand when it comes, and however many of the others wait.</summary>
-    [Property(MaxTest = 200)]
+    [SeededProperty(cases: 200)]
     public void A_high_item_waits_for_few_others_and_nothing_waits_for_ever(byte[] before)
     {
         var lanes = new PriorityLanes<MessagePriority>(10_000, long.MaxValue);

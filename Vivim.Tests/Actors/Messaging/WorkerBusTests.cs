@@ -7,7 +7,6 @@ using Vivim.Actors.Messaging;
 namespace Vivim.Tests.Actors.Messaging;
 
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluster>
 {
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(20);

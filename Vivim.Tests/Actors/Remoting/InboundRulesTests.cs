@@ -1,5 +1,4 @@
 using Akka.Actor;
-using FsCheck.Xunit;
 using Google.Protobuf;
 using Vivim.Actors.Remoting;
 using Vivim.Actors.V1;
@@ -145,14 +144,14 @@ public sealed class InboundRulesTests
         Assert.Equal(InboundRefusalReason.Form, Rules.Judge(ByteString.CopyFrom([.. good, .. To(Self + "/user/sync", 0, "")]))?.Reason);
     }
 
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Whatever_bytes_come_they_are_judged(byte[] bytes)
     {
         Rules.Judge(ByteString.CopyFrom(bytes));
         Rules.Judge(new RemotingFrame { Payload = ByteString.CopyFrom(bytes) }.ToByteString());
     }
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void No_path_that_is_not_listed_is_taken(string path)
     {
         var isKnown = path.Split('#')[0] is "/user/sync" or "/temp" or "/system/sharding"

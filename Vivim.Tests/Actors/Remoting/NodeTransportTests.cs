@@ -13,7 +13,6 @@ namespace Vivim.Tests.Actors.Remoting;
 
 /// <summary>The connections of a cluster's nodes: who gets one, and who ends whom.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class NodeTransportTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

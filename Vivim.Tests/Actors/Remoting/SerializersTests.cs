@@ -11,7 +11,6 @@ using Vivim.Actors.Sharding;
 namespace Vivim.Tests.Actors.Remoting;
 
 /// <summary>What an actor system configured as a node's reads.</summary>
-[Slow]
 public sealed class SerializersTests : SerializerTests
 {
     [Fact]

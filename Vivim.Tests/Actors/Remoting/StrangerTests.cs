@@ -15,7 +15,6 @@ namespace Vivim.Tests.Actors.Remoting;
 /// A stranger at a member's plain port cannot stop actors, deploy actors or create objects. The member counts the attempts.
 /// </summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class StrangerTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

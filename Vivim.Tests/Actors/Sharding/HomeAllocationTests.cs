@@ -7,7 +7,6 @@ namespace Vivim.Tests.Actors.Sharding;
 
 /// <summary>During a rolling restart, the coordinator's node does not know the shards of a new validator.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class HomeAllocationTests : IAsyncLifetime
 {
     private readonly Members members = new();

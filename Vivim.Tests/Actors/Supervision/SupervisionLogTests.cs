@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Actors.Supervision;
 
 namespace Vivim.Tests.Actors.Supervision;
@@ -8,7 +7,7 @@ namespace Vivim.Tests.Actors.Supervision;
 /// <summary>The ring of supervision events against a plain list of all that ever was.</summary>
 public sealed class SupervisionLogTests
 {
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public Property A_reader_gets_every_event_once_and_in_order_or_is_told_exactly_how_many_it_has_lost() =>
         Prop.ForAll(Steps(), Capacity(), (steps, capacity) =>
         {
@@ -34,7 +33,7 @@ public sealed class SupervisionLogTests
             Assert.All(seen, s => Assert.Equal(all[(int)s - 1], all.Single(e => e.Sequence == s)));
         });
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public Property Filters_leave_out_what_is_not_wanted_and_nothing_else() => Prop.ForAll(Steps(), Capacity(), (steps, capacity) =>
     {
         var log = new SupervisionLog(capacity);

@@ -8,7 +8,6 @@ namespace Vivim.Tests.Actors.Supervision;
 
 /// <summary>Two members of a cluster: what a watcher at one of them hears.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
 {
     /// <summary>One that a node has: other nodes find the coordinator of no other.</summary>

@@ -11,7 +11,6 @@ namespace Vivim.Tests.Actors.Supervision;
 
 /// <summary>Real actors that fail, in an actor system configured as a node's, and what the supervision log says of them.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
 public sealed class SupervisionWatchTests : TestKit
 {
     private const int Capacity = 64;
@@ -240,6 +239,7 @@ public sealed class SupervisionWatchTests : TestKit
     protected override void AfterAll()
     {
         base.AfterAll();
+        Shutdown(2 * Patience, verifySystemShutdown: true);
         folder.Delete(recursive: true);
     }
 

@@ -1,11 +1,10 @@
-using FsCheck.Xunit;
 using Vivim.Actors.Tasks;
 
 namespace Vivim.Tests.Actors.Tasks;
 
 public sealed class RetryPolicyTests
 {
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void A_pause_doubles_up_to_the_longest_and_jitter_only_shortens_it(
         ushort first, ushort more, byte failed, byte jitter, ushort chance)
     {

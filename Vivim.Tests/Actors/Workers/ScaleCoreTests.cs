@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Actors.Workers;
@@ -20,7 +19,7 @@ public sealed class ScaleCoreTests
     public void Placement_is_jump_consistent_hashing(ulong key, int workers, int place) =>
         Assert.Equal(place, TaskPlacement.Of(key, workers));
 
-    [Property]
+    [SeededProperty]
     public void One_more_worker_takes_its_share_and_nothing_moves_among_the_others(NonEmptyString id, PositiveInt workers)
     {
         var count = (workers.Get % 200) + 1;
@@ -42,7 +41,7 @@ public sealed class ScaleCoreTests
     /// Under any load and operator, scaling stays within bounds, takes single steps and waits for enough consecutive samples.
     /// The core remembers each partition until it is retired.
     /// </summary>
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void The_count_follows_the_load_with_hysteresis_and_forgets_nobody(int seed)
     {
         var random = new System.Random(seed);

@@ -8,7 +8,6 @@ namespace Vivim.Tests.Actors.Workers;
 
 /// <summary>The real actor of workers over a real journal, in which writes go wrong.</summary>
 [Collection(Collection)]
-[Slow]
 public sealed class WorkerActorTests : ActorTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(10);
@@ -62,6 +61,7 @@ public sealed class WorkerActorTests : ActorTests
 
     [Theory]
     [MemberData(nameof(EveryAccident))]
+    [SoakTest(SoakPart.Actors)]
     public async Task An_effect_takes_place_once_or_is_in_doubt_whatever_write_goes_wrong(Accident accident, bool isIdempotent)
     {
         Host(100);

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Actors.Workers;
@@ -20,7 +19,7 @@ public sealed class WorkerCoreTests
 
     private static readonly WorkerConfig Good = new() { WorkerId = "gc-local", WorkerType = "gc" };
 
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Whatever_happens_a_worker_goes_from_state_to_state_as_is_legal_and_no_further(byte[] happenings)
     {
         var state = WorkerState.Initialized;

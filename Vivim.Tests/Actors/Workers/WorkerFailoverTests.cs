@@ -10,7 +10,7 @@ namespace Vivim.Tests.Actors.Workers;
 
 /// <summary>Two members of a cluster that share a journal: a worker whose node is gone.</summary>
 [Collection(ActorTests.Collection)]
-[Slow]
+[SoakTest(SoakPart.Actors)]
 public sealed class WorkerFailoverTests : IAsyncLifetime
 {
     private const string Worker = "test-0";

@@ -13,7 +13,6 @@ namespace Vivim.Tests.Actors.Workers;
 
 /// <summary>Workers that grow and shrink by their load, in a real shard region over a real journal.</summary>
 [Collection(Collection)]
-[Slow]
 public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
 {
     private const string Type = "test";
@@ -27,6 +26,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
     private IActorRef region = ActorRefs.Nobody;
 
     [Fact]
+    [SoakTest(SoakPart.Actors)]
     public async Task Load_up_load_down_and_every_task_is_done_once()
     {
         await Host();

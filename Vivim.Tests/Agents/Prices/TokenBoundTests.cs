@@ -3,7 +3,7 @@ using Vivim.Agents.Prices;
 
 namespace Vivim.Tests.Agents.Prices;
 
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class TokenBoundTests
 {
     [Fact]

@@ -14,7 +14,7 @@ public sealed class SandboxFactAttribute : FactAttribute
     public SandboxFactAttribute() => Skip = SystemProgram.Find("bwrap") is null ? "it needs bubblewrap" : null;
 }
 
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class ToolboxTests : IDisposable
 {
     private static readonly JsonElement City =

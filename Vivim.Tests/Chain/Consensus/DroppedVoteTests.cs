@@ -15,7 +15,7 @@ namespace Vivim.Tests.Chain.Consensus;
 
 /// <summary>What an operator learns of the votes that one of four validators gets. The other three do not run.</summary>
 [Collection(Collection)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class DroppedVoteTests : ActorTests
 {
     private readonly SqliteSignerStore signers;

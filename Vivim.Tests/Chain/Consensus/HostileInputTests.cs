@@ -15,7 +15,6 @@ namespace Vivim.Tests.Chain.Consensus;
 /// One liar sends arbitrary well-formed, signed messages. The cores must not throw, grow without bound or spend much on a message.
 /// The honest validators must still decide the height.
 /// </summary>
-[Slow]
 public sealed class HostileInputTests
 {
     private const int Count = 4;

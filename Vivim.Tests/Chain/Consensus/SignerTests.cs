@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Chain.Consensus;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
@@ -67,7 +66,7 @@ public sealed class SignerTests : IDisposable
         folder.Delete(recursive: true);
     }
 
-    [Property(Arbitrary = [typeof(Rows)])]
+    [SeededProperty(Arbitrary = [typeof(Rows)])]
     public void A_row_survives_its_encoding(SignerRow row)
     {
         var again = SignerRow.FromBytes(row.ToBytes());
@@ -78,7 +77,7 @@ public sealed class SignerTests : IDisposable
         Assert.Equal(row.Votes, again.Votes);
     }
 
-    [Property(Arbitrary = [typeof(Rows)])]
+    [SeededProperty(Arbitrary = [typeof(Rows)])]
     public void Damaged_bytes_are_refused_or_are_the_one_encoding_of_another_row(SignerRow row, uint place, byte mask, uint length)
     {
         var bytes = row.ToBytes();

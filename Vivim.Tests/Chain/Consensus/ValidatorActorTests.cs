@@ -15,7 +15,6 @@ namespace Vivim.Tests.Chain.Consensus;
 
 /// <summary>A validator that crashes goes on from its signer's row: with the same block, and without a second word on anything.</summary>
 [Collection(Collection)]
-[Slow]
 public sealed class ValidatorActorTests : ActorTests
 {
     private readonly CrashingStore signers;

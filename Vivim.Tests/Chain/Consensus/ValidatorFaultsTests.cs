@@ -12,7 +12,7 @@ namespace Vivim.Tests.Chain.Consensus;
 /// themselves, a second incarnation, a lost journal. The simulator puts the cores through the same; this is about their shells.
 /// </summary>
 [Collection(Collection)]
-[Slow]
+[SoakTest(SoakPart.Actors)]
 public sealed class ValidatorFaultsTests : ActorTests
 {
     private const int Validators = 4;

@@ -8,7 +8,6 @@ using Vivim.Tests.Actors;
 namespace Vivim.Tests.Chain.Consensus;
 
 [Collection(Collection)]
-[Slow]
 public sealed class ValidatorInboxTests() : ActorTests(validators: 2)
 {
     [Fact]

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Chain.Pool;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -64,7 +63,7 @@ public sealed class PendingTests
         Assert.Equal(100UL, refusal.Metadata.RetryHeight);
     }
 
-    [Property(MaxTest = 50)]
+    [SeededProperty(cases: 50)]
     public void A_simulation_foretells_the_admission_and_the_free_nonce_is_always_taken(int seed)
     {
         var (own, random, sender) = (new FloodedPool(), new Random(seed), FloodedPool.PersonOf(1));

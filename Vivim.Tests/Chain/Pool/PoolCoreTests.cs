@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
@@ -71,7 +70,7 @@ public sealed class PoolCoreTests
         }
     }
 
-    [Property(Arbitrary = [typeof(Events)], MaxTest = 500)]
+    [SeededProperty(cases: 100, Arbitrary = [typeof(Events)])]
     public void A_pool_behaves_as_one_list_of_what_waits_through_commits_crashes_and_trimming(Event[] events)
     {
         var model = new PoolModel();

@@ -1,5 +1,4 @@
 using FsCheck;
-using FsCheck.Xunit;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Keys;
@@ -199,7 +198,7 @@ public sealed class PoolFloodTests
     }
 
     /// <summary>The real rules include every reaped transaction, so an announcement of work never leads to an empty block.</summary>
-    [Property(MaxTest = 25)]
+    [SeededProperty(cases: 25)]
     public void All_that_is_reaped_is_included_by_the_rules(int seed)
     {
         var sequenceNr = 0;
@@ -229,7 +228,7 @@ public sealed class PoolFloodTests
     }
 
     /// <summary>Under any flood the limits hold, and an honest sender below a fair share is admitted and included.</summary>
-    [Property(MaxTest = 25)]
+    [SeededProperty(cases: 25)]
     public void Whatever_attackers_send_the_limits_hold_and_an_honest_sender_is_included(int seed)
     {
         var world = new FloodedPool();

@@ -13,7 +13,6 @@ using Vivim.Tests.Actors;
 namespace Vivim.Tests.Chain.Pool;
 
 [Collection(Collection)]
-[Slow]
 public sealed partial class PoolPartitionTests : ActorTests
 {
     private readonly SigningKey person = SigningKey.Generate();

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Chain.StateSync;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol.Peers;
@@ -31,7 +30,7 @@ public sealed class StateSyncCoreTests : IDisposable
         Assert.All(peers.Keys, name => Assert.InRange(asked.GetValueOrDefault(name), 1, int.MaxValue));
     }
 
-    [Property(MaxTest = 60)]
+    [SeededProperty(cases: 60)]
     public void Whatever_peers_send_the_right_state_is_installed_or_none_and_only_liars_are_refused(int seed)
     {
         var random = new System.Random(seed);

@@ -25,7 +25,6 @@ namespace Vivim.Tests.Chain.Workers;
 
 /// <summary>The workers of the chain's own entities, hosted with these as a node does it.</summary>
 [Collection(Collection)]
-[Slow]
 public sealed class ChainWorkerTests : ActorTests
 {
     private readonly SigningKey person = SigningKey.Generate();

@@ -5,7 +5,7 @@ using Vivim.Tests.Gateway.Telemetry;
 
 namespace Vivim.Tests.Gateway.Ai;
 
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class AiRestartTests : IAsyncLifetime, IDisposable
 {
     private OtlpReceiver traces = null!;

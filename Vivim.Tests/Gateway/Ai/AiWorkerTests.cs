@@ -9,7 +9,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Ai;
 
 /// <summary>The assistant takes any provider key, so these tests have a node of their own, and each its own models.</summary>
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture<AiWorkerTests.Fixture>
 {
     private readonly AiNode node = fixture.Node;

@@ -4,7 +4,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Ai;
 
 [Collection(AiCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class ApiKeyTests(AiNode node)
 {
     [Fact]

@@ -6,21 +6,37 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Ai;
 
 [Collection(AiCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class OpenAiRoutesTests(AiNode node)
 {
     [InteropFact]
-    public async Task The_official_npm_client_gives_the_transcript_of_the_docs()
+    public async Task The_official_npm_client_chats_streams_calls_tools_and_sees_errors()
     {
         var (key, stalling) = (await node.AddAsync("openai"), await node.AddAsync("local"));
         node.AccountOf(stalling).Faults.Enqueue(ProviderFault.Stall);
         var (_, secret) = await node.CreateAsync(
             [key, stalling], app => app.Allowances.Add(new V1.Allowance { Meter = V1.ApiKeyMeter.MicrosPerDay, Limit = 1_000_000 }));
 
-        var transcript = (await Interop.RunAsync("ai.mjs", "openai", $"{node.Process.Http}v1", secret)).GetRawText();
+        var seen = await Interop.RunAsync("ai.mjs", "openai", $"{node.Process.Http}v1", secret);
 
-        Assert.True(
-            (await File.ReadAllTextAsync(Repository.PathOf("docs", "ai.md"))).Contains(transcript, StringComparison.Ordinal), transcript);
+        string[] expected =
+        [
+            "chat = one two three, 12 tokens",
+            "headers = openai 5",
+            "stream = one two three, 12 tokens",
+            "tools = Oslo: one two three",
+            "streamed tools = Oslo: one two three",
+            "response = one two three",
+            "streamed response = one two three",
+            "response with tools = weather {\"city\":\"Oslo\"}: one two three",
+            "embeddings = 0.5 0.25",
+            "models = gpt-4o gpt-4o-mini",
+            "wrong key = AuthenticationError 401 api_key_invalid",
+            "wrong model = NotFoundError 404 model_unknown",
+            "over budget = RateLimitError 429 budget_exceeded",
+            "cancelled = after \"one\"",
+        ];
+        Assert.Equal(expected, seen.EnumerateObject().Select(call => $"{call.Name} = {call.Value}"));
         await Eventually.Async(async () => (await node.LogAsync(stalling)).Single().Phase == V1.AiCallPhase.InDoubt);
     }
 

@@ -5,7 +5,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Ai;
 
 [Collection(AiCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Ai)]
 public sealed class ProviderTests(AiNode node)
 {
     public static TheoryData<string> Providers => ["openai", "anthropic", "google", "mistral", "ollama", "local"];

@@ -15,8 +15,7 @@ using Vivim.Tests.Gateway.Telemetry.Otlp;
 namespace Vivim.Tests.Gateway.Callers;
 
 /// <summary>Who may call what, at a node with a service and a page that nobody has put on any list.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed partial class CallerTests : IAsyncLifetime, IDisposable
 {
     private const int Burst = 50;

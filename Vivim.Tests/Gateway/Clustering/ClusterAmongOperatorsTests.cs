@@ -12,8 +12,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>One operator with a cluster of two nodes, and two operators with a node each.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");

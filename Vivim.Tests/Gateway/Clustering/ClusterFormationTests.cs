@@ -9,7 +9,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 /// Validators whose signer rows are ahead of a fresh data folder would wait for the missing blocks for ever.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ClusterFormationTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [PostgresFact]

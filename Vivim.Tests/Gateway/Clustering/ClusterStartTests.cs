@@ -13,7 +13,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>A node of a cluster that cannot start says why in one sentence, ends, and disturbs no other.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [PostgresFact]

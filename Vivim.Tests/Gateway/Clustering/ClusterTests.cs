@@ -10,8 +10,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>Administration of a real node: by its operators, and by nobody else.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     [Fact]

@@ -8,7 +8,7 @@ using Vivim.Actors.Settings;
 namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>While the database restarts, any program on its machine can listen in its place.</summary>
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class DatabasePasswordTests
 {
     private const string Password = "a secret of the cluster";

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>A node believes a write only if a real PostgreSQL has made it as durable as the operator has asked.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Cluster)]
 public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [PostgresFact]

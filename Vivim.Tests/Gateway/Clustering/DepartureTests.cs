@@ -7,7 +7,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>A node that is told to leave or is declared down.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class DepartureTests
 {
     [Fact]

@@ -6,7 +6,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>A node that cannot join says what it waits for, and ends with one sentence.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class JoiningTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [PostgresFact]

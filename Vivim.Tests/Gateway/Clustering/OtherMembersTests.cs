@@ -12,7 +12,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 /// An idle member joins and leaves a real node's cluster. Connections are plain, so the idle member needs no certificate.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -23,161 +23,33 @@ public sealed class SettingsTests : IDisposable
     private static readonly string Secret =
         PrivateFile.Write(Path.Combine(Directory.CreateTempSubdirectory("vivim-settings-").FullName, "secret"), "hidden");
 
-    /// <summary>Every setting there is, with a value that is not the default.</summary>
+    /// <summary>A second value for the settings that refuse the one of <see cref="Vary"/>.</summary>
     private static readonly Dictionary<string, string> Others = new()
     {
-        ["ai.master-key-file"] = "master",
-        ["ai.marks"] = "marks",
-        ["ai.prices"] = "prices.json",
-        ["ai.default-models"] = "gpt-4o",
         ["ai.off-peak.hours"] = "22-6",
-        ["ai.off-peak.models"] = "gpt-4o-mini",
-        ["ai.max-output-tokens"] = "7",
-        ["ai.max-input-tokens"] = "700",
-        ["ai.timeout"] = "7s",
-        ["ai.stalled-after"] = "7s",
-        ["ai.rounds"] = "7",
-        ["ai.longest-pause"] = "7s",
-        ["ai.write-off-after"] = "7s",
-        ["ai.keep-calls-days"] = "70",
-        ["ai.tools"] = "tools",
-        ["ai.scale.least"] = "2",
-        ["ai.scale.most"] = "2",
-        ["ai.scale.shrink-after-samples"] = "2",
-        ["workers.gc.ai-schedule"] = "every 7s",
-        ["workers.assistant.priority"] = "7",
-        ["workers.context-prep.priority"] = "7",
-        ["workers.memory.priority"] = "7",
-        ["workers.tool-exec.priority"] = "7",
-        ["data"] = "elsewhere",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
-        ["http.port"] = "1",
         ["grpc.host"] = "127.0.0.2",
         ["grpc.port"] = "2",
-        ["limits.max-connections"] = "77",
-        ["limits.max-calls"] = "77",
-        ["limits.max-streams-per-connection"] = "3",
-        ["limits.max-bytes-in-flight"] = "7000000",
-        ["limits.bytes-per-second"] = "7000000",
-        ["limits.calls-per-second"] = "77",
-        ["limits.max-message-bytes"] = "70000",
-        ["limits.first-call-within"] = "7s",
-        ["limits.stalled-after"] = "7s",
-        ["insecure-bind"] = "true",
         ["operators"] = "did:key:z6MkeXATEjyXENzBXBxgC5EHk2JE5aqd7qMGGtDpLUH1e2Sj",
-        ["supervision.keep-events"] = "77",
-        ["pool.max-transactions"] = "800",
-        ["pool.max-bytes"] = "8000000",
-        ["pool.batch-delay"] = "6ms",
-        ["block-maker.reap-deadline"] = "1.5s",
-        ["consensus.timeout-propose"] = "2s",
-        ["consensus.timeout-vote"] = "3s",
-        ["consensus.timeout-per-round"] = "4s",
-        ["consensus.stall-limit"] = "50s",
-        ["consensus.signer-check-heights"] = "3",
-        ["consensus.delegation-sequence"] = "3",
-        ["ledger.history-bytes"] = "0",
-        ["ledger.keep-blocks"] = "5",
-        ["genesis.chain-id"] = "vivim-else",
-        ["genesis.validators"] = "4",
-        ["genesis.block-interval"] = "600ms",
-        ["genesis.empty-block-interval"] = "40s",
-        ["genesis.quota-actions"] = "7",
-        ["genesis.quota-window-heights"] = "9",
-        ["genesis.max-registrations"] = "8",
-        ["genesis.registration-work-bits"] = "8",
-        ["testing.missing-rules-versions"] = "1",
-        ["names"] = "node.example",
-        ["network"] = "elsewhere",
-        ["cluster.name"] = "node1",
-        ["cluster.host"] = "node1",
         ["cluster.bind-host"] = "0.0.0.0",
-        ["cluster.port"] = "4053",
         ["cluster.seed-nodes"] = "node1:4053, node2:4053",
-        ["cluster.join-timeout"] = "7s",
         ["cluster.home-of"] = "1, 2",
-        ["cluster.insecure-bind"] = "true",
         ["cluster.tls.certificate"] = Reference,
         ["cluster.tls.key"] = Reference,
         ["cluster.tls.authority"] = Reference,
         ["peers.listen"] = "/ip4/0.0.0.0/tcp/4001",
         ["peers.announce"] = "/dns4/example.org/tcp/4001",
         ["peers.connect"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
-        ["peers.high-water"] = "7",
-        ["peers.max-per-address"] = "7",
-        ["peers.max-streams"] = "77",
-        ["peers.perf"] = "true",
         ["database.provider"] = "postgresql",
-        ["database.host"] = "db",
-        ["database.port"] = "5433",
-        ["database.name"] = "other",
-        ["database.user"] = "somebody",
         ["database.password-file"] = Secret,
         ["database.tls.authority"] = Reference,
-        ["feeds.patience"] = "1s",
-        ["testing.clock-offset"] = "5s",
         ["logging.format"] = "json",
-        ["logging.keep-records"] = "77",
         ["telemetry.otlp.endpoint"] = "http://127.0.0.1:4317",
         ["telemetry.otlp.protocol"] = "http",
-        ["telemetry.trace-one-in"] = "7",
-        ["state-sync.enabled"] = "false",
-        ["state-sync.least-ahead-heights"] = "77",
-        ["state-sync.every-heights"] = "77",
-        ["state-sync.keep"] = "3",
-        ["workers.backup.directory"] = "backups",
-        ["workers.backup.keep"] = "3",
         ["workers.backup.verify"] = "chain",
-        ["workers.backup.old-after"] = "77s",
-        ["workers.backup.schedule"] = "every 5m",
-        ["limits.content-bytes-per-second"] = "7777777",
-        ["limits.max-content-bytes-in-flight"] = "77777777",
-        ["storage.replicas"] = "3",
-        ["storage.quota-bytes"] = "7",
-        ["storage.quota-pins"] = "7",
-        ["storage.min-free-bytes"] = "7",
-        ["storage.upload-expires-after"] = "7s",
-        ["storage.grace"] = "7s",
-        ["workers.gc.content-schedule"] = "every 7m",
-        ["workers.datasync.schedule"] = "every 7m",
-        ["workers.datasync.scrub-schedule"] = "every 7m",
-        ["workers.datasync.scrub-bytes"] = "7",
-        ["workers.datasync.priority"] = "7",
-        ["workers.datasync.timeout"] = "7s",
-        ["workers.pinmanager.schedule"] = "every 7m",
-        ["workers.pinmanager.priority"] = "7",
-        ["workers.feedagg.priority"] = "7",
-        ["workers.notifmgr.priority"] = "7",
-        ["workers.messageidx.priority"] = "7",
-        ["workers.p2pconnect.retry.first-pause"] = "7s",
-        ["workers.p2pconnect.retry.longest-pause"] = "77s",
-        ["workers.p2pconnect.retry.jitter-percent"] = "7",
         ["moderation.labelers"] = $"{new Person("labeler").Did}",
-        ["moderation.warn"] = "spam",
-        ["workers.gc.priority"] = "7",
-        ["workers.gc.max-cpu-percent"] = "7",
-        ["workers.state-sync.priority"] = "7",
-        ["workers.state-sync.max-cpu-percent"] = "7",
-        ["workers.pool.timeout"] = "77s",
-        ["workers.block-maker.timeout"] = "77s",
-        ["workers.validator.timeout"] = "77s",
-        ["workers.backup.priority"] = "7",
-        ["workers.backup.timeout"] = "77s",
-        ["workers.backup.retry.first-pause"] = "77s",
-        ["workers.backup.retry.longest-pause"] = "77s",
-        ["workers.gc.schedule"] = "every 5m",
-        ["workers.gc.scrub-schedule"] = "every 6m",
-        ["workers.gc.scrub-bytes"] = "77000",
         ["workers.defaults.missed"] = "skip",
-        ["workers.defaults.priority"] = "7",
-        ["workers.defaults.max-memory-bytes"] = "2000000",
-        ["workers.defaults.max-cpu-percent"] = "77",
-        ["workers.defaults.timeout"] = "77s",
-        ["workers.defaults.retry.attempts"] = "7",
-        ["workers.defaults.retry.first-pause"] = "7s",
-        ["workers.defaults.retry.longest-pause"] = "77s",
-        ["workers.defaults.retry.jitter-percent"] = "7",
     };
 
     /// <summary>What a setting needs beside it to be possible, or to count.</summary>
@@ -202,23 +74,20 @@ public sealed class SettingsTests : IDisposable
     public void Dispose() => folder.Delete(recursive: true);
 
     [Fact]
-    public void The_reference_file_is_complete_and_has_nothing_else()
+    public void Every_setting_of_the_reference_file_is_read()
     {
-        Read(null);
-        var config = ConfigurationFactory.ParseString(File.ReadAllText(Reference));
-        Assert.Equal(Others.Keys.Order(), Keys("", config.GetConfig("vivim").Root.GetObject()).Order());
+        var config = ConfigurationFactory.ParseString(File.ReadAllText(Reference)).GetConfig("vivim");
+
+        Assert.All(Keys("", config.Root.GetObject()).Except(["insecure-bind"]), key =>
+        {
+            var value = Others.GetValueOrDefault(key) ?? Vary(config.GetString(key));
+            Assert.NotEqual(Describe(Read(Beside(key))), Describe(Read($"{Beside(key)}{key} = \"{value}\"")));
+        });
+        Assert.Equal("0.0.0.0", Read("insecure-bind = true, grpc.host = 0.0.0.0").Grpc.Host);
 
         static IEnumerable<string> Keys(string prefix, HoconObject node) =>
             node.Items.SelectMany(item =>
                 item.Value.IsObject() ? Keys($"{prefix}{item.Key}.", item.Value.GetObject()) : [prefix + item.Key]);
-    }
-
-    [Fact]
-    public void Every_setting_has_an_effect()
-    {
-        foreach (var (key, value) in Others.Where(o => o.Key != "insecure-bind"))
-            Assert.NotEqual(Describe(Read(Beside(key))), Describe(Read($"{Beside(key)}{key} = \"{value}\"")));
-        Assert.Equal("0.0.0.0", Read("insecure-bind = true, grpc.host = 0.0.0.0").Grpc.Host);
     }
 
     [Fact]
@@ -424,6 +293,16 @@ public sealed class SettingsTests : IDisposable
         Assert.StartsWith(
             "nowhere.conf",
             Assert.Throws<SettingsException>(() => new SettingsReader(Reference, "nowhere.conf", environment, commandLine)).Message);
+    }
+
+    /// <summary>Derives another value of the same type: a switch, a schedule, a number with its unit, or a text.</summary>
+    private static string Vary(string value)
+    {
+        if (bool.TryParse(value, out var isOn)) return isOn ? "false" : "true";
+        if (value.Split(' ') is ["cron" or "every", ..]) return "every 7m";
+        var digits = value.TrimEnd('m', 's');
+        if (!long.TryParse(digits, out var number)) return "other";
+        return $"{(number > 1 ? number - 1 : number + 1)}{value[digits.Length..]}";
     }
 
     /// <summary>A value with all its parts, as text: equality of records would take lists for equal only where they are the same.</summary>

@@ -15,8 +15,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>gRPC, JSON, tus, the trustless gateway and plain files, on one real node.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Clients)]
 public sealed class ContentFacesTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>, IDisposable
 {
     private static readonly SampleFile Large = new((5 * UnixFs.LeafBytes) + 99);

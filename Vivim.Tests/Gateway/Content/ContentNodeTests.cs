@@ -11,7 +11,7 @@ namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>Content on real nodes, from the command line.</summary>
 [Collection(ClusterCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>, IDisposable
 {
     private static readonly SampleFile Big = new((32 * UnixFs.LeafBytes) + 7);

@@ -6,20 +6,23 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Tests.Gateway.Errors;
 
-/// <summary>docs/spec/errors.md lists every reason that a caller can get, each with its code, metadata and retry.</summary>
+/// <summary>Generates the tables of docs/spec/errors.md, one for each commented group in ErrorReason.cs.</summary>
 public sealed partial class ErrorTableTests
 {
+    private const string Header = "| reason | code | metadata | retry | what to do |\n|---|---|---|---|---|\n";
+
     [Fact]
-    public void Every_reason_in_the_program_is_in_the_table_with_its_code_and_no_other()
+    public void The_tables_list_every_reason()
     {
-        var page = Markup().Replace(File.ReadAllText(Path.Combine(Repository.Root, "docs", "spec", "errors.md")), "");
-        var rows = TableRow().Matches(page)
-            .Select(row => string.Join('|', row.Groups.Values.Skip(1).Select(cell => cell.Value.Trim())));
+        var path = Repository.PathOf("docs", "spec", "errors.md");
+        var page = File.ReadAllText(path);
+        var groups = new Queue<ErrorReason[]>(ReadGroups());
+        Assert.Equal(ErrorReason.All.Values, groups.SelectMany(group => group));
+        Assert.True(Table().Count(page) == groups.Count, $"{path} needs {groups.Count} tables that begin with:\n{Header}");
 
-        Assert.Equal(ErrorReason.All.Values.Select(RowOf), rows);
+        var generated = Table().Replace(page, _ => Header + string.Concat(groups.Dequeue().Select(FormatRow)));
 
-        static string RowOf(ErrorReason reason) => $"{reason.Name}|{UpperSnakeCase.Of($"{reason.Code}")}"
-            + $"|{string.Join(", ", reason.MetadataKeys)}|{(reason.IsTemporary ? "yes" : "")}|{reason.Remedy}";
+        GeneratedFile.AssertCurrent(path, generated);
     }
 
     [Fact]
@@ -28,11 +31,30 @@ public sealed partial class ErrorTableTests
             .Concat(Enum.GetValues<TokenRefusalReason>().Select(reason => new TokenRefusal(reason, "").Code))
             .Except(ErrorReason.All.Keys));
 
-    [GeneratedRegex(
-        @"^\| (?<reason>[A-Z_]+) \| (?<code>[A-Z][A-Z_]+)[^|\n]*\|(?<keys>[^|\n]*)\|(?<retry>[^|\n]*)\|(?<remedy>.*)\|$",
-        RegexOptions.Multiline, 10_000)]
-    private static partial Regex TableRow();
+    private static IEnumerable<ErrorReason[]> ReadGroups() =>
+        File.ReadAllText(Repository.PathOf("Vivim.Protocol", "Errors", "ErrorReason.cs")).Split("\n    // ")
+            .Select(group => FieldName().Matches(group).Select(name => ErrorReason.All[UpperSnakeCase.Of(name.Value)]).ToArray())
+            .Where(reasons => reasons.Length > 0);
 
-    [GeneratedRegex(@"`|\[|\]\([^)]*\)", RegexOptions.None, 10_000)]
-    private static partial Regex Markup();
+    private static string FormatRow(ErrorReason reason)
+    {
+        string[] cells =
+        [
+            reason.Name,
+            UpperSnakeCase.Of($"{reason.Code}"),
+            string.Join(", ", reason.MetadataKeys),
+            reason.IsTemporary ? "yes" : "",
+            PageName().Replace(reason.Remedy, "[$0]($0)"),
+        ];
+        return $"|{string.Concat(cells.Select(cell => cell.Length == 0 ? " |" : $" {cell} |"))}\n";
+    }
+
+    [GeneratedRegex(@"^\| reason \| code .*\n(?:\|.*\n)+", RegexOptions.Multiline, 10_000)]
+    private static partial Regex Table();
+
+    [GeneratedRegex(@"(?<=public static readonly ErrorReason )\w+", RegexOptions.None, 10_000)]
+    private static partial Regex FieldName();
+
+    [GeneratedRegex(@"(?<= )[\w-]+\.md\b", RegexOptions.None, 10_000)]
+    private static partial Regex PageName();
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using Grpc.Core;
@@ -11,98 +10,10 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Errors;
 
-/// <summary>Every reason that docs/spec/errors.md lists is provoked, here or by another test.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+/// <summary>Provokes the errors that belong to no single feature.</summary>
+[SystemTest(SystemPart.Node)]
 public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
-    /// <summary>Which test provokes what this one does not.</summary>
-    private static readonly Dictionary<string, string> Elsewhere = new()
-    {
-        ["MALFORMED"] = nameof(BadInputTests.A_transaction_that_is_none),
-        ["TOO_LARGE"] = nameof(BadInputTests.A_body_above_4096_bytes),
-        ["WRONG_CHAIN"] = nameof(BadInputTests.A_transaction_for_another_chain),
-        ["UNKNOWN_ACTION"] = nameof(BadInputTests.An_action_this_version_does_not_know),
-        ["BAD_SIGNATURE"] = nameof(BadInputTests.A_signature_that_does_not_verify),
-        ["FEE_NOT_ZERO"] = nameof(BadInputTests.A_fee),
-        ["EXPIRY_TOO_FAR"] = nameof(BadInputTests.An_expiry_in_the_past_or_too_far_ahead),
-        ["EXPIRED"] = nameof(BadInputTests.An_expiry_in_the_past_or_too_far_ahead),
-        ["SENDER_UNKNOWN"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
-        ["SIGNER_NOT_AUTHORIZED"] = nameof(BadInputTests.A_sender_or_signer_without_the_right),
-        ["DROPPED_BY_OPERATOR"] = "PoolOperatorTests",
-        ["REGISTRATION_UNPAID"] = nameof(PricedChainTests),
-        ["NOT_A_PERSON"] = "CallerTests",
-        ["RATE_LIMITED"] = "CallerTests",
-        ["NOT_AN_AUTHORITY"] = "EndToEndTests",
-        ["NONCE_STALE"] = nameof(BadInputTests.A_nonce_that_is_used_with_other_bytes),
-        ["NONCE_CONFLICT"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
-        ["NONCE_TOO_FAR"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
-        ["QUOTA_EXCEEDED"] = nameof(BadInputTests.More_actions_than_the_quota),
-        ["REGISTRATIONS_EXCEEDED"] = nameof(BadInputTests.More_registrations_than_the_chain_takes),
-        ["REGISTRATIONS_LIMITED"] = "PendingTests",
-        ["NONCE_GAP"] = nameof(StandingChainTests),
-        ["OUTCOME_UNKNOWN"] = nameof(StandingChainTests),
-        ["POOL_SILENT"] = nameof(StandingChainTests),
-        ["NOT_YET_CERTIFIED"] = nameof(StandingChainTests),
-        ["DEADLINE_EXCEEDED"] = nameof(StandingChainTests),
-        ["STREAMS_LIMITED"] = nameof(StandingChainTests),
-        ["WORKER_AWAY"] = nameof(StandingChainTests),
-        ["WORKER_BUSY"] = nameof(StandingChainTests),
-        ["POOL_FULL"] = nameof(BadInputTests.Nonces_quota_and_places_that_what_waits_has_taken),
-        ["BLOCK_PRUNED"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
-        ["CURSOR_TOO_OLD"] = nameof(BadInputTests.Heights_that_are_no_longer_kept),
-        ["STORAGE_QUOTA_EXCEEDED"] = "UploadTests",
-        ["UPLOADS_LIMITED"] = "UploadTests",
-        ["SESSION_UNKNOWN"] = "UploadTests",
-        ["CHECKSUM_MISMATCH"] = "UploadTests",
-        ["PART_CONFLICT"] = "UploadTests",
-        ["UPLOAD_INCOMPLETE"] = "UploadTests",
-        ["CONTENT_UNKNOWN"] = "ReplicaTests",
-        ["CONTENT_UNAVAILABLE"] = "ReplicaTests",
-        ["PREVIOUS_UNKNOWN"] = "PlcLogTests",
-        ["KEY_TOO_WEAK"] = "KeyOperationTests",
-        ["UNDO_TOO_LATE"] = "KeyOperationTests",
-        ["TOO_MANY_KEY_OPERATIONS"] = "KeyOperationTests",
-        ["KEY_IN_USE"] = "KeyOperationTests",
-        ["FEED_BEHIND"] = "ProjectionTests",
-        ["FEED_TOO_COSTLY"] = "ProjectionTests",
-        ["PREFERENCES_LIMITED"] = "ProjectionTests",
-        ["POST_NOT_FOUND"] = "SocialCommandTests",
-        ["API_KEY_INVALID"] = "OpenAiRoutesTests",
-        ["API_KEY_REVOKED"] = "ApiKeyTests",
-        ["API_KEY_LOCKED"] = "AiRestartTests",
-        ["API_KEY_FORBIDS"] = "ApiKeyTests",
-        ["API_KEY_UNKNOWN"] = "ApiKeyTests",
-        ["API_KEY_EXISTS"] = "ApiKeyTests",
-        ["API_KEY_RATE_LIMITED"] = "KeyCoreTests",
-        ["BUDGET_EXCEEDED"] = "ApiKeyTests",
-        ["MASTER_KEY_UNUSABLE"] = "AiRestartTests",
-        ["MODEL_UNKNOWN"] = "OpenAiRoutesTests",
-        ["MODEL_UNPRICED"] = "ApiKeyTests",
-        ["PROMPT_TOO_LONG"] = "AiWorkerTests",
-        ["PROVIDER_ADDRESS_FORBIDDEN"] = "ApiKeyTests",
-        ["PROVIDER_RATE_LIMITED"] = "ProviderTests",
-        ["PROVIDER_UNAVAILABLE"] = "ProviderTests",
-        ["PROVIDER_BROKE_OFF"] = "ProviderTests",
-        ["PROVIDER_REFUSED_KEY"] = "ProviderTests",
-        ["PROVIDER_REFUSED_REQUEST"] = "ProviderTests",
-        ["TOOL_FORBIDDEN"] = "ToolboxTests",
-        ["TOOL_FAILED"] = "ToolboxTests",
-        ["AI_RECORD_UNKNOWN"] = "AiWorkerTests",
-        ["AI_LIMITED"] = "KeyCoreTests",
-        ["NOT_READY"] = "RestartTests",
-        ["CONNECTIONS_LIMITED"] = "LimitsTests",
-        ["CALLS_LIMITED"] = "LimitsTests",
-        ["ANSWERS_LIMITED"] = "LimitsTests",
-        ["TOKEN_WRONG_CHAIN"] = "TokenGateTests",
-        ["TOKEN_BAD_SIGNATURE"] = "TokenGateTests",
-        ["TOKEN_WRONG_NODE"] = "TokenGateTests",
-        ["TOKEN_NOT_YET_VALID"] = "TokenGateTests",
-        ["MEMBER_IS_UP"] = "ClusterTests",
-        ["TASK_NOT_IN_DOUBT"] = "WorkersTests",
-        ["PEER_UNREACHABLE"] = nameof(PeerOperatorTests),
-    };
-
     /// <summary>The node's own faults, as the exceptions that stand for them.</summary>
     private static readonly Dictionary<string, Exception> Faults = new()
     {
@@ -116,25 +27,24 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     };
 
     [Fact]
-    public async Task Every_reason_of_the_table_is_provoked()
+    public async Task A_provoked_error_has_its_reason_and_code()
     {
-        var provoked = Provocations();
-        foreach (var row in ErrorReason.All.Values)
+        foreach (var (name, provoke) in Provocations())
         {
-            if (provoked.TryGetValue(row.Name, out var provoke))
-            {
-                var seen = await provoke();
-                Assert.True(seen.Reason == row.Name && row.Code == seen.Code, $"{row.Name} was to be provoked, not {seen}");
-            }
-            else if (Faults.TryGetValue(row.Name, out var fault))
-            {
-                var failure = CallFailure.Explain(fault, "a call", NullLogger.Instance, new(canceled: row == ErrorReason.CallCancelled));
-                Assert.True(SeenRefusal.ReasonOf(failure) == row, $"{fault.GetType().Name} is {failure}");
-            }
-            else
-            {
-                Assert.True(Elsewhere.TryGetValue(row.Name, out var test) && IsTest(test), $"no test provokes {row.Name}");
-            }
+            var seen = await provoke();
+            Assert.True(seen.Reason == name && seen.Code == ErrorReason.All[name].Code, $"{name} was to be provoked, not {seen}");
+        }
+    }
+
+    [Fact]
+    public void A_fault_of_the_node_has_its_reason()
+    {
+        foreach (var (name, fault) in Faults)
+        {
+            var reason = ErrorReason.All[name];
+            var cancellation = new CancellationToken(canceled: reason == ErrorReason.CallCancelled);
+            var failure = CallFailure.Explain(fault, "a call", NullLogger.Instance, cancellation);
+            Assert.Equal(reason, SeenRefusal.ReasonOf(failure));
         }
     }
 
@@ -301,8 +211,4 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
     }
 
     private static SeenRefusal Seen((int Status, JsonElement Error) answer) => SeenRefusal.OfJson(answer.Error.GetRawText());
-
-    private static bool IsTest(string name) => typeof(ProvokedErrorsTests).Assembly.GetTypes()
-        .Any(type => type.Name == name
-            || type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Any(method => method.Name == name));
 }

@@ -8,7 +8,7 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>A whole node but for its ports, on which things fail from within.</summary>
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder folder = new();

@@ -4,8 +4,7 @@ using System.Globalization;
 namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>The subcommand that a container engine asks whether a node is ready.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class HealthCheckTests
 {
     [Fact]

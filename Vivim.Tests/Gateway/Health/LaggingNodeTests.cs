@@ -9,8 +9,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>A node has lost its chain, and no other keeps its first blocks any more or has made a snapshot.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class LaggingNodeTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-lagging-");

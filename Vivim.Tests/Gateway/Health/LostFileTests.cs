@@ -4,7 +4,7 @@ using Vivim.Faults.Processes;
 namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>What happens to the files of a real node, seen from outside.</summary>
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class LostFileTests
 {
     [LinuxTheory]

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Gateway.Limits;
 using static Vivim.Tests.Gateway.Limits.FairSharesTests;
 
@@ -13,7 +12,7 @@ public sealed class ByteBudgetTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>Compares the budget with a list of requests. In any order of events, each request ends once, and no bytes leak.</summary>
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Every_wish_is_granted_in_turn_or_ends_and_what_is_given_back_serves_others(byte[] steps)
     {
         var budget = new ByteBudget(Total, MaxWaiting);
@@ -88,7 +87,7 @@ public sealed class ByteBudgetTests
     }
 
     /// <summary>Whatever four addresses make the server keep, and whatever calls they have besides.</summary>
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void What_connections_keep_never_takes_the_room_of_others(byte[] steps)
     {
         var budget = new ByteBudget(Total, MaxWaiting);

@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Gateway.Limits;
 using static Vivim.Tests.Gateway.Limits.FairSharesTests;
 
@@ -12,7 +11,7 @@ public sealed class ConnectionBookTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     /// <summary>Whoever comes, goes, calls and is silent, in whatever order.</summary>
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void Only_what_has_no_call_under_way_gives_way_and_nobody_is_put_off_while_such_a_one_takes_more_room(byte[] steps)
     {
         var book = new ConnectionBook(Total);

@@ -1,5 +1,4 @@
 using System.Net;
-using FsCheck.Xunit;
 using Vivim.Gateway.Limits;
 
 namespace Vivim.Tests.Gateway.Limits;
@@ -11,7 +10,7 @@ public sealed class FairSharesTests
     private const long Divisor = 8;
 
     /// <summary>Whatever is taken, charged and given back in whatever order.</summary>
-    [Property(MaxTest = 500)]
+    [SeededProperty(cases: 500)]
     public void What_is_held_adds_up_and_no_address_takes_more_than_its_part_of_what_is_free(byte[] steps)
     {
         var shares = new FairShares(Total);

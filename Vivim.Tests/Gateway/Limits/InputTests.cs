@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using FsCheck;
-using FsCheck.Xunit;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Reflection.V1Alpha;
@@ -23,7 +22,7 @@ public sealed class InputTests
 
     private static readonly byte[] Preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8];
 
-    [Property]
+    [SeededProperty]
     public void Streams_are_counted_wherever_the_bytes_are_cut(byte[] payloadLengths, PositiveInt cut)
     {
         var book = new StreamBook();

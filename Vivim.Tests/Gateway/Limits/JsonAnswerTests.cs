@@ -9,7 +9,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Limits;
 
 /// <summary>What an answer in JSON makes the node keep.</summary>
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class JsonAnswerTests
 {
     [Fact]

@@ -12,7 +12,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Limits;
 
 /// <summary>What one caller cannot do to others, on real nodes, by callers that do what no client library does.</summary>
-[Slow]
+[SoakTest(SoakPart.Floods)]
 public sealed class LimitsTests
 {
     private const string GetStatus = "/vivim.v1.Chain/GetStatus";

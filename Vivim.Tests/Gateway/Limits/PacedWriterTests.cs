@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using FsCheck.Xunit;
 using Microsoft.AspNetCore.Http.Features;
 using Vivim.Gateway.Limits;
 
@@ -33,7 +32,7 @@ public sealed class PacedWriterTests : IDisposable
     public void Dispose() => tally.Dispose();
 
     /// <summary>In pieces of any size, by either way of writing, flushed at any time.</summary>
-    [Property(MaxTest = 100)]
+    [SeededProperty(cases: 100)]
     public bool What_is_written_arrives_in_order_and_holds_nothing_afterwards(byte[] steps)
     {
         using var own = new PacedWriterTests();

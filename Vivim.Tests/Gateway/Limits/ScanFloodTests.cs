@@ -7,8 +7,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Limits;
 
 /// <summary>One address cannot keep a node from answering others: each has its own turns.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Floods)]
 public sealed class ScanFloodTests : IAsyncLifetime, IDisposable
 {
     private readonly NodeFiles files = new();

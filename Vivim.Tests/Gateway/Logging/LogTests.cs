@@ -11,8 +11,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Logging;
 
 /// <summary>What a real node logs, on its standard output and for operators who ask.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class LogTests : IAsyncLifetime, IDisposable
 {
     private readonly NodeFiles files = new();
@@ -20,8 +19,8 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
 
     private string KeyFile => Path.Combine(files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync() =>
-        node = await NodeProcess.StartAsync(files, "log-level = DEBUG, logging.format = json, genesis.block-interval = 250ms");
+    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(
+        files, $"log-level = DEBUG, logging.format = json, genesis.block-interval = 250ms, {TestSettings.OneRoundPerHeight}");
 
     public async Task DisposeAsync() => await node.DisposeAsync();
 

@@ -6,8 +6,7 @@ using Vivim.Cli.Output;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>Clocks that were wrong and are set right, of real nodes.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class ClocksTests
 {
     private const string Chain = "genesis { validators = 4, block-interval = 250ms, empty-block-interval = 250ms }";

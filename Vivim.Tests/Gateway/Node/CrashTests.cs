@@ -4,8 +4,7 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>What was acknowledged survives: the process killed, and the power cut.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class CrashTests
 {
     private const string Quick = "genesis.block-interval = 250ms";
@@ -22,6 +21,7 @@ public sealed class CrashTests
     }
 
     [PowerLossFact]
+    [SystemTest(SystemPart.Node)]
     public async Task Nothing_acknowledged_is_lost_when_the_power_fails_under_load()
     {
         using var files = new NodeFiles();

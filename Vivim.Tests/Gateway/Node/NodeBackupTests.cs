@@ -13,8 +13,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>Backups of a real node, made and restored from the command line.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class NodeBackupTests : IDisposable
 {
     private readonly NodeFiles files = new();

@@ -3,17 +3,16 @@ using System.Runtime.Versioning;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>Another user of the machine who can open a node's databases can lock them, and so stop the chain.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class OwnFilesTests
 {
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    [Fact]
+    [LinuxFact]
+    [SupportedOSPlatform("linux")]
     public async Task No_other_user_can_open_a_file_of_a_node_not_even_one_that_was_copied_back()
     {
-        if (!OperatingSystem.IsLinux()) return;
         using var files = new NodeFiles();
         await using (var node = await NodeProcess.StartAsync(files)) await node.StopAsync();
         Assert.Empty(Open(files.Data));

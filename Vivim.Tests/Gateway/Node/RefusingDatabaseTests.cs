@@ -3,8 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>A database that refuses every write, for a while.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class RefusingDatabaseTests
 {
     private static readonly TimeSpan While = TimeSpan.FromSeconds(15);

@@ -7,8 +7,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>What a restart must not change, and what a resubmission means before and after it.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class RestartTests
 {
     private const string Quick = "genesis.block-interval = 250ms";

@@ -6,8 +6,7 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>A node that cannot start says why in one sentence, and ends.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedDataFolder>
 {
     private const int CannotRun = 1;

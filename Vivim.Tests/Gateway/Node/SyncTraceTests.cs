@@ -5,8 +5,7 @@ using Vivim.Protocol.Genesis;
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>Checks with strace that the node writes and syncs each transaction before acknowledging it.</summary>
-[Collection(BrokenNodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Crashes)]
 public sealed class SyncTraceTests
 {
     private const int Each = 50;

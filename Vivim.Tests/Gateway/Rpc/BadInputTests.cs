@@ -7,8 +7,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>Every wrong input has a canonical code, a reason and a sentence, and leaves the node at work.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<SmallNodes>, IAsyncLifetime
 {
     private const ulong Free = 3;

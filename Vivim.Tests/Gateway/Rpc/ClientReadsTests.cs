@@ -16,8 +16,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>The reads, streams and pipelines that a social client lives on, through the library and the JSON door.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
 {
     private VivimClient Client => node.Client;

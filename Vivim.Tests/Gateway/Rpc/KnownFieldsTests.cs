@@ -12,7 +12,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>What a request says in fields that nobody here knows takes no memory.</summary>
-[Slow]
 public sealed class KnownFieldsTests : IAsyncLifetime
 {
     /// <summary>Field 1,000 with the number 7: an object of its own for each, if it is kept.</summary>

@@ -13,7 +13,6 @@ using Vivim.Gateway.Telemetry;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>What a caller sends along is not kept for as long as the call lasts: a thousand calls would fill the memory.</summary>
-[Slow]
 public sealed class LastingCallTests : IAsyncLifetime
 {
     private WebApplication app = null!;

@@ -13,8 +13,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>What a client gets from a node at work.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph>
 {
     private V1.Chain.ChainClient Chain => new(world.Node.Channel);

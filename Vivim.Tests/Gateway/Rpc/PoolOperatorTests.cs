@@ -9,8 +9,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>Operators see who fills the pool of a real node, and drop a sender.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class PoolOperatorTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     [Fact]

@@ -11,8 +11,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>A whole node in this process, so that as much can happen on it as a test wants, watched over a real connection.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Floods)]
 public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
 {
     private const int Kept = 8_192;

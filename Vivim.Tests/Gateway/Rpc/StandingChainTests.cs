@@ -14,8 +14,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>What a client is told while nothing moves.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class StandingChainTests(StandingNode node) : IClassFixture<StandingNode>
 {
     private readonly V1.Chain.ChainClient chain = new(node.Gateway.Channel);

@@ -10,8 +10,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>The operators' eyes on a real node: by gRPC and by the command line.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Node)]
 public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -115,7 +114,11 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
 
         var (exitCode, _, error) = await fixture.RunAsync("cluster-sharding", "region-stats", "-r", "pols", "--key", fixture.OwnKeyFile);
         Assert.Equal(ExitCodes.Failure, exitCode);
-        Assert.Equal("This node has no shard region of the type 'pols'; it has: block-makers, keys, pool, validators, workers.\n", error);
+        const string Refusal = "This node has no shard region of the type 'pols'; it has: ";
+        Assert.StartsWith(Refusal, error, StringComparison.Ordinal);
+        var regions = error[Refusal.Length..].TrimEnd('.', '\n').Split(", ");
+        Assert.Contains("pool", regions);
+        foreach (var region in regions) await fixture.DoAsync("cluster-sharding", "region-stats", "-r", region);
     }
 
     [Fact]

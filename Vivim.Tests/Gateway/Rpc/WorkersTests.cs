@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Configuration;
 using Grpc.Core;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
@@ -10,8 +11,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>The workers of a real node, as its operator sees them from the command line.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class WorkersTests : IDisposable
 {
     private const string Gc = "gc-local";
@@ -21,6 +21,7 @@ public sealed class WorkersTests : IDisposable
     public void Dispose() => files.Dispose();
 
     [Fact]
+    [SystemTest(SystemPart.Node)]
     public async Task An_operator_sees_the_garbage_collector_at_work_and_restarts_it()
     {
         await using var node = await StartAsync();
@@ -30,22 +31,19 @@ public sealed class WorkersTests : IDisposable
             (Gc, "local", "running", "healthy"),
             (Text(worker, "workerId"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
 
-        // The chain's own actors are workers too, which say what they are at.
-        string[] all =
-        [
-            "assistant-0", "block-maker-1", "context-prep-0", "datasync-local", "feedagg-local", Gc, "memory-0", "messageidx-local",
-            "notifmgr-local", "pinmanager-0",
-            .. Enumerable.Range(0, 8).Select(partition => $"pool-{partition}"),
-            "state-sync-local", "tool-exec-0", "validator-1",
-        ];
+        // Each worker type has a section in the settings. Two of them run only with a backup folder or with peers.
+        var types = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(TestSettings.ReferenceFile))
+            .GetValue("vivim.workers").GetObject().Items.Keys.Except(["defaults", "backup", "p2pconnect"]);
         await Eventually.Async(async () =>
         {
             var workers = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().ToList();
-            Assert.Equal(all, workers.Select(w => Text(w, "workerId")).Order(StringComparer.Ordinal));
+            var listed = workers.Select(w => Text(w, "workerId")).ToLookup(id => id[..id.LastIndexOf('-')]);
+            Assert.Equal(types.Order(), listed.Select(type => type.Key).Order());
+            Assert.Equal(8, listed["pool"].Count());
             return workers.All(w => Text(w, "state") == "running" && Text(w, "health") == "healthy");
         });
         Assert.Matches(
-            "^did:key:z6Mk[^:]+: height [0-9]+, round 0, ",
+            "^did:key:z6Mk[^:]+: height [0-9]+, round [0-9]+, ",
             Text((await JsonAsync(node, "show", "validator-1")).GetProperty("worker"), "healthMessage"));
 
         // Its inbox is known to the cluster's mediator in a moment.

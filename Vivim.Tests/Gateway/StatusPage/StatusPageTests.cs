@@ -8,8 +8,7 @@ using Vivim.Gateway.StatusPage;
 namespace Vivim.Tests.Gateway.StatusPage;
 
 /// <summary>The page at / of a real node: what it shows, and what it must not.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SystemTest(SystemPart.Browser)]
 public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

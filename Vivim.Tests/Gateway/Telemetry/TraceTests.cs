@@ -8,8 +8,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Telemetry;
 
 /// <summary>The way of one transaction through a real node, as a receiver of OTLP sees it.</summary>
-[Collection(NodeCollection.Name)]
-[Slow]
+[SoakTest(SoakPart.Nodes)]
 public sealed class TraceTests
 {
     private const string TraceId = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -21,7 +20,9 @@ public sealed class TraceTests
         await using var receiver = await OtlpReceiver.StartAsync();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(
-            files, $"genesis.block-interval = 250ms, telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1 }}");
+            files,
+            $"genesis.block-interval = 250ms, {TestSettings.OneRoundPerHeight}, "
+                + $"telemetry {{ otlp.endpoint = \"{receiver.Address}\", trace-one-in = 1 }}");
         var alice = Person.Generate((await node.Client.GetStatusAsync()).ChainId);
         var (accepted, correlation) = await SubmitAsync(node, alice, $"00-{TraceId}-{Caller}-01");
 

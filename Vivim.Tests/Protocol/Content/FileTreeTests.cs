@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
@@ -75,7 +74,7 @@ public sealed class FileTreeTests
             "10000 nodes", Assert.Throws<MalformedException>(() => LeafProof.Verify(cid, message)).Message, StringComparison.Ordinal);
     }
 
-    [Property(MaxTest = 300)]
+    [SeededProperty(cases: 300)]
     public void A_changed_proof_is_refused_or_proves_the_true_bytes(int seed)
     {
         var last = "Grüße aus dem letzten Blatt"u8.ToArray();

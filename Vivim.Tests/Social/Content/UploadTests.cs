@@ -1,4 +1,3 @@
-using FsCheck.Xunit;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content.Sessions;
@@ -11,7 +10,7 @@ public sealed class UploadTests
 {
     private static readonly SampleFile File = new((2 * UnixFs.LeafBytes) + 12_345);
 
-    [Property(MaxTest = 12)]
+    [SeededProperty(cases: 12)]
     public void Parts_in_any_order_with_repeats_and_restarts_make_the_same_file(int seed) => Task.Run(async () =>
     {
         var random = new Random(seed);

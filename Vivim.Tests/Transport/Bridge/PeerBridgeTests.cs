@@ -12,7 +12,6 @@ using static Vivim.Tests.Transport.Bridge.BridgedPeer;
 namespace Vivim.Tests.Transport.Bridge;
 
 /// <summary>Real transports, bridges and routers, with honest and hostile peers.</summary>
-[Slow]
 public sealed class PeerBridgeTests : LoopbackTests
 {
     private static readonly string SmallLane = BridgeContext.ProtocolOf("small"), LargeLane = BridgeContext.ProtocolOf("large");

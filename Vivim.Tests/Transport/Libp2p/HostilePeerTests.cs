@@ -9,7 +9,6 @@ using Vivim.Transport.Yamux;
 namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Attacks on a transport, below its lanes.</summary>
-[Slow]
 public sealed class HostilePeerTests : LoopbackTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

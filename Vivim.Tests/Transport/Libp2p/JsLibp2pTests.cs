@@ -11,8 +11,8 @@ using Wire = Vivim.Transport.V1;
 
 namespace Vivim.Tests.Transport.Libp2p;
 
-/// <summary>Our transport against js-libp2p (docs/interop.md). Each test has a new node on either side.</summary>
-[Slow]
+/// <summary>Our transport against js-libp2p (docs/internals/interop.md). Each test has a new node on either side.</summary>
+[SystemTest(SystemPart.Clients)]
 public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyncLifetime, IAsyncDisposable
 {
     private const string Held = "/held/1.0.0";

@@ -12,7 +12,6 @@ using Vivim.Transport.Noise;
 namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>What <see cref="ITransport"/> promises of dials, states, streams and events.</summary>
-[Slow]
 public sealed class TransportPromiseTests : LoopbackTests
 {
     [Fact]

@@ -7,7 +7,6 @@ using Vivim.Transport.Streams;
 
 namespace Vivim.Tests.Transport.Messages;
 
-[Slow]
 public sealed class MessengerTests : LoopbackTests
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);

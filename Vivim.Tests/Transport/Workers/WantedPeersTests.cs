@@ -7,7 +7,6 @@ using Vivim.Transport.Workers;
 
 namespace Vivim.Tests.Transport.Workers;
 
-[Slow]
 public sealed class WantedPeersTests : LoopbackTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

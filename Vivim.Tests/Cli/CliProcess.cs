@@ -1,0 +1,30 @@
+using System.Text.Json.Nodes;
+using Vivim.Faults.Cluster;
+using Vivim.Faults.Processes;
+using Vivim.Tests.Gateway;
+
+namespace Vivim.Tests.Cli;
+
+/// <summary>Runs the command line as a process. Its keys lie beside a node's files.</summary>
+/// <param name="assembly">The vivim.dll of another build, or null for this build's.</param>
+internal sealed class CliProcess(NodeFiles files, string? assembly = null)
+{
+    /// <summary>Runs a command that must succeed, and returns its JSON. Several lines become an array.</summary>
+    /// <param name="node">Null for a command that needs none.</param>
+    /// <param name="command">Its words, of which <c>@NAME</c> is a path beside the node's data folder.</param>
+    public async Task<JsonNode> RunAsync(NodeProcess? node, string command)
+    {
+        var program = assembly is null ? BuiltProgram.Cli() : ["dotnet", assembly];
+        var words = command.Split(' ').Select(word => word.StartsWith('@') ? files.PathOf(word[1..]) : word);
+        var environment = new Dictionary<string, string>
+        {
+            ["XDG_CONFIG_HOME"] = files.PathOf("config"),
+            ["VIVIM_OPERATOR_KEY"] = Path.Combine(files.Data, "keys", "operator.key"),
+        };
+        if (node is not null) environment["VIVIM_NODE"] = node.Grpc.OriginalString;
+
+        var output = await SystemProgram.RunAsync([.. program, .. words, "--json"], environment);
+        var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToArray();
+        return lines is [var only] ? only : new JsonArray(lines);
+    }
+}

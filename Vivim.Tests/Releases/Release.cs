@@ -1,0 +1,20 @@
+namespace Vivim.Tests.Releases;
+
+/// <summary>The programs of a release, as tests/release.sh has built them.</summary>
+internal sealed class Release(string commit)
+{
+    public static Release Latest { get; } = new("e290383");
+
+    public string Gateway => Repository.PathOf("artifacts", "releases", commit, "Vivim.Gateway", "Vivim.Gateway.dll");
+
+    public string Cli => Repository.PathOf("artifacts", "releases", commit, "Vivim.Cli", "vivim.dll");
+
+    /// <summary>Why its tests are skipped, or null.</summary>
+    public string? Missing => File.Exists(Gateway) ? null : $"it needs the release: run tests/release.sh build {commit}";
+}
+
+/// <summary>A test that runs <see cref="Release.Latest"/>.</summary>
+internal sealed class ReleaseFactAttribute : FactAttribute
+{
+    public ReleaseFactAttribute() => Skip = Release.Latest.Missing!;
+}

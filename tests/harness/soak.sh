@@ -1,0 +1,82 @@
+# shellcheck shell=bash
+# The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
+
+soak_parts=(
+  actors nodes crashes clusters floods properties simulator mutants operations readme compose operators
+  faults-{1..3} alerts-{1..4}
+)
+
+# run_soak_tests PART: runs the tests marked [SoakTest(SoakPart.PART)], except those that the system tier runs.
+run_soak_tests() { run_xunit "$1 soak tests" 29 "Soak=$1&Tier!=system"; }
+
+soak_actors() { run_soak_tests Actors; }
+
+soak_nodes() { run_soak_tests Nodes; }
+
+soak_crashes() {
+  install_debian gcc libc6-dev strace python3
+  step "the durability tools" 5 check_durability_tools
+  run_soak_tests Crashes
+}
+
+soak_clusters() {
+  install_debian postgresql prometheus
+  run_soak_tests Clusters
+}
+
+soak_floods() { run_soak_tests Floods; }
+
+soak_properties() {
+  local seed=${PROPERTY_SEED:-$RANDOM$RANDOM}
+  echo "      PROPERTY_SEED=$seed"
+  PROPERTY_SEED=$seed run_xunit "property tests with a new seed" 29 Kind=property
+}
+
+soak_simulator() {
+  step "2,000 seeds with faults" 10 simulate --seeds 2000
+  step "2,000 seeds with liars" 10 simulate --seeds 2000 --byzantine
+  step "200 seeds with validator changes" 9 simulate --seeds 200 --set-changes
+}
+
+soak_mutants() { step "the simulator catches each mutant" 29 simulate --mutants; }
+
+soak_operations() {
+  install_debian postgresql openssl curl jq
+  step "the operator's sequences" 29 tests/operations.sh
+}
+
+soak_readme() { run_newcomer; }
+
+soak_compose() {
+  install_docker
+  step "docker compose with faults" 29 tests/compose.sh --faults
+}
+
+soak_operators() {
+  install_docker
+  step "two operators under compose" 29 tests/two-operators.sh
+}
+
+soak_faults() {
+  install_debian postgresql iproute2 iptables
+  step "the fault table, part $1" 29 run_table_part "$1" "$(count_parts faults)"
+}
+
+soak_alerts() {
+  install_debian postgresql iproute2 iptables prometheus
+  step "the outage table, part $1" 29 run_table_part "$1" "$(count_parts alerts)" alerts
+}
+
+count_parts() { printf '%s\n' "${soak_parts[@]}" | grep -c "^$1-"; }
+
+# run_table_part PART PARTS [COMMAND]: deals the rows of a table of Vivim.Faults out to the parts, and runs one part's.
+run_table_part() {
+  local program=(dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "${@:3}") rows
+  read -ra rows < <("${program[@]}" --list | awk "(NR - 1) % $2 + 1 == $1 { print \$1 }" | xargs)
+  [ ${#rows[@]} -gt 0 ] && "${program[@]}" "${rows[@]}"
+}
+
+check_durability_tools() {
+  require gcc strace python3
+  tests/tools/selftest.sh
+}

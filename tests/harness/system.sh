@@ -1,0 +1,105 @@
+# shellcheck shell=bash
+# The system tier: one short test per real component. The part NAME is the function system_NAME.
+
+# shellcheck disable=SC2034 # test.sh reads it.
+system_parts=(lint node ai cluster clients browser deploy readme release compose)
+gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
+cli=artifacts/bin/Vivim.Cli/release/vivim.dll
+
+# run_system_tests PART: runs the tests marked [SystemTest(SystemPart.PART)].
+run_system_tests() { run_xunit "$1 tests" 15 "System=$1"; }
+
+system_lint() {
+  local check
+  install_conda shellcheck=0.11.0 ruff=0.16.9 mypy=2.3.0
+  install_node
+  for check in shellcheck ruff mypy eslint tsc; do step "$check" 5 tests/lint/run.sh $check; done
+  step "the step runner" 2 tests/harness/selftest.sh
+}
+
+system_node() {
+  install_debian gcc libc6-dev strace python3
+  run_system_tests Node
+}
+
+system_ai() {
+  install_debian bubblewrap
+  install_node
+  run_system_tests Ai
+}
+
+system_cluster() {
+  install_debian postgresql prometheus
+  run_system_tests Cluster
+}
+
+system_clients() {
+  install_debian curl file jq openssl xxd protobuf-compiler{,-grpc} libprotobuf-dev python3-{base58,protobuf,grpcio,nacl}
+  install_node
+  run_system_tests Clients
+  step "the OpenAPI file is current" 3 check_openapi_file
+  step "the JSON examples" 5 check_json_examples
+  step "the TypeScript sample compiles" 5 compile_typescript_sample
+  step "the Python and TypeScript samples over kill -9" 10 tests/samples.py $gateway
+}
+
+system_browser() {
+  install_debian chromium
+  run_system_tests Browser
+}
+
+system_deploy() {
+  install_debian systemd nginx openssl curl python3
+  step "NuGet packages with their docstrings" 5 check_packages
+  step "systemd unit and TLS proxy" 5 tests/deploy.sh $gateway $cli
+}
+
+system_readme() { run_newcomer --reuse-build; }
+
+# run_newcomer [OPTION]
+run_newcomer() {
+  install_debian python3 curl zsh
+  install_conda grpcurl=1.9.3
+  step "the commands of the README and the tutorial" 15 tests/newcomer.py "$@"
+}
+
+system_release() {
+  local release=e290383
+  install_conda buf=1.66.0
+  prepare "build $release" 10 tests/release.sh build $release || return
+  step "the protos are compatible with $release" 2 tests/release.sh protos $release
+  step "the libraries keep the API of $release" 5 tests/release.sh api $release
+  run_system_tests Release
+}
+
+system_compose() {
+  install_docker
+  step "docker compose" 25 tests/compose.sh --short
+}
+
+check_openapi_file() {
+  require tests/interop/node_modules/.bin/node protoc
+  node tests/interop/openapi.mjs
+}
+
+check_json_examples() {
+  require tests/interop/node_modules/.bin/node protoc curl jq openssl xxd
+  node tests/interop/json.mjs $gateway $cli
+}
+
+compile_typescript_sample() {
+  require tests/interop/node_modules/.bin/node protoc
+  cd samples/typescript || return
+  npm ci --no-audit --no-fund --loglevel error && npm run --silent generate && npm run --silent check
+}
+
+check_packages() {
+  local folder=artifacts/tests/packages name packages
+  rm -rf $folder
+  dotnet pack Vivim.sln -c Release --no-build -v quiet -nodeReuse:false -o $folder || return
+  packages=("$folder"/*)
+  echo "packed: ${packages[*]}"
+  [ ${#packages[@]} -eq 2 ] || return
+  # A zip file has the names of its entries in plain text.
+  for name in Vivim.Client Vivim.Protocol; do grep -q "lib/.*/$name.xml" "$folder/$name".*.nupkg || return; done
+}

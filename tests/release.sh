@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Compares this checkout with a release. Exits with 77 if a check cannot run here.
+#   release.sh build COMMIT    builds the release once, and links it as artifacts/releases/COMMIT
+#   release.sh protos COMMIT   checks that no proto of the API, the journals or the cluster breaks
+#   release.sh api COMMIT      checks that the two libraries keep their whole public API
+set -euo pipefail
+cd "$(dirname "$0")/.."
+usage="usage: release.sh build|protos|api COMMIT"
+commit=${2:?$usage}
+release=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/releases/$commit
+mkdir -p "$(dirname "$release")"
+work=$(mktemp -d "$release.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+
+skip() {
+  echo "SKIPPED: $1"
+  exit 77
+}
+
+# copy_protos CHECKOUT FOLDER: merges the projects' proto roots, because they import from each other.
+copy_protos() {
+  local root
+  mkdir -p "$2"
+  for root in "$1"/Vivim.*/protos; do cp -R "$root/." "$2"; done
+}
+
+build_release() {
+  local project
+  git cat-file -e "$commit^{commit}" 2> /dev/null || skip "the history lacks $commit; try: git fetch --unshallow"
+  git archive "$commit" | tar -x -C "$work"
+  copy_protos "$work" "$work/built/protos"
+  for project in Vivim.Gateway Vivim.Cli; do
+    # An advisory or a warning that is newer than the release must not fail its build.
+    dotnet build "$work/$project" -c Release -v minimal -nodeReuse:false \
+      -p:RunAnalyzers=false -p:ReadyToRun=false -p:TreatWarningsAsErrors=false
+    mv "$work/artifacts/bin/$project/release" "$work/built/$project"
+  done
+  # The folder appears only when it is complete.
+  mv "$work/built" "$release"
+}
+
+link_release() {
+  mkdir -p artifacts/releases
+  ln -sfn "$release" "artifacts/releases/$commit"
+}
+
+check_protos() {
+  command -v buf > /dev/null || skip "buf is not installed"
+  copy_protos . "$work/protos"
+  buf breaking "$work/protos" --against "$release/protos"
+}
+
+check_api() {
+  local library
+  dotnet tool restore
+  for library in Vivim.Client Vivim.Protocol; do
+    # A caller may name an argument, so a parameter's name is part of the API.
+    dotnet apicompat --enable-rule-cannot-change-parameter-name \
+      --left "$release/Vivim.Cli/$library.dll" --right "artifacts/bin/$library/release/$library.dll"
+  done
+}
+
+[ -d "$release" ] || build_release
+case $1 in
+  build) link_release ;;
+  protos) check_protos ;;
+  api) check_api ;;
+  *) echo "$usage" >&2; exit 2 ;;
+esac

@@ -63,7 +63,7 @@ class Command:
 
 def read_blocks(readme):
     """The commands of each block that has some."""
-    for block in re.findall(r"^```\n(.*?)^```$", readme, re.MULTILINE | re.DOTALL):
+    for block in re.findall(r"^```\w*\n(.*?)^```$", readme, re.MULTILINE | re.DOTALL):
         commands = []
         for line in block.splitlines():
             if line.startswith("$ "):
@@ -243,7 +243,10 @@ def require_free_ports():
 
 
 def check_page(page):
-    blocks = list(read_blocks((ROOT / page).read_text(encoding="utf-8")))
+    text = (ROOT / page).read_text(encoding="utf-8")
+    blocks = list(read_blocks(text))
+    if sum(map(len, blocks)) != text.count("\n$ "):
+        sys.exit(f"FAIL  {page} has a command outside a code block, which would not be run")
     of_docker = [block for block in blocks if any(command.text.startswith("docker") for command in block)]
     if sys.argv[1:] == ["docker"]:
         return walk(of_docker, Walk(ROOT, dict(os.environ), pathlib.Path.home()))

@@ -33,10 +33,12 @@ simulate() { dotnet artifacts/bin/Vivim.Simulator/release/Vivim.Simulator.dll "$
 
 # run_xunit NAME MINUTES FILTER [SETTING...]: counts each test.
 run_xunit() {
+  # Ends the run, and names the test, if no test has finished for this long.
+  local hang_timeout=$((540 + ${FUZZ_SECONDS:-0}))s
   local status failures
   run_logged "$1" "$2" dotnet test "artifacts/bin/Vivim.Tests/$configuration/Vivim.Tests.dll" --filter "$3" \
     --logger 'console;verbosity=normal' --logger "trx;LogFileName=${1//[^A-Za-z0-9]/-}.trx" \
-    --results-directory "$log_folder" --blame-hang-timeout 9m --blame-hang-dump-type none \
+    --results-directory "$log_folder" --blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none \
     -- RunConfiguration.TreatNoTestsAsError=true RunConfiguration.ForwardStandardOutput=false "${@:4}"
   status=$?
   failures=$(count_tests Failed)

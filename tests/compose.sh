@@ -2,7 +2,7 @@
 # docker-compose.yml as users run it, in a real Docker engine: up, load, verify, lose a node, stop, start, down.
 #
 #   tests/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
-#   tests/compose.sh --short                 only up, load, verify, the README's commands, and down
+#   tests/compose.sh --short                 only up, load, verify, confinement, the README's commands, and down
 #   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
@@ -106,6 +106,8 @@ worker_crashes() {
   grep -q '0 failed, 0 in doubt' "$work/worker"
 }
 
+can_cut() { [ "$(id -u)" -eq 0 ] && command -v iptables > /dev/null && command -v nsenter > /dev/null; }
+
 restarts_of() { docker inspect --format '{{.RestartCount}}' "$(docker compose ps -q "$1")"; }
 
 # A node that is cut off ends when the others go on without it; the engine starts it, with a network that works again.
@@ -205,16 +207,16 @@ check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
+check "the nodes are confined" confined
 [ -z "$short" ] || finish
 check "a file travels between nodes" file_travels
 check "a post travels between nodes, with its proofs" vivim 1 demo social --reader-node http://127.0.0.1:8082
 check "Prometheus sees every node" watched
-check "the nodes are confined" confined
 check "a worker crashed on purpose comes back" worker_crashes
-if [ "$(id -u)" -eq 0 ] && command -v iptables > /dev/null && command -v nsenter > /dev/null; then check "a node that was cut off comes back" node_comes_back; fi
+if can_cut; then check "a node that was cut off comes back" node_comes_back; fi
 if [ -n "$with_faults" ]; then
   check "a node killed under load" load_through 2 kill_node
-  check "two nodes split from two under load" load_through 3 split_in_two
+  if can_cut; then check "two nodes split from two under load" load_through 3 split_in_two; fi
   check "PostgreSQL restarted, then away for 30 s under load" load_through 4 take_database_away
   check "a node that leaves is restarted" leaving_restarts
 fi

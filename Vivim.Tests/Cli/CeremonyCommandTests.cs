@@ -11,6 +11,7 @@ using Vivim.Tests.Gateway.Content;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Operators found a network with the command line, and their nodes start on the result.</summary>
+[Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
 public sealed class CeremonyCommandTests : IAsyncLifetime
 {

@@ -7,6 +7,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Seven operators, of whom four validate at first, then all, then four again, while people register.</summary>
+[Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
 public sealed class ChangingOperatorsTests : IAsyncLifetime
 {

@@ -12,6 +12,7 @@ using Vivim.Transport.Bridge;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>A whole node over the real transport. It holds a quorum alone, and the genesis names one more validator.</summary>
+[Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Floods)]
 public sealed class HostileOperatorTests : IAsyncLifetime
 {

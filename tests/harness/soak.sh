@@ -42,7 +42,7 @@ soak_mutants() { step "the simulator catches each mutant" 29 simulate --mutants;
 
 soak_operations() {
   install_debian postgresql openssl curl jq
-  step "the operator's sequences" 29 tests/operations.sh
+  step "the operator's sequences" 29 run_operations
 }
 
 soak_readme() { run_newcomer; }
@@ -63,7 +63,7 @@ soak_faults() {
 }
 
 soak_alerts() {
-  install_debian postgresql iproute2 iptables prometheus
+  install_debian postgresql iproute2 iptables prometheus gcc libc6-dev openssl
   step "the outage table, part $1" 29 run_table_part "$1" "$(count_parts alerts)" alerts
 }
 
@@ -71,9 +71,19 @@ count_parts() { printf '%s\n' "${soak_parts[@]}" | grep -c "^$1-"; }
 
 # run_table_part PART PARTS [COMMAND]: deals the rows of a table of Vivim.Faults out to the parts, and runs one part's.
 run_table_part() {
-  local program=(dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "${@:3}") rows
+  local program=(dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "${@:3}") rows report
   read -ra rows < <("${program[@]}" --list | awk "(NR - 1) % $2 + 1 == $1 { print \$1 }" | xargs)
-  [ ${#rows[@]} -gt 0 ] && "${program[@]}" "${rows[@]}"
+  [ ${#rows[@]} -gt 0 ] || return
+  report=$("${program[@]}" "${rows[@]}") || { echo "$report"; return 1; }
+  echo "$report"
+  # The program succeeds although it has skipped rows.
+  if grep -o 'SKIPPED: [^|]*' <<< "$report"; then return "$SKIPPED"; fi
+}
+
+run_operations() {
+  PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin)
+  require initdb openssl curl jq
+  tests/operations.sh
 }
 
 check_durability_tools() {

@@ -98,9 +98,9 @@ end_step_processes() {
   step_group=
 }
 
-# terminate TARGET: asks a process or a group to end, and kills it after half a minute.
+# terminate TARGET: asks a process or a group to end, and kills it after a minute.
 terminate() {
-  local deadline=$((SECONDS + seconds_per_minute / 2))
+  local deadline=$((SECONDS + seconds_per_minute))
   kill -TERM -- "$1" || return 0
   while kill -0 -- "$1" && [ $SECONDS -lt $deadline ]; do sleep 0.1; done
   kill -KILL -- "$1"

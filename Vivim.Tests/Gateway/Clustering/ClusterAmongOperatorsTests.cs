@@ -12,6 +12,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>One operator with a cluster of two nodes, and two operators with a node each.</summary>
+[Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
 public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
 {

@@ -1,0 +1,106 @@
+// The page's bytes against those of docs/spec, which the C# code is held to as well, and against other people's vectors and code.
+import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { create, toBinary } from "@bufbuild/protobuf";
+import { importBytes } from "ipfs-unixfs-importer";
+import { RegisterIdentitySchema, TransactionBodySchema } from "../src/gen/vivim/v1/transaction_pb.js";
+import { signerOf } from "../src/protocol/block.ts";
+import { cidOf } from "../src/protocol/cid.ts";
+import { didKey, didOf, identifierOf } from "../src/protocol/did.ts";
+import { encodeDocument, parseDocument } from "../src/protocol/document.ts";
+import { concat, fromHex, Invalid, sha256, toHex, u32, utf8 } from "../src/protocol/encoding.ts";
+import { parseGenesis } from "../src/protocol/genesis.ts";
+import { verifyProof } from "../src/protocol/proof.ts";
+import { parseAccount, parseDevices, parsePost, parseSigningKey, stateKey } from "../src/protocol/records.ts";
+import { formatCode, parseCode, rotationKey } from "../src/protocol/recovery.ts";
+import { isSignedBy } from "../src/protocol/signature.ts";
+import { keyFromSeed, signToken, signTransaction } from "../src/protocol/signing.ts";
+
+const CHAIN = "vivim-test";
+
+const spec = (name: string) => readFileSync(new URL(`../../docs/spec/${name}`, import.meta.url), "utf8");
+const golden = (name: string) => new RegExp(`^${name}\\n([0-9a-f]+)$`, "m").exec(spec("examples.md"))![1]!;
+const hashOf = (name: string) => sha256(utf8(name));
+
+const [alice, bob, rotation] = await Promise.all(["alice", "bob", "rotation 0"].map((name) => keyFromSeed(hashOf(name))));
+const registrationOf = (key: Uint8Array) =>
+  create(RegisterIdentitySchema, { signingKey: didKey(key), rotationKeys: [didKey(rotation!.publicKey)] });
+const [aliceDid, bobDid] = [alice!, bob!].map(({ publicKey }) => didOf(toBinary(RegisterIdentitySchema, registrationOf(publicKey))));
+
+test("transactions have the golden bodies, ids and signatures", async () => {
+  const value = registrationOf(alice!.publicKey);
+  const bodies = {
+    registration: { sender: value.signingKey, expiryHeight: 100n, action: { case: "registerIdentity", value } },
+    follow: { sender: aliceDid, nonce: 7n, expiryHeight: 300n, action: { case: "follow", value: { followee: bobDid } } },
+  } as const;
+  for (const [name, fields] of Object.entries(bodies)) {
+    const bytes = toBinary(TransactionBodySchema, create(TransactionBodySchema, { chainId: CHAIN, ...fields }));
+    const { id, transaction: { body, signer, signature } } = await signTransaction(alice!, CHAIN, bytes);
+    equal(id, golden(`${name} id`));
+    equal(toHex(concat(u32(body.length), body, signer, signature)), golden(`${name} envelope`));
+    deepEqual(signerOf(fromHex(golden("block")), CHAIN, fromHex(id)), alice!.publicKey);
+    const forged = golden("block").replace(toHex(signature), toHex(signature.toReversed()));
+    throws(() => signerOf(fromHex(forged), CHAIN, fromHex(id)), Invalid);
+  }
+});
+
+test("a token, a recovery code and the genesis hash are those of the specification", async () => {
+  ok(spec("tokens.md").includes(`\n${await signToken(alice!, CHAIN, "127.0.0.1", 1_700_000_000_000, 300_000)}\n`));
+  const secret = fromHex("000102030405060708090a0b0c0d0e0f");
+  const code = formatCode(secret, identifierOf(aliceDid!));
+  ok(spec("recovery.md").includes(`${code}\n`));
+  ok(spec("recovery.md").includes(toHex((await rotationKey(secret)).publicKey)));
+  deepEqual(parseCode(code.toLowerCase().replaceAll("0", "O").replaceAll("-", " "))?.secret, secret);
+  equal(parseCode(code.replace("G", "H")), undefined);
+  equal(parseGenesis(/```json\n(.*?)```/s.exec(spec("examples.md"))![1]!).hash, golden("genesis hash"));
+});
+
+test("documents, keys and values of the state are the golden ones", async () => {
+  const captions = [{ mediaType: "image/png", alt: "a cat" }];
+  const document = { author: aliceDid!, nonce: 7n, salt: hashOf("salt"), text: "東京", language: "ja", captions };
+  equal(toHex(encodeDocument(document)), golden("document"));
+  deepEqual(parseDocument(fromHex(golden("document"))), document);
+  const post = parsePost(fromHex(golden("post")));
+  deepEqual([post.author, post.parent?.author, post.mentions, post.edits], [aliceDid, bobDid, [bobDid], 1]);
+  equal(post.revision.document, await cidOf(new Blob([encodeDocument(document)])));
+  equal(toHex(stateKey.edge(aliceDid!, bobDid!)), golden("edge key"));
+  equal(toHex(stateKey.account(aliceDid!)), golden("did:vivim account key"));
+  deepEqual(parseAccount(fromHex(golden("account"))), { nonce: 9n, quotaWindow: 3n, quotaUsed: 8, followers: 70_000, following: 2 });
+  equal(parseSigningKey(fromHex(golden("identity"))), didKey(alice!.publicKey));
+  deepEqual(parseDevices(fromHex(golden("devices"))).map(({ permissions, lastHeight }) => [permissions, lastHeight]), [[[1, 3], 9n]]);
+});
+
+test("the verifier accepts exactly the valid proof vectors, and no file with a changed byte", () => {
+  const { genesis: file, cases } = JSON.parse(spec("vectors/proofs.json"));
+  const genesis = parseGenesis(JSON.stringify(file));
+  for (const { name, file, valid, facts } of cases) {
+    if (!valid) throws(() => verifyProof(genesis, fromHex(file)), Invalid, name);
+    else deepEqual(verifyProof(genesis, fromHex(file)).state.map(({ value }) => value && toHex(value)), facts.state.map(valueOf), name);
+  }
+  const proof = fromHex(cases.find((one: { valid: boolean; facts: { state: [] } }) => one.valid && one.facts.state.some(valueOf)).file);
+  for (let at = 0; at < proof.length - 32; at += 7) {
+    const changed = proof.with(at, proof[at]! ^ 1).subarray(0, -32);
+    throws(() => verifyProof(genesis, concat(changed, sha256(changed))), Invalid, `byte ${at}`);
+  }
+
+  function valueOf({ value }: { value: string | null }) {
+    return value;
+  }
+});
+
+const speccheck = new URL("../../../shared/vectors/ed25519-speccheck/cases.json", import.meta.url);
+
+test("of the speccheck signatures only number 3 is good, as for libsodium", { skip: !existsSync(speccheck) && "needs the vectors" }, () => {
+  const cases: Record<"pub_key" | "message" | "signature", string>[] = JSON.parse(readFileSync(speccheck, "utf8"));
+  const verdicts = cases.map((one) => isSignedBy(fromHex(one.pub_key), fromHex(one.message), fromHex(one.signature)));
+  deepEqual(verdicts, Array.from({ length: 12 }, (_, i) => i === 3));
+});
+
+test("a file has the CID that ipfs-unixfs-importer gives it", async () => {
+  for (const size of [0, 1, 1 << 20, (1 << 20) + 1, (3 << 20) + 200]) {
+    const bytes = Uint8Array.from({ length: size }, (_, i) => i % 251);
+    const { cid } = await importBytes(bytes, { put: async (cid) => cid }, { profile: "unixfs-v1-2025" });
+    equal(await cidOf(new Blob([bytes])), `${cid}`);
+  }
+});

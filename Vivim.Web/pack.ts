@@ -1,26 +1,45 @@
-// Compresses what Vite has built into dist/, which the gateway embeds. With --check it only compares the two.
-import { deepStrictEqual } from "node:assert";
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname } from "node:path";
+// Compresses Vite's output into dist/, which the gateway serves. With --check it only compares the two.
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseArgs } from "node:util";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
 
-const BUILT = "../artifacts/web";
+const BUILT = join(import.meta.dirname, "../artifacts/web");
+const DIST = join(import.meta.dirname, "dist");
 
-const built = new Map(globSync("**/*.*", { cwd: BUILT }).map((name) => [name, readFileSync(`${BUILT}/${name}`)]));
+const builtNames = globSync("**/*.*", { cwd: BUILT });
 
-// Vite lists the licences of the page's packages, but not those of a worker's.
-const ofWorker = globSync("node_modules/{events,graphology*}/LICENSE*").sort()
-  .map((file) => `\n## ${basename(dirname(file))}\n\n${readFileSync(file)}`);
-built.set("licenses.txt", Buffer.from(built.get("licenses.txt") + ofWorker.join("")));
+// Another version of Brotli may compress differently, so this compares the uncompressed bytes.
+function isCurrent(name: string): boolean {
+  const packed = join(DIST, `${name}.br`);
+  return existsSync(packed) && brotliDecompressSync(readFileSync(packed)).equals(readFileSync(join(BUILT, name)));
+}
 
-if (process.argv.includes("--check")) {
-  // Another version of Brotli may compress differently, so this compares the plain bytes.
-  const packed = globSync("**/*.br", { cwd: "dist" }).map((name) => name.slice(0, -".br".length));
-  const differs = (name: string) =>
-    !packed.includes(name) || !built.get(name)?.equals(brotliDecompressSync(readFileSync(`dist/${name}.br`)));
-  deepStrictEqual([...packed, ...built.keys()].filter(differs), [], "dist/ is not what the source builds: run `npm run build`");
+const outdated = builtNames.filter((name) => !isCurrent(name));
+const expected = new Set(builtNames.map((name) => `${name}.br`));
+const obsolete = globSync("**/*.*", { cwd: DIST }).filter((name) => !expected.has(name));
+
+function check(): void {
+  const differences = [...outdated, ...obsolete];
+  if (differences.length > 0) {
+    console.error(`dist/ is not what the source builds. Run \`npm run build\`.\n${differences.join("\n")}`);
+    process.exitCode = 1;
+  }
+}
+
+function pack(): void {
+  for (const name of obsolete) {
+    rmSync(join(DIST, name));
+  }
+  for (const name of outdated) {
+    const packed = join(DIST, `${name}.br`);
+    mkdirSync(dirname(packed), { recursive: true });
+    writeFileSync(packed, brotliCompressSync(readFileSync(join(BUILT, name))));
+  }
+}
+
+if (parseArgs({ options: { check: { type: "boolean" } } }).values.check) {
+  check();
 } else {
-  rmSync("dist", { recursive: true, force: true });
-  mkdirSync("dist/assets", { recursive: true });
-  for (const [name, bytes] of built) writeFileSync(`dist/${name}.br`, brotliCompressSync(bytes));
+  pack();
 }

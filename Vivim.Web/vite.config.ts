@@ -1,36 +1,31 @@
 import tailwindcss from "@tailwindcss/vite";
-import { defineConfig, type Plugin } from "vite";
-
-/** Tells the service worker which files make up the page. A changed list also makes browsers install the worker anew. */
-const listAssets: Plugin = {
-  name: "list-assets",
-  enforce: "post",
-  generateBundle(_, bundle) {
-    const assets = Object.keys(bundle).filter((name) => name.startsWith("assets/")).map((name) => `/${name}`);
-    const worker = bundle["offline.js"];
-    if (worker?.type === "chunk") worker.code = worker.code.replaceAll("BUILT_ASSETS", JSON.stringify(assets.sort()));
-  },
-};
+import react from "@vitejs/plugin-react";
+import { defineConfig } from "vite";
 
 export default defineConfig({
-  plugins: [tailwindcss(), listAssets],
+  plugins: [react(), tailwindcss()],
   worker: { format: "es" },
-  logLevel: "warn",
+  server: {
+    host: "127.0.0.1",
+    proxy: {
+      "^/(vivim\\.v1\\.|v1/|events/|status)": {
+        target: process.env.VIVIM_NODE_URL ?? "http://127.0.0.1:8080",
+        // The node refuses a call whose Origin differs from its Host.
+        changeOrigin: false,
+      },
+    },
+  },
   build: {
     outDir: "../artifacts/web",
     emptyOutDir: true,
+    // The content security policy allows no data: URLs.
     assetsInlineLimit: 0,
     cssCodeSplit: false,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
     rolldownOptions: {
-      input: { index: "index.html", offline: "src/offline.ts" },
-      // Libraries mark their modules for React's server components, which this page has no use for.
-      onwarn: (warning, warn) => warning.code === "MODULE_LEVEL_DIRECTIVE" || warn(warning),
       output: {
-        // A service worker governs only the folder that it comes from.
-        entryFileNames: ({ name }) => (name === "offline" ? "offline.js" : "assets/[name]-[hash].js"),
-        // The libraries change seldom, so they have a file that browsers and git can keep.
+        // Libraries change less often than the app, so their own file stays cached across releases.
         codeSplitting: { groups: [{ name: "libraries", test: /node_modules/, tags: ["$initial"] }] },
       },
     },

@@ -4,10 +4,10 @@ import { create, createRegistry, fromJsonString, getOption, toJson } from "@bufb
 import type { DescMessage, DescMethod, DescMethodUnary, JsonObject, MessageInitShape } from "@bufbuild/protobuf";
 import { anyUnpack, durationMs } from "@bufbuild/protobuf/wkt";
 import { EventSourceParserStream } from "eventsource-parser/stream";
-import { ensure } from "./encoding.ts";
 import { http } from "./gen/google/api/annotations_pb.js";
 import { ErrorInfoSchema, file_google_rpc_error_details, RetryInfoSchema } from "./gen/google/rpc/error_details_pb.js";
 import { type Status, StatusSchema } from "./gen/google/rpc/status_pb.js";
+import { ensure } from "./gen/protocol/encoding.ts";
 import { Chain, type Event, SubscribeEventsResponseSchema } from "./gen/vivim/v1/chain_pb.js";
 
 const CALL_TIMEOUT_MS = 75_000; // The node ends a wait after 60 s.

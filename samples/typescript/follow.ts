@@ -2,14 +2,14 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { create } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import type { Client } from "./client.ts";
-import { didKey, didOf } from "./did.ts";
-import { ensure } from "./encoding.ts";
+import { didKey, didOf } from "./gen/protocol/did.ts";
+import { ensure } from "./gen/protocol/encoding.ts";
+import { type Key, newKey, type Signed, signTransaction } from "./gen/protocol/signing.ts";
 import { Chain, TransactionState } from "./gen/vivim/v1/chain_pb.js";
 import { Graph } from "./gen/vivim/v1/graph_pb.js";
 import { FollowSchema, RegisterIdentitySchema, type TransactionBody, TransactionBodySchema } from "./gen/vivim/v1/transaction_pb.js";
-import { type KeyPair, newKey, sign, type Signed } from "./signing.ts";
 
 const EXPIRY_HEIGHTS = 1_000n;
 
@@ -46,15 +46,18 @@ export async function follow(client: Client, count: number, folder: string, paus
 
 /** A real client would store both keys, and keep the rotation key in a safer place. A new did:key begins at nonce 0. */
 async function register(client: Client) {
-  const [key, rotationKey] = [newKey(), newKey()];
+  const key = await newKey();
+  const rotationKey = await newKey();
   const value = create(RegisterIdentitySchema, { signingKey: didKey(key.publicKey), rotationKeys: [didKey(rotationKey.publicKey)] });
-  return { key, did: didOf(value), registration: await submit(client, key, value.signingKey, 0n, { case: "registerIdentity", value }) };
+  const did = didOf(toBinary(RegisterIdentitySchema, value));
+  return { key, did, registration: await submit(client, key, value.signingKey, 0n, { case: "registerIdentity", value }) };
 }
 
 /** Signs once, and returns when the node has made the transaction durable. */
-async function submit(client: Client, key: KeyPair, sender: string, nonce: bigint, action: TransactionBody["action"]): Promise<Signed> {
+async function submit(client: Client, key: Key, sender: string, nonce: bigint, action: TransactionBody["action"]): Promise<Signed> {
   const { chainId, height } = await client.call(Chain.method.getStatus, {});
-  const signed = sign(key, create(TransactionBodySchema, { chainId, sender, nonce, expiryHeight: height + EXPIRY_HEIGHTS, action }));
+  const body = create(TransactionBodySchema, { chainId, sender, nonce, expiryHeight: height + EXPIRY_HEIGHTS, action });
+  const signed = await signTransaction(key, chainId, toBinary(TransactionBodySchema, body));
   await client.call(Chain.method.submit, { transaction: signed.transaction });
   return signed;
 }

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { Client } from "./client.ts";
-import { ensure } from "./encoding.ts";
 import { follow } from "./follow.ts";
+import { ensure } from "./gen/protocol/encoding.ts";
 import { vectors, verify } from "./verify.ts";
 import { watch } from "./watch.ts";
 

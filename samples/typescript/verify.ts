@@ -1,9 +1,10 @@
 // The two commands that need no node.
 import { readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { ensure } from "./encoding.ts";
-import { type Facts, provesFollow, verifyProof } from "./proof.ts";
-import { parseGenesis } from "./validators.ts";
+import { ensure, equal, fromHex, toHex } from "./gen/protocol/encoding.ts";
+import { parseGenesis } from "./gen/protocol/genesis.ts";
+import { type Facts, verifyProof } from "./gen/protocol/proof.ts";
+import { stateKey } from "./gen/protocol/records.ts";
 
 type Vector = { name: string; file: string; valid: boolean; facts?: unknown };
 
@@ -25,13 +26,17 @@ export function vectors(path: string): void {
   const json = JSON.parse(readFileSync(path, "utf8")) as { genesis: unknown; cases: Vector[] };
   const genesis = parseGenesis(JSON.stringify(json.genesis));
   const wrong = json.cases.filter(({ name, file, valid, facts }) => {
-    const [agrees, outcome] = judge(() => verifyProof(genesis, Buffer.from(file, "hex")), valid, facts);
+    const [agrees, outcome] = judge(() => verifyProof(genesis, fromHex(file)), valid, facts);
     console.log(`${agrees ? "ok   " : "WRONG"} ${name}: ${outcome}`);
     return !agrees;
   });
   ensure(wrong.length === 0, `${wrong.length} of ${json.cases.length} cases disagree`);
   console.log(`all ${json.cases.length} cases agree`);
 }
+
+/** A valid file may prove something else than was asked, so the caller must look for its own key. */
+const provesFollow = (facts: Facts, follower: string, followee: string): boolean =>
+  facts.state.some(({ key, value }) => equal(key, stateKey.edge(follower, followee)) && value !== null);
 
 function judge(run: () => Facts, valid: boolean, expected: unknown): [agrees: boolean, outcome: string] {
   try {
@@ -44,6 +49,6 @@ function judge(run: () => Facts, valid: boolean, expected: unknown): [agrees: bo
 
 const toJson = ({ height, state, receipts }: Facts) => ({
   height: Number(height),
-  state: state.map(({ key, value }) => ({ key: key.toString("hex"), value: value?.toString("hex") ?? null })),
-  receipts: receipts.map(({ transactionId, code }) => ({ transactionId: transactionId.toString("hex"), code })),
+  state: state.map(({ key, value }) => ({ key: toHex(key), value: value && toHex(value) })),
+  receipts: receipts.map(({ transactionId, code }) => ({ transactionId: toHex(transactionId), code })),
 });

@@ -1,9 +1,20 @@
 // Headers, their certificates, and the transactions of a block: docs/spec/encoding.md#blocks.
-import { atMost, concat, ensure, equal, frame, Reader, sha256, u8, u32, u64 } from "./encoding.ts";
+import { atMost, concat, ensure, equal, frame, Invalid, Reader, sha256, u8, u32, u64 } from "./encoding.ts";
 import { isSignedBy } from "./signature.ts";
-import { powerOf, type Validator, type ValidatorSet } from "./validators.ts";
+import { sumPower, type Validator, type ValidatorSet } from "./validators.ts";
 
 const PRECOMMIT = 2;
+
+/** A block's header. Its roots describe the chain after the previous block. */
+export type Header = ReturnType<typeof readHeader>;
+
+/** A header with its certificate, whose signatures are not verified yet. */
+export type CertifiedHeader = {
+  header: Header;
+  blockId: Uint8Array;
+  round: number;
+  signatures: { index: number; signature: Uint8Array }[];
+};
 
 function readHeader(reader: Reader) {
   ensure(reader.u16() === 1, "a header has an unknown version");
@@ -26,40 +37,55 @@ function readHeader(reader: Reader) {
   };
 }
 
-/** Reads a header with its certificate. The result's `check` returns the signers, or throws unless a set has certified the header. */
-export function readCertified(reader: Reader, chainId: string) {
-  const [header, encoded] = reader.capture(() => readHeader(reader));
-  const [height, round, blockId] = [reader.u64(), reader.u32(), reader.hash()];
+/** Reads a header and its certificate, and throws unless they belong together and to this chain. */
+export function readCertified(reader: Reader, chainId: string): CertifiedHeader {
+  const { value: header, bytes } = reader.capture(() => readHeader(reader));
+  const height = reader.u64();
+  const round = reader.u32();
+  const blockId = reader.hash();
   const signatures = reader.list(1024, () => ({ index: reader.u16(), signature: reader.raw(64) }));
   ensure(header.chainId === chainId, "a header is of another chain");
-  ensure(height === header.height && equal(blockId, sha256(encoded)), "a certificate is of another block");
-
-  function check(set: ValidatorSet): Validator[] {
-    ensure(equal(header.setHash, set.hash), `header ${height} names another validator set`);
-    const vote = frame("vivim/vote/v1", chainId, concat(u8(PRECOMMIT), u64(height), u32(round), u8(1), blockId));
-    const signers = signatures.map(({ index, signature }, i) => {
-      const validator = set.validators[index];
-      ensure(validator, `certificate ${height} has an unknown signer`);
-      ensure(index > (signatures[i - 1]?.index ?? -1), `the signers of certificate ${height} do not ascend`);
-      ensure(isSignedBy(validator.key, vote, signature), `certificate ${height} has a bad signature`);
-      return validator;
-    });
-    ensure(3n * powerOf(signers) > 2n * set.power, `the signers of certificate ${height} have too little power`);
-    return signers;
-  }
-
-  return { header, blockId, check };
+  ensure(height === header.height && equal(blockId, sha256(bytes)), "a certificate is of another block");
+  return { header, blockId, round, signatures };
 }
 
-/** Finds a transaction in a block, checks its signature, and returns the signer's key. The id covers the body, so any block will do. */
+/** Returns the signers. Throws unless they hold more than two thirds of the set's power. */
+export function verifyCertificate(certified: CertifiedHeader, set: ValidatorSet): Validator[] {
+  const { header, blockId, round, signatures } = certified;
+  const { chainId, height } = header;
+  ensure(equal(header.setHash, set.hash), `header ${height} names another validator set`);
+  const vote = frame("vivim/vote/v1", chainId, concat(u8(PRECOMMIT), u64(height), u32(round), u8(1), blockId));
+
+  const signers: Validator[] = [];
+  let previousIndex = -1;
+  for (const { index, signature } of signatures) {
+    const validator = set.validators[index];
+    ensure(validator, `certificate ${height} has an unknown signer`);
+    ensure(index > previousIndex, `the signers of certificate ${height} do not ascend`);
+    ensure(isSignedBy(validator.key, vote, signature), `certificate ${height} has a bad signature`);
+    signers.push(validator);
+    previousIndex = index;
+  }
+  ensure(3n * sumPower(signers) > 2n * set.power, `the signers of certificate ${height} have too little power`);
+  return signers;
+}
+
+/**
+ * Finds a transaction in a block, verifies its signature, and returns the signer's key.
+ * The id covers the body, so the block needs no certificate.
+ */
 export function signerOf(block: Uint8Array, chainId: string, id: Uint8Array): Uint8Array {
   const reader = new Reader(block);
   readHeader(reader);
-  for (let left = reader.u32(); left > 0; left--) {
-    const [message, signer, signature] = [frame("vivim/transaction/v1", chainId, reader.bytes(4096)), reader.raw(32), reader.raw(64)];
-    if (!equal(sha256(message), id)) continue;
-    ensure(isSignedBy(signer, message, signature), "the transaction has a bad signature");
-    return signer;
+  const count = reader.u32();
+  for (let i = 0; i < count; i++) {
+    const message = frame("vivim/transaction/v1", chainId, reader.bytes(4096));
+    const signer = reader.raw(32);
+    const signature = reader.raw(64);
+    if (equal(sha256(message), id)) {
+      ensure(isSignedBy(signer, message, signature), "the transaction has a bad signature");
+      return signer;
+    }
   }
-  ensure(false, "the block lacks the transaction");
+  throw new Invalid("the block lacks the transaction");
 }

@@ -5,15 +5,20 @@ import { concat, ensure, sha256, text } from "./encoding.ts";
 /** Matches a did:vivim within a text. */
 export const DID = /did:vivim:b[a-z2-7]{51}[aq]/;
 
+/** Whether the whole text is a did:vivim. */
 export const isDid = (value: string): boolean => DID.exec(value)?.[0] === value;
 
-export const didVivim = (identifier: Uint8Array): string => `did:vivim:b${base32nopad.encode(identifier).toLowerCase()}`;
+/** Formats a 32-byte identifier as a did:vivim. */
+export const didVivim = (identifier: Uint8Array): string =>
+  `did:vivim:b${base32nopad.encode(identifier).toLowerCase()}`;
 
+/** Formats an Ed25519 public key as a did:key. */
 export const didKey = (key: Uint8Array): string => `did:key:z${base58.encode(concat(Uint8Array.of(0xed, 0x01), key))}`;
 
 /** The did:vivim that the bytes of a RegisterIdentity message create. */
 export const didOf = (registration: Uint8Array): string => didVivim(sha256(text("vivim/did/v1"), registration));
 
+/** Parses a did:key into its public key. */
 export function keyOf(did: string): Uint8Array {
   ensure(/^did:key:z[1-9A-HJ-NP-Za-km-z]{47}$/.test(did), `${did} is not a did:key`);
   const key = base58.decode(did.slice("did:key:z".length)).slice(2);
@@ -21,6 +26,7 @@ export function keyOf(did: string): Uint8Array {
   return key;
 }
 
+/** Parses a did:vivim into its 32-byte identifier. */
 export function identifierOf(did: string): Uint8Array {
   ensure(isDid(did), `${did} is not a did:vivim`);
   return base32nopad.decode(did.slice("did:vivim:b".length).toUpperCase());

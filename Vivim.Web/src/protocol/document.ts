@@ -2,8 +2,18 @@
 import { didVivim, identifierOf } from "./did.ts";
 import { concat, ensure, equal, Reader, text, u32, u64, utf8 } from "./encoding.ts";
 
+/** Describes one attachment. */
 export type Caption = { mediaType: string; alt: string };
-export type Document = { author: string; nonce: bigint; salt: Uint8Array; text: string; language: string; captions: Caption[] };
+
+/** The content of one revision. The chain holds only its CID. */
+export type Document = {
+  author: string;
+  nonce: bigint;
+  salt: Uint8Array;
+  text: string;
+  language: string;
+  captions: Caption[];
+};
 
 export const MAX_DOCUMENT_BYTES = 16 * 1024;
 export const MAX_TEXT_BYTES = 8_000;
@@ -15,11 +25,21 @@ const MAGIC = utf8("VIVIMDOC\x01");
 /** Removes the control characters that a document may not hold. */
 export const withoutControls = (value: string): string => value.replace(/(?![\n\t])\p{Cc}/gu, "");
 
-export function encodeDocument({ author, nonce, salt, captions, ...words }: Document) {
-  const listed = captions.flatMap(({ mediaType, alt }) => [text(mediaType), text(alt)]);
-  return concat(MAGIC, identifierOf(author), u64(nonce), salt, text(words.text), text(words.language), u32(captions.length), ...listed);
+/** Encodes a document. The caller validates the fields' lengths. */
+export function encodeDocument(document: Document): Uint8Array<ArrayBuffer> {
+  return concat(
+    MAGIC,
+    identifierOf(document.author),
+    u64(document.nonce),
+    document.salt,
+    text(document.text),
+    text(document.language),
+    u32(document.captions.length),
+    ...document.captions.flatMap(({ mediaType, alt }) => [text(mediaType), text(alt)]),
+  );
 }
 
+/** Throws Invalid unless the bytes are exactly one document. */
 export function parseDocument(bytes: Uint8Array): Document {
   const reader = new Reader(bytes);
   ensure(equal(reader.raw(MAGIC.length), MAGIC), "the file is not a document");

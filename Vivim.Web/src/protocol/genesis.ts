@@ -1,9 +1,9 @@
 // The genesis file: docs/spec/files.md#the-genesis-file.
 import { keyOf } from "./did.ts";
 import { compare, ensure, sha256, text, toHex, u32, u64 } from "./encoding.ts";
-import { setOf, type ValidatorSet } from "./validators.ts";
+import { createSet, type ValidatorSet } from "./validators.ts";
 
-/** `hash` is in hexadecimal. */
+/** The root of trust for all proofs. `hash` is in hexadecimal. */
 export type Genesis = { chainId: string; set: ValidatorSet; hash: string };
 
 type GenesisFile = {
@@ -16,8 +16,8 @@ type GenesisFile = {
   parameters?: Record<string, number>;
 };
 
-/** The defaults, in the order of the hash. */
-const PARAMETERS = {
+/** In the order in which the hash covers them. */
+const DEFAULT_PARAMETERS = {
   blockIntervalMs: 1_000,
   emptyBlockIntervalMs: 30_000,
   maxBlockBytes: 2_097_152,
@@ -31,17 +31,32 @@ const PARAMETERS = {
   maxEvidenceAge: 100_000,
 };
 
-/** Reads what proofs depend on. It checks no parameter, so compare the hash with a source that you trust. */
+/** Reads what proofs depend on. It validates no parameter, so compare the hash with a source that you trust. */
 export function parseGenesis(json: string): Genesis {
-  // A power can exceed 2^53, so it comes from the source text and not from the rounded number.
-  const exact = (name: string, value: unknown, context?: { source: string }) =>
-    name === "power" ? BigInt(context?.source ?? (value as number)) : value;
-  const file = JSON.parse(json, exact) as GenesisFile;
+  const file = JSON.parse(json, revivePower) as GenesisFile;
   ensure(file.chainId && file.validators, "the genesis lacks chainId or validators");
-  const set = setOf(file.validators.map(({ key, power }) => ({ key: keyOf(key), power })).sort((a, b) => compare(a.key, b.key)));
-  const parameters = Object.entries(PARAMETERS).map(([name, usual]) => file.parameters?.[name] ?? usual);
-  if (file.parameters?.registrationWorkBits) parameters.push(file.parameters.registrationWorkBits);
-  const kind = [text(file.engine ?? "bft"), text(file.votingPower ?? "proof-of-authority")];
-  const hash = sha256(text(file.chainId), u64(BigInt(file.time)), u32(file.rulesVersion), ...kind, set.bytes, ...parameters.map(u32));
-  return { chainId: file.chainId, set, hash: toHex(hash) };
+  const validators = file.validators.map(({ key, power }) => ({ key: keyOf(key), power }));
+  const set = createSet(validators.toSorted((a, b) => compare(a.key, b.key)));
+  return { chainId: file.chainId, set, hash: toHex(hashGenesis(file, set)) };
+}
+
+/** A power can exceed 2^53, so it comes from the source text and not from the rounded number. */
+function revivePower(name: string, value: unknown, context?: { source?: string }): unknown {
+  return name === "power" ? BigInt(context?.source ?? String(value)) : value;
+}
+
+function hashGenesis(file: GenesisFile, set: ValidatorSet): Uint8Array {
+  const parameters = Object.entries(DEFAULT_PARAMETERS).map(([name, fallback]) => file.parameters?.[name] ?? fallback);
+  if (file.parameters?.registrationWorkBits) {
+    parameters.push(file.parameters.registrationWorkBits);
+  }
+  return sha256(
+    text(file.chainId),
+    u64(BigInt(file.time)),
+    u32(file.rulesVersion),
+    text(file.engine ?? "bft"),
+    text(file.votingPower ?? "proof-of-authority"),
+    set.bytes,
+    ...parameters.map(u32),
+  );
 }

@@ -8,7 +8,7 @@ const LAST_CODE = 31;
 
 /** Reads a receipt proof, and throws unless the receipt is of this height and leads to the receipt root. */
 export function readReceiptProof(reader: Reader, height: bigint, root: Uint8Array): ReceiptFact {
-  const [receipt, encoded] = reader.capture(() => ({
+  const { value: receipt, bytes } = reader.capture(() => ({
     transactionId: reader.hash(),
     height: reader.u64(),
     index: reader.u32(),
@@ -16,20 +16,21 @@ export function readReceiptProof(reader: Reader, height: bigint, root: Uint8Arra
     eventCount: reader.u16(),
   }));
   const count = reader.u32();
-  const path = Array.from({ length: reader.u8() }, reader.hash);
+  const path = Array.from({ length: reader.u8() }, () => reader.hash());
   ensure(receipt.height === height, "a receipt is of another height");
   ensure(receipt.index < count, "a receipt's index is not below the number of receipts");
-  ensure(equal(rootOf(sha256(u8(0), encoded), receipt.index, count, path), root), "a receipt does not lead to the receipt root");
+  const computedRoot = computeRoot(sha256(u8(0), bytes), receipt.index, count, path);
+  ensure(equal(computedRoot, root), "a receipt does not lead to the receipt root");
   return { transactionId: receipt.transactionId, code: receipt.code };
 }
 
 /** Follows an audit path of RFC 6962 §2.1.1. The left subtree holds the largest power of two below the count. */
-function rootOf(leaf: Uint8Array, index: number, count: number, path: Uint8Array[]): Uint8Array {
+function computeRoot(leaf: Uint8Array, index: number, count: number, path: Uint8Array[]): Uint8Array {
   const sibling = path.at(-1);
   ensure((count === 1) === (sibling === undefined), "an audit path has the wrong length");
   if (!sibling) return leaf;
   const split = 2 ** (31 - Math.clz32(count - 1));
   return index < split
-    ? sha256(u8(1), rootOf(leaf, index, split, path.slice(0, -1)), sibling)
-    : sha256(u8(1), sibling, rootOf(leaf, index - split, count - split, path.slice(0, -1)));
+    ? sha256(u8(1), computeRoot(leaf, index, split, path.slice(0, -1)), sibling)
+    : sha256(u8(1), sibling, computeRoot(leaf, index - split, count - split, path.slice(0, -1)));
 }

@@ -1,54 +1,107 @@
 // Keys and values of the state: docs/spec/encoding.md#state and docs/spec/social.md#state.
 import { cidText } from "./cid.ts";
 import { didKey, didVivim, identifierOf, isDid, keyOf } from "./did.ts";
-import { concat, fromHex, Reader, toHex, u8, utf8 } from "./encoding.ts";
+import { compare, concat, fromHex, Reader, toHex, u8, utf8 } from "./encoding.ts";
 
-const [DID_KEY_METHOD, DID_VIVIM_METHOD] = [1, 2];
+const DID_KEY_METHOD = 1;
+const DID_VIVIM_METHOD = 2;
+const ACCOUNT_BYTES = 28;
 
-const key = (letter: string, ...parts: Uint8Array[]): Uint8Array => concat(utf8(letter), ...parts);
+/** A position in the chain. */
+export type Cursor = { height: bigint; index: number };
 
-/** Persons are did:vivims, and posts are ids in hexadecimal. */
-export const stateKey = {
-  account: (did: string) => (isDid(did) ? key("a", u8(DID_VIVIM_METHOD), identifierOf(did)) : key("a", u8(DID_KEY_METHOD), keyOf(did))),
-  identity: (person: string) => key("i", identifierOf(person)),
-  devices: (person: string) => key("d", identifierOf(person)),
-  edge: (follower: string, followee: string) => key("f", identifierOf(followee), identifierOf(follower)),
-  profile: (person: string) => key("u", identifierOf(person)),
-  post: (post: string) => key("P", fromHex(post)),
-  reaction: (post: string, person: string) => key("x", fromHex(post), identifierOf(person)),
+/** One version of a post or a profile. The document and the attachments are CIDs. */
+export type Revision = { document: string; attachments: string[]; nonce: bigint; height: bigint };
+
+/** What the chain holds of a post. */
+export type PostRecord = {
+  author: string;
+  cursor: Cursor;
+  timeMs: bigint;
+  revision: Revision;
+  mentions: string[];
+  parent: { id: string; author: string; thread: string } | undefined;
+  quote: { id: string; author: string } | undefined;
+  edits: number;
+  isDeleted: boolean;
 };
 
-export type Revision = ReturnType<typeof readRevision>;
-export type PostRecord = ReturnType<typeof parsePost>;
+/** A friendship, or an open request for one. */
+export type Friendship = { requester: string; isAccepted: boolean; cursor: Cursor };
 
-function readRevision(reader: Reader) {
-  const cid = () => cidText(reader.raw(36));
-  return { document: cid(), attachments: reader.list(4, cid), nonce: reader.u64(), height: reader.u64() };
+/** A key with limited rights. A `lastHeight` of 0 means that it does not expire. */
+export type DeviceRecord = { key: string; name: string; purpose: string; permissions: number[]; lastHeight: bigint };
+
+/** A sender's counters. */
+export type Account = { nonce: bigint; quotaWindow: bigint; quotaUsed: number; followers: number; following: number };
+
+const buildKey = (prefix: string, ...parts: Uint8Array[]) => concat(utf8(prefix), ...parts);
+
+function encodeSender(did: string): Uint8Array {
+  return isDid(did) ? concat(u8(DID_VIVIM_METHOD), identifierOf(did)) : concat(u8(DID_KEY_METHOD), keyOf(did));
 }
 
-export const parseProfile = (value: Uint8Array): Revision => readRevision(new Reader(value));
+/** Builds the keys of the state. Persons are did:vivims, and posts are ids in hexadecimal. */
+export const stateKey = {
+  account: (did: string): Uint8Array => buildKey("a", encodeSender(did)),
+  identity: (person: string): Uint8Array => buildKey("i", identifierOf(person)),
+  devices: (person: string): Uint8Array => buildKey("d", identifierOf(person)),
+  edge: (follower: string, followee: string): Uint8Array =>
+    buildKey("f", identifierOf(followee), identifierOf(follower)),
+  friendship: (a: string, b: string): Uint8Array => buildKey("y", ...[a, b].map(identifierOf).sort(compare)),
+  profile: (person: string): Uint8Array => buildKey("u", identifierOf(person)),
+  post: (post: string): Uint8Array => buildKey("P", fromHex(post)),
+  reaction: (post: string, person: string): Uint8Array => buildKey("x", fromHex(post), identifierOf(person)),
+};
 
-export function parsePost(value: Uint8Array) {
-  const reader = new Reader(value);
-  const [person, id] = [() => didVivim(reader.hash()), () => toHex(reader.hash())];
+const readPerson = (reader: Reader) => didVivim(reader.hash());
+const readId = (reader: Reader) => toHex(reader.hash());
+const readCid = (reader: Reader) => cidText(reader.raw(36));
+const readCursor = (reader: Reader) => ({ height: reader.u64(), index: reader.u32() });
+
+function readRevision(reader: Reader): Revision {
   return {
-    author: person(),
-    cursor: { height: reader.u64(), index: reader.u32() },
+    document: readCid(reader),
+    attachments: reader.list(4, () => readCid(reader)),
+    nonce: reader.u64(),
+    height: reader.u64(),
+  };
+}
+
+/** Parses the value at `stateKey.profile`. */
+export function parseProfile(value: Uint8Array): Revision {
+  return readRevision(new Reader(value));
+}
+
+/** Parses the value at `stateKey.post`. */
+export function parsePost(value: Uint8Array): PostRecord {
+  const reader = new Reader(value);
+  return {
+    author: readPerson(reader),
+    cursor: readCursor(reader),
     timeMs: reader.u64(),
     revision: readRevision(reader),
-    mentions: reader.list(16, person),
-    parent: reader.optional(() => ({ id: id(), author: person(), thread: id() })),
-    quote: reader.optional(() => ({ id: id(), author: person() })),
+    mentions: reader.list(16, () => readPerson(reader)),
+    parent: reader.optional(() => ({ id: readId(reader), author: readPerson(reader), thread: readId(reader) })),
+    quote: reader.optional(() => ({ id: readId(reader), author: readPerson(reader) })),
     edits: reader.u32(),
     isDeleted: reader.u64() > 0n,
   };
 }
 
-/** The did:key of an identity's signing key. */
-export const parseSigningKey = (identity: Uint8Array): string => didKey(new Reader(identity).raw(32));
+/** Parses the value at `stateKey.friendship`. */
+export function parseFriendship(value: Uint8Array): Friendship {
+  const reader = new Reader(value);
+  return { requester: readPerson(reader), isAccepted: reader.flag(), cursor: readCursor(reader) };
+}
 
-/** A `lastHeight` of 0 means no limit. An identity without devices has no value. */
-export function parseDevices(value: Uint8Array | null) {
+/** Returns the signing key's did:key from the value at `stateKey.identity`. */
+export function parseSigningKey(identity: Uint8Array): string {
+  return didKey(new Reader(identity).raw(32));
+}
+
+/** Parses the value at `stateKey.devices`. An identity without devices has no value. */
+export function parseDevices(value: Uint8Array | null): DeviceRecord[] {
   if (!value) return [];
   const reader = new Reader(value);
   return reader.list(16, () => ({
@@ -60,8 +113,14 @@ export function parseDevices(value: Uint8Array | null) {
   }));
 }
 
-/** An account that is absent has all zeros. */
-export function parseAccount(value: Uint8Array | null) {
-  const reader = new Reader(value ?? new Uint8Array(28));
-  return { nonce: reader.u64(), quotaWindow: reader.u64(), quotaUsed: reader.u32(), followers: reader.u32(), following: reader.u32() };
+/** Parses the value at `stateKey.account`. An absent account has all zeros. */
+export function parseAccount(value: Uint8Array | null): Account {
+  const reader = new Reader(value ?? new Uint8Array(ACCOUNT_BYTES));
+  return {
+    nonce: reader.u64(),
+    quotaWindow: reader.u64(),
+    quotaUsed: reader.u32(),
+    followers: reader.u32(),
+    following: reader.u32(),
+  };
 }

@@ -12,18 +12,23 @@ const DOMAIN = "vivim/recovery/v1";
 
 const checksum = (secret: Uint8Array, prefix: Uint8Array) => sha256(text(DOMAIN), secret, prefix).subarray(0, 4);
 
-export const rotationKey = (secret: Uint8Array): Promise<Key> => keyFromSeed(hkdf(hash, secret, utf8(DOMAIN), utf8("rotation"), 32));
+/** Derives the identity's strongest rotation key from the code's secret. */
+export const rotationKey = (secret: Uint8Array): Promise<Key> =>
+  keyFromSeed(hkdf(hash, secret, utf8(DOMAIN), utf8("rotation"), 32));
 
+/** Formats a code as 12 groups of 4 characters. */
 export function formatCode(secret: Uint8Array, identifier: Uint8Array): string {
   const prefix = identifier.subarray(0, PREFIX_BYTES);
-  return base32crockford.encode(concat(secret, prefix, checksum(secret, prefix))).match(/.{4}/g)!.join("-");
+  const characters = base32crockford.encode(concat(secret, prefix, checksum(secret, prefix)));
+  return characters.replace(/.{4}(?!$)/g, "$&-");
 }
 
-/** Undefined if the code has a typing error. */
+/** Returns undefined if the code has a typing error. */
 export function parseCode(code: string): { secret: Uint8Array; prefix: Uint8Array } | undefined {
   const characters = code.replace(/[\s-]/g, "");
   if (!/^[0-9a-tv-z]{48}$/i.test(characters)) return undefined;
   const bytes = base32crockford.decode(characters);
-  const [secret, prefix] = [bytes.slice(0, SECRET_BYTES), bytes.slice(SECRET_BYTES, SECRET_BYTES + PREFIX_BYTES)];
+  const secret = bytes.slice(0, SECRET_BYTES);
+  const prefix = bytes.slice(SECRET_BYTES, SECRET_BYTES + PREFIX_BYTES);
   return equal(checksum(secret, prefix), bytes.subarray(-4)) ? { secret, prefix } : undefined;
 }

@@ -1,4 +1,4 @@
-// What a person's key signs: transactions, tokens and consents (docs/spec/encoding.md#signing). WebCrypto holds the key.
+// Signs transactions, tokens and consents with a WebCrypto key: docs/spec/encoding.md#signing.
 import { base64urlnopad } from "@scure/base";
 import { identifierOf } from "./did.ts";
 import { concat, frame, fromHex, sha256, text, toHex, u8, u64 } from "./encoding.ts";
@@ -6,48 +6,76 @@ import { concat, frame, fromHex, sha256, text, toHex, u8, u64 } from "./encoding
 /** No script can read the private key. */
 export type Key = { privateKey: CryptoKey; publicKey: Uint8Array };
 
+/** A transaction's id in hexadecimal, and the fields of its SignedTransaction. */
+export type Signed = { id: string; transaction: { body: Uint8Array; signer: Uint8Array; signature: Uint8Array } };
+
 /** What PKCS #8 puts before an Ed25519 seed: RFC 8410 §7. */
 const PKCS8_PREFIX = fromHex("302e020100300506032b657004220420");
 
 const DID_KEY_METHOD = 1;
 
+/** Generates a non-extractable key. */
 export async function newKey(): Promise<Key> {
-  const { privateKey, publicKey } = (await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])) as CryptoKeyPair;
-  return { privateKey, publicKey: new Uint8Array(await crypto.subtle.exportKey("raw", publicKey)) };
+  const pair = (await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])) as CryptoKeyPair;
+  const publicKey = new Uint8Array(await crypto.subtle.exportKey("raw", pair.publicKey));
+  return { privateKey: pair.privateKey, publicKey };
 }
 
+/** Imports a 32-byte seed as a non-extractable key. */
 export async function keyFromSeed(seed: Uint8Array): Promise<Key> {
-  const load = (isExtractable: boolean) => crypto.subtle.importKey("pkcs8", concat(PKCS8_PREFIX, seed), "Ed25519", isExtractable, ["sign"]);
-  // WebCrypto tells the public key of a seed only within an export.
-  const { x } = await crypto.subtle.exportKey("jwk", await load(true));
-  return { privateKey: await load(false), publicKey: base64urlnopad.decode(x!) };
+  const pkcs8 = concat(PKCS8_PREFIX, seed);
+  const privateKey = await crypto.subtle.importKey("pkcs8", pkcs8, "Ed25519", false, ["sign"]);
+  // WebCrypto reveals the public key of a seed only in an export.
+  const extractable = await crypto.subtle.importKey("pkcs8", pkcs8, "Ed25519", true, ["sign"]);
+  const { x } = await crypto.subtle.exportKey("jwk", extractable);
+  return { privateKey, publicKey: base64urlnopad.decode(x!) };
 }
 
-const sign = async (key: Key, message: Uint8Array<ArrayBuffer>) =>
-  new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, message));
+async function sign(key: Key, message: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+  return new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, message));
+}
 
-/** Takes the bytes of a TransactionBody. Returns the transaction's id in hexadecimal, and the fields of a SignedTransaction. */
-export async function signTransaction(key: Key, chainId: string, body: Uint8Array) {
+/** Signs the bytes of a TransactionBody. */
+export async function signTransaction(key: Key, chainId: string, body: Uint8Array): Promise<Signed> {
   const message = frame("vivim/transaction/v1", chainId, body);
-  return { id: toHex(sha256(message)), transaction: { body, signer: key.publicKey, signature: await sign(key, message) } };
+  const signature = await sign(key, message);
+  return { id: toHex(sha256(message)), transaction: { body, signer: key.publicKey, signature } };
 }
 
-/** A caller token for a host name: docs/spec/tokens.md. */
-export async function signToken(key: Key, chainId: string, host: string, issuedAtMs: number, lifetimeMs: number): Promise<string> {
-  const body = concat(text(host), u8(DID_KEY_METHOD), key.publicKey, u64(BigInt(issuedAtMs)), u64(BigInt(issuedAtMs + lifetimeMs)));
-  return base64urlnopad.encode(concat(text(chainId), body, await sign(key, frame("vivim/caller-token/v1", chainId, body))));
+/** Signs a caller token for a host name: docs/spec/tokens.md. */
+export async function signToken(
+  key: Key,
+  chainId: string,
+  host: string,
+  issuedAtMs: number,
+  lifetimeMs: number,
+): Promise<string> {
+  const expiresAtMs = issuedAtMs + lifetimeMs;
+  const body = concat(text(host), u8(DID_KEY_METHOD), key.publicKey, u64(BigInt(issuedAtMs)), u64(BigInt(expiresAtMs)));
+  const signature = await sign(key, frame("vivim/caller-token/v1", chainId, body));
+  return base64urlnopad.encode(concat(text(chainId), body, signature));
 }
 
-/** A key's agreement to sign for an identity: docs/spec/keys.md#consent. */
-export const signConsent = (key: Key, chainId: string, did: string) => sign(key, frame("vivim/key-consent/v1", chainId, identifierOf(did)));
+/** The message by which a key agrees to sign for an identity: docs/spec/keys.md#consent. */
+export function encodeConsent(chainId: string, did: string): Uint8Array<ArrayBuffer> {
+  return frame("vivim/key-consent/v1", chainId, identifierOf(did));
+}
 
-/** The line that `vivim device add` prints, and that `vivim device approve` takes. */
-export const deviceRequest = async (key: Key, chainId: string, did: string): Promise<string> =>
-  `device:${base64urlnopad.encode(concat(key.publicKey, await signConsent(key, chainId, did)))}`;
+/** Signs the key's consent to act for an identity. */
+export function signConsent(key: Key, chainId: string, did: string): Promise<Uint8Array> {
+  return sign(key, encodeConsent(chainId, did));
+}
 
-/** Undefined if the text is no such line. */
+/** Makes the line that `vivim device add` prints, and that `vivim device approve` takes. */
+export async function deviceRequest(key: Key, chainId: string, did: string): Promise<string> {
+  const consent = await signConsent(key, chainId, did);
+  return `device:${base64urlnopad.encode(concat(key.publicKey, consent))}`;
+}
+
+/** Returns undefined if the text is not a device request. */
 export function parseDeviceRequest(request: string): { publicKey: Uint8Array; consent: Uint8Array } | undefined {
   const encoded = /^device:([\w-]{128})$/.exec(request)?.[1];
-  const bytes = encoded ? base64urlnopad.decode(encoded) : undefined;
-  return bytes && { publicKey: bytes.slice(0, 32), consent: bytes.slice(32) };
+  if (!encoded) return undefined;
+  const bytes = base64urlnopad.decode(encoded);
+  return { publicKey: bytes.slice(0, 32), consent: bytes.slice(32) };
 }

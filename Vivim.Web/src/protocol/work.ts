@@ -5,20 +5,22 @@ import { concat, sha256, text, u64 } from "./encoding.ts";
 
 const HASHES_PER_TURN = 2_048n;
 
-function leadingZeros(bytes: Uint8Array): number {
-  const at = bytes.findIndex((byte) => byte > 0);
-  return 8 * at + Math.clz32(bytes[at]!) - 24;
+function countLeadingZeros(bytes: Uint8Array): number {
+  for (const [i, byte] of bytes.entries()) {
+    if (byte > 0) return 8 * i + Math.clz32(byte << 24);
+  }
+  return 8 * bytes.length;
 }
 
-/** Finds the counter for a registration. It gives way to other tasks every few milliseconds. */
+/** Finds the counter for a registration. It yields to other tasks every few milliseconds. */
 export async function solveWork(anchor: Uint8Array, did: string, nonce: bigint, bits: number): Promise<bigint> {
   const puzzle = sha256(text("vivim/registration-work/v1"), anchor, identifierOf(did), u64(nonce));
   const input = concat(puzzle, u64(0n));
   const view = new DataView(input.buffer);
   for (let counter = 0n; ; counter++) {
     view.setBigUint64(32, counter);
-    if (leadingZeros(hash(input)) >= bits) return counter;
-    // A timer would give way too, but a hidden tab gets only one each second.
+    if (countLeadingZeros(hash(input)) >= bits) return counter;
+    // A timer would yield too, but a hidden tab gets only one each second.
     if (counter % HASHES_PER_TURN === 0n) await new Blob([input]).arrayBuffer();
   }
 }

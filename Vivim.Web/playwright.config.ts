@@ -1,0 +1,27 @@
+import { defineConfig } from "@playwright/test";
+
+export default defineConfig({
+  testDir: "tests/e2e",
+  outputDir: "../artifacts/tests/web",
+  reporter: "list",
+  workers: 1,
+  retries: 0,
+  // These limits only bound a failure, so they leave room for a loaded machine.
+  timeout: 120_000,
+  expect: { timeout: 30_000 },
+  use: {
+    actionTimeout: 30_000,
+    locale: "en-US",
+    // Axe would otherwise measure contrast in the middle of a fade.
+    contextOptions: { reducedMotion: "reduce" },
+    screenshot: "only-on-failure",
+    launchOptions: {
+      executablePath: process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium",
+      // insecure.test reaches the test's node without being a secure context. No other name resolves.
+      args: [
+        "--no-proxy-server",
+        "--host-resolver-rules=MAP insecure.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+      ],
+    },
+  },
+});

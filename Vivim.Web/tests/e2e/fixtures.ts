@@ -1,0 +1,122 @@
+import { writeFile } from "node:fs/promises";
+import { AxeBuilder } from "@axe-core/playwright";
+import { test as base, type BrowserContext, type BrowserContextOptions, expect, type Page } from "@playwright/test";
+import { TestNode } from "./support/node.ts";
+
+export { expect };
+
+type Fixtures = {
+  /** Uncaught errors, policy violations and requests to other hosts. Any entry fails the test. */
+  violations: string[];
+  /** Opens a blank page in a new context, which shares nothing with the others, like a second browser. */
+  openBrowser: (options?: BrowserContextOptions) => Promise<Page>;
+  /** Creates an account in a new context, and returns its page at `/`. */
+  join: (name: string, options?: BrowserContextOptions) => Promise<Page>;
+};
+
+type WorkerFixtures = {
+  /** HOCON within `vivim { }`. A file that sets it with `test.use` gets a node of its own. */
+  nodeSettings: string;
+  /** Tests share the node, so each uses its own names. A test may leave the node stopped. */
+  node: TestNode;
+};
+
+/** Playwright's `test`, against a real node. */
+export const test = base.extend<Fixtures, WorkerFixtures>({
+  nodeSettings: ["", { scope: "worker", option: true }],
+
+  node: [
+    async ({ nodeSettings }, use) => {
+      const node = new TestNode(nodeSettings);
+      await use(node);
+      await node.dispose();
+    },
+    { scope: "worker" },
+  ],
+
+  baseURL: async ({ node }, use, testInfo) => {
+    await node.start();
+    await use(node.url);
+    if (testInfo.status !== testInfo.expectedStatus) {
+      await writeFile(testInfo.outputPath("node.log"), node.log);
+    }
+  },
+
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
+  violations: async ({}, use) => {
+    const violations: string[] = [];
+    await use(violations);
+    expect(violations).toEqual([]);
+  },
+
+  context: async ({ context, node, violations }, use) => {
+    await recordViolations(context, node.url, violations);
+    await use(context);
+  },
+
+  openBrowser: async ({ browser, node, violations }, use) => {
+    const contexts: BrowserContext[] = [];
+    await use(async (options) => {
+      const context = await browser.newContext(options);
+      contexts.push(context);
+      await recordViolations(context, options?.baseURL ?? node.url, violations);
+      return context.newPage();
+    });
+    await Promise.all(contexts.map((context) => context.close()));
+  },
+
+  join: async ({ openBrowser }, use) => {
+    await use(async (name, options) => {
+      const page = await openBrowser(options);
+      await createAccount(page, name);
+      return page;
+    });
+  },
+});
+
+async function recordViolations(context: BrowserContext, origin: string, violations: string[]): Promise<void> {
+  context.on("weberror", (event) => violations.push(`uncaught: ${event.error().stack || event.error()}`));
+  context.on("request", (request) => {
+    if (new URL(request.url()).origin !== origin) violations.push(`request to ${request.url()}`);
+  });
+  await context.addInitScript(() => {
+    addEventListener("securitypolicyviolation", (event) => {
+      reportError(new Error(`the policy's ${event.effectiveDirective} blocked ${event.blockedURI}`));
+    });
+  });
+}
+
+/** Goes through /join, and returns the recovery code. */
+export async function createAccount(page: Page, name: string): Promise<string> {
+  await page.goto("/join");
+  await page.getByLabel("Your name").fill(name);
+  await page.getByRole("button", { name: "Continue" }).click();
+  const code = await readCopyable(page, "Recovery code");
+  await page.getByLabel("I have saved my recovery code").check();
+  await page.getByRole("button", { name: "Create account" }).click();
+  await expect(page).toHaveURL("/");
+  return code;
+}
+
+/** Reads a value that the page offers for copying. */
+export function readCopyable(page: Page, label: string): Promise<string> {
+  return page.getByRole("group", { name: label, exact: true }).getByRole("code").innerText();
+}
+
+/** Fails if axe finds a serious or critical problem in the page as it is now. */
+export async function expectAccessible(page: Page): Promise<void> {
+  // The app has no frames, so axe needs no second page to merge their results.
+  const { violations } = await new AxeBuilder({ page })
+    .setLegacyMode()
+    .options({ preload: false, resultTypes: ["violations"] })
+    .analyze();
+  const problems = violations
+    .filter(({ impact }) => impact === "serious" || impact === "critical")
+    .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}\n${node.failureSummary}`));
+  expect(problems).toEqual([]);
+}
+
+/** Fails if the page scrolls sideways. */
+export async function expectNoOverflow(page: Page): Promise<void> {
+  expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
+}

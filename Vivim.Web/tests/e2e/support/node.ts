@@ -1,0 +1,117 @@
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { expect } from "@playwright/test";
+
+const ROOT = join(import.meta.dirname, "../../../..");
+const GATEWAY = resolve(ROOT, process.env.VIVIM_GATEWAY_DLL ?? "artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll");
+const CLI = resolve(ROOT, process.env.VIVIM_CLI_DLL ?? "artifacts/bin/Vivim.Cli/release/vivim.dll");
+const TIMEOUT_MS = 90_000;
+
+const DEFAULT_SETTINGS = `
+  genesis.block-interval = 250ms
+  peers.listen = "/ip4/127.0.0.1/tcp/0"`;
+
+/** The node reads every VIVIM_ variable as a setting. */
+const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));
+
+/** A real node on loopback, with its files in a temporary folder. */
+export class TestNode {
+  /** The working folder of the node and of the CLI. */
+  readonly folder = mkdtempSync(join(tmpdir(), "vivim-web-"));
+  /** What the node has printed since it last started. */
+  log = "";
+  #httpPort = 0;
+  #grpcUrl = "";
+  #process: ChildProcess | undefined;
+
+  /** `settings` is HOCON within `vivim { }`. */
+  constructor(settings = "") {
+    writeFileSync(join(this.folder, "node.conf"), `vivim {${DEFAULT_SETTINGS}\n${settings}\n}\n`);
+  }
+
+  /** The origin of the app. It stays the same across restarts. */
+  get url(): string {
+    return `http://127.0.0.1:${this.#httpPort}`;
+  }
+
+  /** Starts the node unless it is running, and waits until it is ready. */
+  async start(): Promise<void> {
+    if (this.#process) return;
+    if (!existsSync(GATEWAY)) {
+      throw new Error(`${GATEWAY} is missing. Build the solution in Release, or set VIVIM_GATEWAY_DLL.`);
+    }
+    this.#httpPort ||= await findFreePort();
+    const ports = ["--http-port", `${this.#httpPort}`, "--grpc-port", "0"];
+    const child = spawn("dotnet", [GATEWAY, "--data", "data", "--config", "node.conf", ...ports], {
+      cwd: this.folder,
+      env: environment,
+    });
+    const kill = () => child.kill("SIGKILL");
+    process.once("exit", kill);
+    this.#process = child;
+    this.log = "";
+
+    this.#grpcUrl = await new Promise<string>((resolve, reject) => {
+      const record = (output: Buffer) => {
+        this.log += output;
+        const address = /gRPC +(http:\S+)\s/.exec(this.log)?.[1];
+        if (address) resolve(address);
+      };
+      child.stdout.on("data", record);
+      child.stderr.on("data", record);
+      child.once("error", reject);
+      child.once("close", (code) => {
+        process.off("exit", kill);
+        this.#process = undefined;
+        reject(new Error(`The node exited with code ${code}:\n${this.log}`));
+      });
+    });
+    const isReady = async () => (await fetch(`${this.url}/readyz`)).ok;
+    await expect.poll(isReady, { timeout: TIMEOUT_MS, intervals: [100] }).toBe(true);
+  }
+
+  /** Ends the node, by default as a crash would. Its files stay. */
+  async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+    if (!this.#process) return;
+    const closed = once(this.#process, "close");
+    this.#process.kill(signal);
+    await closed;
+  }
+
+  /** Runs `vivim ARGS` against this node, and returns its output. Throws if the command fails. */
+  async cli(...args: string[]): Promise<string> {
+    const { stdout } = await promisify(execFile)("dotnet", [CLI, ...args], {
+      cwd: this.folder,
+      env: { ...environment, XDG_CONFIG_HOME: this.folder, VIVIM_NODE: this.#grpcUrl, no_proxy: "127.0.0.1" },
+      timeout: TIMEOUT_MS,
+    });
+    return stdout;
+  }
+
+  /** Ends the node and deletes its files. */
+  async dispose(): Promise<void> {
+    await this.stop();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+/** Stays below the ephemeral range, where an outgoing connection could take the port during a restart. */
+async function findFreePort(): Promise<number> {
+  for (;;) {
+    const port = randomInt(19_100, 20_000);
+    const probe = createServer().listen(port, "127.0.0.1");
+    try {
+      await once(probe, "listening");
+      await once(probe.close(), "close");
+      return port;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+    }
+  }
+}

@@ -1,29 +1,30 @@
-import type { ReactNode } from "react";
+import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
-import { canKeepKeys, loadDevice } from "./device/device.ts";
-import { scriptUrl } from "./device/scripts.ts";
-import { listen } from "./device/tabs.ts";
-import { patiently } from "./node/errors.ts";
+import { App } from "./app/App.tsx";
+import { device, loadDevice } from "./device/device.ts";
+import { subscribe } from "./device/tabs.ts";
 import { fetchGenesis, watchChain } from "./node/chain.ts";
-import { runOutbox } from "./outbox/outbox.ts";
-import { t } from "./strings.ts";
-import { App } from "./views/App.tsx";
-import { Alone } from "./views/frame/Alone.tsx";
-import { Problem } from "./views/frame/Problem.tsx";
+import { queryClient } from "./node/query-client.ts";
+import { retry } from "./node/retry.ts";
+import { trackOutbox } from "./outbox/pending.ts";
+import { startSender } from "./outbox/sender.ts";
+import { Toaster } from "./ui/toast.tsx";
 
 const root = createRoot(document.getElementById("root")!);
-const show = (title: string, content: ReactNode) => root.render(<Alone title={title}>{content}</Alone>);
 
 async function start(): Promise<void> {
-  Object.assign(document.documentElement, { lang: t.language, dir: t.direction });
-  if (!isSecureContext) return show(t.start.insecure, <p>{t.start.insecureAdvice}</p>);
-  if (!(await canKeepKeys())) return show(t.start.tooOld, <p>{t.start.tooOldAdvice}</p>);
-  const { session } = await loadDevice(() => patiently(fetchGenesis, (error) => show(t.start.waiting, <Problem error={error} />)));
-  listen("device", () => location.reload());
-  root.render(<App />);
-  if (session) void Promise.all([runOutbox(), watchChain(session.did)]);
-  // The worker fetches all files, which must not delay the first feed. Without it the page works, but does not open offline.
-  setTimeout(() => navigator.serviceWorker?.register(scriptUrl("/offline.js")).catch(console.warn), 2_000);
+  await loadDevice(() => retry(fetchGenesis));
+  subscribe("deviceChanged", () => location.reload());
+  subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));
+  await trackOutbox(() => queryClient.invalidateQueries());
+  if (device.session) startSender();
+  watchChain();
+  root.render(
+    <QueryClientProvider client={queryClient}>
+      <App />
+      <Toaster />
+    </QueryClientProvider>,
+  );
 }
 
-start().catch((error) => show(t.start.failed, <Problem error={error} />));
+void start();

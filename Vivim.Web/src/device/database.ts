@@ -1,12 +1,19 @@
-// All that the page keeps. Nothing lies in a cookie or in localStorage.
-import { type DBSchema, openDB } from "idb";
+// What the app keeps in IndexedDB.
+import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import type { Caption } from "../protocol/document.ts";
 import type { Key, signTransaction } from "../protocol/signing.ts";
 
-/** `isAdmitted` turns true once a proof has shown that the key signs for the DID. */
-export type Session = { did: string; key: Key; isAdmitted: boolean };
+/** `isConfirmed` turns true once a proof has shown that the key signs for the DID. */
+export type Session = { did: string; key: Key; isConfirmed: boolean };
 
-export type Attachment = Caption & { file: Blob; cid: string };
+/** An attachment without `file` is one that an earlier revision has uploaded. */
+export type Attachment = Caption & { cid: string; file?: Blob };
+
+/** What a post or a profile says. */
+export type Content = { text: string; language?: string; attachments: Attachment[] };
+
+/** A signed transaction, with the document that it names. */
+export type Signed = Awaited<ReturnType<typeof signTransaction>> & { document?: Uint8Array<ArrayBuffer> };
 
 /** An action that waits in the outbox. */
 export type Entry = {
@@ -14,36 +21,37 @@ export type Entry = {
   summary: string;
   /** A TransactionBody with the sender and the action. Signing fills in the rest. */
   body: Uint8Array;
-  /** For a post or a profile. */
-  draft?: { text: string; attachments: Attachment[] };
-  /** It is durable before any node sees it, so that every attempt sends the same bytes. */
-  signed?: Awaited<ReturnType<typeof signTransaction>> & { document?: Uint8Array<ArrayBuffer> };
-  /** Why the entry waits for the person. */
+  content?: Content;
+  /** It is stored before any node sees it, so that every attempt sends the same bytes. */
+  signed?: Signed;
+  /** Why the action was refused. The entry then waits for the user to retry or discard it. */
   failure?: string;
 };
 
 interface Schema extends DBSchema {
-  genesis: { key: "only"; value: string };
-  session: { key: "only"; value: Session };
-  switches: { key: "shortcuts"; value: boolean };
+  genesis: { key: "current"; value: string };
+  session: { key: "current"; value: Session };
   outbox: { key: number; value: Entry };
-  copies: { key: string; value: { value: unknown; atMs: number }; indexes: { atMs: number } };
+  /** The pictures of unsent drafts, by CID. */
+  pictures: { key: string; value: Blob };
 }
 
-const open = () =>
-  openDB<Schema>("vivim", 1, {
-    upgrade(created) {
-      for (const name of ["genesis", "session", "switches"] as const) created.createObjectStore(name);
-      created.createObjectStore("outbox", { autoIncrement: true });
-      created.createObjectStore("copies").createIndex("atMs", "atMs");
+/** Makes a transaction wait for the disk, so that a power loss cannot undo what the app has acted on. */
+export const DURABLE = { durability: "strict" } as const;
+
+let connection: Promise<IDBPDatabase<Schema>> | undefined;
+
+/** Returns the tab's one connection. */
+export function openDatabase(): Promise<IDBPDatabase<Schema>> {
+  connection ??= openDB<Schema>("vivim", 1, {
+    upgrade(database) {
+      database.createObjectStore("genesis");
+      database.createObjectStore("session");
+      database.createObjectStore("outbox", { autoIncrement: true });
+      database.createObjectStore("pictures");
     },
-    // The person has cleared the site's data, or the browser has.
+    // The site's data has been cleared.
     terminated: () => location.reload(),
   });
-
-let opened: ReturnType<typeof open> | undefined;
-
-export const database = () => (opened ??= open());
-
-/** Waits for the disk. Without it, a power loss could take back what the page has acted on. */
-export const DURABLY = { durability: "strict" } as const;
+  return connection;
+}

@@ -1,43 +1,69 @@
 // This browser as a device: the genesis that it has pinned, and the key that it holds.
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import { newKey } from "../protocol/signing.ts";
-import { database, DURABLY, type Entry, type Session } from "./database.ts";
+import { DURABLE, type Entry, openDatabase, type Session } from "./database.ts";
 import { publish } from "./tabs.ts";
 
-/** Set before the first view. A new session reloads every tab. */
+/** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
 export let device: { genesis: Genesis; session: Session | undefined };
 
-/** The session, in code that runs only with one. */
-export const me = (): Session => device.session!;
+/** The DID of the signed-in user. Undefined for a visitor, and until the session is confirmed. */
+export function getViewer(): string | undefined {
+  return device.session?.isConfirmed ? device.session.did : undefined;
+}
 
-export const canKeepKeys = (): Promise<boolean> => newKey().then(() => "locks" in navigator, () => false);
+/** Returns the session, confirmed or not, in code that runs only with one. */
+export function requireSession(): Session {
+  if (!device.session) throw new Error("Sign in first.");
+  return device.session;
+}
+
+/** Whether the browser offers Ed25519 and Web Locks. Neither exists outside a secure context. */
+export async function canKeepKeys(): Promise<boolean> {
+  try {
+    await newKey();
+    return "locks" in navigator;
+  } catch {
+    return false;
+  }
+}
 
 /** The first visit pins the node's genesis. From then on, every proof must lead back to that genesis. */
-export async function loadDevice(fetchGenesis: () => Promise<string>) {
-  const db = await database();
-  const [pinned, session] = await Promise.all([db.get("genesis", "only"), db.get("session", "only")]);
+export async function loadDevice(fetchGenesis: () => Promise<string>): Promise<void> {
+  const database = await openDatabase();
+  const pinned = await database.get("genesis", "current");
   const json = pinned ?? (await fetchGenesis());
-  device = { genesis: parseGenesis(json), session };
-  if (!pinned) await db.put("genesis", json, "only");
-  return device;
+  device = { genesis: parseGenesis(json), session: await database.get("session", "current") };
+  if (!pinned) await database.put("genesis", json, "current");
 }
 
-/** Stores a new key, with the registration that it is to send. Fails if another tab has begun a session meanwhile. */
-export async function beginSession(session: Session, registration?: Entry): Promise<void> {
-  const writing = (await database()).transaction(["session", "outbox"], "readwrite", DURABLY);
-  const added = writing.objectStore("session").add(session, "only");
-  await Promise.all([added, registration && writing.objectStore("outbox").add(registration), writing.done]);
+/** Stores a new key together with the entries that it is to send. Fails if another tab has begun a session. */
+export async function beginSession(session: Session, entries: Entry[] = []): Promise<void> {
+  const database = await openDatabase();
+  const transaction = database.transaction(["session", "outbox"], "readwrite", DURABLE);
+  await Promise.all([
+    transaction.objectStore("session").add(session, "current"),
+    ...entries.map((entry) => transaction.objectStore("outbox").add(entry)),
+    transaction.done,
+  ]);
+  device.session = session;
+  publish("sessionBegun", null);
+  publish("outboxChanged", null);
 }
 
-export async function noteAdmission(): Promise<void> {
-  me().isAdmitted = true;
-  await (await database()).put("session", me(), "only");
+/** Records that the chain knows the key, and reloads every tab as signed in. */
+export async function confirmSession(): Promise<void> {
+  const database = await openDatabase();
+  await database.put("session", { ...requireSession(), isConfirmed: true }, "current");
+  publish("deviceChanged", null);
 }
 
-/** Deletes the key, the pinned genesis and all else. */
+/** Deletes the key, the pinned genesis, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
-  const db = await database();
-  const erasing = db.transaction(db.objectStoreNames, "readwrite", DURABLY);
-  await Promise.all([...[...db.objectStoreNames].map((name) => erasing.objectStore(name).clear()), erasing.done]);
-  publish("device", null);
+  const database = await openDatabase();
+  const names = [...database.objectStoreNames];
+  const transaction = database.transaction(names, "readwrite", DURABLE);
+  await Promise.all([...names.map((name) => transaction.objectStore(name).clear()), transaction.done]);
+  localStorage.clear();
+  publish("deviceChanged", null);
 }

@@ -1,35 +1,50 @@
-// What the tabs of one browser tell each other. One tab holds the stream and one sends the outbox, for all of them.
+// Messages between the tabs of one browser. One tab holds the stream, and one sends the outbox, for all of them.
+import type { Entry } from "./database.ts";
 
-type News = {
-  /** The session has begun or ended. */
-  device: null;
-  /** The outbox has changed. */
-  outbox: null;
-  /** Why the entry that is under way has to wait. */
-  delayed: string;
-  /** The share of a file that the node has. */
-  uploaded: { cid: string; share: number };
-  /** The height of an own transaction. */
-  sent: bigint;
+/** Whether the node answers, and whether it runs the pinned chain. */
+export type Connection = "up" | "down" | "other-chain";
+
+type Messages = {
+  /** A tab has stored a key that the chain has yet to confirm. */
+  sessionBegun: null;
+  /** The user has signed in or out. */
+  deviceChanged: null;
+  preferencesChanged: null;
+  outboxChanged: null;
+  /** Why an outbox entry has to wait. */
+  delayed: { id: number; reason: string };
+  /** How much of a file the node has, from 0 to 1. */
+  uploadProgress: { cid: string; fraction: number };
+  /** An outbox entry has succeeded at this height. */
+  sent: { id: number; entry: Entry; height: bigint };
   /** The chain has a new block. */
   block: null;
-  /** Somebody has done something that concerns the person. */
-  notified: null;
-  connection: "up" | "down" | "other-chain";
+  /** Somebody has done something that concerns the user, at this height. */
+  notified: bigint;
+  connection: Connection;
 };
 
-// A channel does not hear itself, so the tab that speaks listens on a second one.
-const [mouth, ear] = [new BroadcastChannel("vivim"), new BroadcastChannel("vivim")];
+const channel = new BroadcastChannel("vivim");
+const listeners = new EventTarget();
 
-/** Tells every tab, this one included. */
-export const publish = <K extends keyof News>(kind: K, value: News[K]): void => mouth.postMessage({ kind, value });
+channel.onmessage = ({ data }: MessageEvent<{ kind: string; detail: unknown }>) => {
+  listeners.dispatchEvent(new CustomEvent(data.kind, { detail: data.detail }));
+};
 
-/** Returns a function that ends the listening. */
-export function listen<K extends keyof News>(kind: K, handle: (value: News[K]) => void): () => void {
-  const listener = ({ data }: MessageEvent) => data.kind === kind && handle(data.value);
-  ear.addEventListener("message", listener);
-  return () => ear.removeEventListener("message", listener);
+/** Tells every tab. This tab's listeners run before it returns. */
+export function publish<K extends keyof Messages>(kind: K, detail: Messages[K]): void {
+  channel.postMessage({ kind, detail });
+  listeners.dispatchEvent(new CustomEvent(kind, { detail }));
+}
+
+/** Returns a function that unsubscribes. */
+export function subscribe<K extends keyof Messages>(kind: K, handle: (detail: Messages[K]) => unknown): () => void {
+  const listener = (event: Event) => void handle((event as CustomEvent<Messages[K]>).detail);
+  listeners.addEventListener(kind, listener);
+  return () => listeners.removeEventListener(kind, listener);
 }
 
 /** Runs endless work in one tab at a time. When that tab closes, the browser gives the work to another. */
-export const lead = (work: string, run: () => Promise<never>): Promise<never> => navigator.locks.request(work, run);
+export function runAsLeader(name: string, work: () => Promise<never>): void {
+  void navigator.locks.request(name, work);
+}

@@ -1,37 +1,41 @@
-// The node's services, by gRPC-Web at the page's own address.
-import { createClient, type Interceptor } from "@connectrpc/connect";
+// The node's services, by gRPC-Web at the page's own origin.
+import { createClient, type Interceptor, type Transport } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { device } from "../device/device.ts";
 import { Chain } from "../gen/vivim/v1/chain_pb.js";
 import { Content } from "../gen/vivim/v1/content_pb.js";
+import { People } from "../gen/vivim/v1/people_pb.js";
 import { Social } from "../gen/vivim/v1/social_pb.js";
-import { signToken } from "../protocol/signing.ts";
+import { type Key, signToken } from "../protocol/signing.ts";
 
-export const CALL_TIMEOUT_MS = 30_000;
-
+const CALL_TIMEOUT_MS = 30_000;
 const TOKEN_LIFETIME_MS = 120_000;
 
-/** It lives only in memory. */
-let token: { issuedAtMs: number; text: Promise<string> } | undefined;
-
-/** The header that names the person, or none without a session. */
-export async function authorization(): Promise<Record<string, string>> {
-  if (!device?.session) return {};
-  const now = Date.now();
-  if (!token || now < token.issuedAtMs || now > token.issuedAtMs + TOKEN_LIFETIME_MS / 2) {
-    const host = location.hostname.replace(/^\[|]$/g, "");
-    token = { issuedAtMs: now, text: signToken(device.session.key, device.genesis.chainId, host, now, TOKEN_LIFETIME_MS) };
-  }
-  return { authorization: `Bearer ${await token.text}` };
+/** Creates a transport whose calls carry a token of the key, if there is one. */
+export function createTransport(getKey: () => Key | undefined | Promise<Key>): Transport {
+  const authorize: Interceptor = (next) => async (request) => {
+    const key = await getKey();
+    if (key) request.header.set("authorization", `Bearer ${await issueToken(key)}`);
+    return next(request);
+  };
+  return createGrpcWebTransport({ baseUrl: "/", interceptors: [authorize], defaultTimeoutMs: CALL_TIMEOUT_MS });
 }
 
-const authorize: Interceptor = (next) => async (request) => {
-  for (const [name, value] of Object.entries(await authorization())) request.header.set(name, value);
-  return next(request);
-};
+function issueToken(key: Key): Promise<string> {
+  const host = location.hostname.replace(/^\[|]$/g, "");
+  return signToken(key, device.genesis.chainId, host, Date.now(), TOKEN_LIFETIME_MS);
+}
 
-export const transport = createGrpcWebTransport({ baseUrl: "/", interceptors: [authorize], defaultTimeoutMs: CALL_TIMEOUT_MS });
+/** For the calls that answer everybody alike. */
+export const anonymousTransport = createTransport(() => undefined);
 
-export const chain = createClient(Chain, transport);
-export const content = createClient(Content, transport);
-export const social = createClient(Social, transport);
+// Feeds refuse the token of a key that the chain does not know yet.
+const viewerTransport = createTransport(() => (device.session?.isConfirmed ? device.session.key : undefined));
+
+// The outbox may upload the first profile after the registration, but before the session is confirmed.
+const uploadTransport = createTransport(() => device.session?.key);
+
+export const chain = createClient(Chain, anonymousTransport);
+export const content = createClient(Content, uploadTransport);
+export const people = createClient(People, viewerTransport);
+export const social = createClient(Social, viewerTransport);

@@ -1,48 +1,47 @@
-// What to do about a failed call: docs/spec/errors.md.
+// What a failed call means: docs/spec/errors.md.
 import { ConnectError } from "@connectrpc/connect";
 import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.js";
 import { Invalid } from "../protocol/encoding.ts";
-import { t } from "../strings.ts";
 
-const FIRST_PAUSE_MS = 500;
-const LONGEST_PAUSE_MS = 10_000;
+/** These have no RetryInfo, but the app's next attempt does what they ask for. */
+const RETRYABLE = ["DEADLINE_EXCEEDED", "INTERNAL", "SESSION_UNKNOWN", "CHECKSUM_MISMATCH", "NONCE_CONFLICT"];
 
-/** These have no RetryInfo, but the page's next attempt does what they ask for. */
-const PASSING = ["DEADLINE_EXCEEDED", "INTERNAL", "SESSION_UNKNOWN", "CHECKSUM_MISMATCH", "NONCE_CONFLICT"];
+const EXPLANATIONS: Record<string, string> = {
+  NOT_A_PERSON: "This browser's key no longer belongs to your account. Sign out in Settings, then sign in again.",
+  SIGNER_NOT_AUTHORIZED: "This browser's key may not do that for your account. See your devices in Settings.",
+  TOKEN_EXPIRED: "This device's clock is behind the node's. Set the clock.",
+  TOKEN_NOT_YET_VALID: "This device's clock is ahead of the node's. Set the clock.",
+  POST_DELETED: "The post that this refers to has been deleted.",
+  PERSON_UNKNOWN: "This names a DID that nobody on this chain has.",
+  TOO_MANY_EDITS: "A post can be edited at most 99 times.",
+  ALREADY_REQUESTED: "There is already a friendship or a friend request between you.",
+  NO_REQUEST: "The friend request has been withdrawn.",
+};
 
-/** Undefined unless the node itself has refused the call. */
-export const reasonOf = (error: unknown): string | undefined =>
-  error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0]?.reason : undefined;
+/** The reason for which the node has refused a call. Undefined for any other error. */
+export function getReason(error: unknown): string | undefined {
+  return error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0]?.reason : undefined;
+}
 
-/** Whether no answer has come from the node. A proxy's error page counts as none. */
-export const isUnreachable = (error: unknown): boolean => error instanceof ConnectError && reasonOf(error) === undefined;
+/** Whether the same call may succeed later. */
+export function isRetryable(error: unknown): boolean {
+  if (!(error instanceof ConnectError)) return false;
+  const reason = getReason(error);
+  return reason === undefined || RETRYABLE.includes(reason) || error.findDetails(RetryInfoSchema).length > 0;
+}
 
-export const isTemporary = (error: unknown): boolean =>
-  error instanceof ConnectError
-  && (isUnreachable(error) || error.findDetails(RetryInfoSchema).length > 0 || PASSING.includes(reasonOf(error)!));
-
-/** A sentence for the person. */
-export function describe(error: unknown): string {
-  if (error instanceof Invalid) return t.problem.wrong(error.message);
-  if (isUnreachable(error)) return t.problem.unreachable;
-  if (error instanceof ConnectError) return t.problem.reasons[reasonOf(error)!] ?? t.problem.refused(error.rawMessage);
+/** Turns an error into a sentence for the user. */
+export function describeError(error: unknown): string {
+  if (error instanceof Invalid) return `The node's answer is wrong: ${error.message}.`;
+  if (error instanceof ConnectError) {
+    const reason = getReason(error);
+    if (reason === undefined) return "The node cannot be reached.";
+    return EXPLANATIONS[reason] ?? `The node refused: ${error.rawMessage}`;
+  }
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Doubles with each attempt, from 0. Jitter keeps the pages that have lost a node together from returning together. */
-export const pause = (attempt: number): Promise<void> =>
-  new Promise((resolve) => setTimeout(resolve, Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** attempt) * (1 - Math.random() / 2)));
-
-/** Repeats work for as long as its failures are temporary, and reports each of them. */
-export async function patiently<T>(work: () => Promise<T>, report?: (error: unknown) => void, signal?: AbortSignal): Promise<T> {
-  for (let attempt = 0; ; attempt++) {
-    signal?.throwIfAborted();
-    try {
-      return await work();
-    } catch (error) {
-      if (!isTemporary(error)) throw error;
-      report?.(error);
-      await pause(attempt);
-    }
-  }
+/** Turns the code of a failed transaction into a sentence for the user. */
+export function describeCode(code: string): string {
+  return EXPLANATIONS[code] ?? `The chain refused this action: ${code}.`;
 }

@@ -1,49 +1,51 @@
 // Reads the state with proofs. No value leaves this file unless it leads back to the pinned genesis.
+import { createClient } from "@connectrpc/connect";
 import { device } from "../device/device.ts";
-import { listen } from "../device/tabs.ts";
+import { Social } from "../gen/vivim/v1/social_pb.js";
 import { ensure, equal, toHex } from "../protocol/encoding.ts";
 import type { Basis, Facts } from "../protocol/proof.ts";
-import { social } from "./clients.ts";
-import { orCopy } from "./copies.ts";
+import { parseDevices, parseSigningKey, stateKey } from "../protocol/records.ts";
+import { batchCalls } from "./batch.ts";
+import { anonymousTransport } from "./clients.ts";
+import { getMinHeight } from "./height.ts";
 
-/** The value is null if the key is absent. */
+/** A proven value, which is null if its key is absent. */
 export type Fact = { value: Uint8Array | null; basis: Basis };
 
-type Batch = { keys: Map<string, Uint8Array>; minHeight: bigint; facts: Promise<Facts> };
+/** The keys that sign for a DID. The signing key is undefined if the DID is not registered. */
+export type IdentityKeys = { signingKey: string | undefined; devices: ReturnType<typeof parseDevices> };
 
 const MAX_KEYS = 100;
 
-let open: Batch | undefined;
+const social = createClient(Social, anonymousTransport);
 
-/** The height of the person's last transaction. Every read must include it. */
-export let ownHeight = 0n;
+const readFacts = batchCalls(MAX_KEYS, async (requests: { key: Uint8Array; minHeight: bigint }[]) => {
+  const keys = new Map(requests.map(({ key }) => [toHex(key), key]));
+  const minHeight = requests.reduce((max, one) => (one.minHeight > max ? one.minHeight : max), getMinHeight());
+  const { proof } = await social.readFacts({ keys: [...keys.values()], minHeight });
+  return verify(proof);
+});
 
-listen("sent", (height) => (ownHeight = height));
+/** Verifies a proof file. The curve arithmetic loads on first use, so it does not delay the first feed. */
+export async function verify(proof: Uint8Array): Promise<Facts> {
+  const { verifyProof } = await import("../protocol/proof.ts");
+  return verifyProof(device.genesis, proof);
+}
 
-/** The curve arithmetic loads after the first feed is shown. */
-export const verify = async (proof: Uint8Array): Promise<Facts> =>
-  (await import("../protocol/proof.ts")).verifyProof(device.genesis, proof);
-
-/** The keys that a view asks for at once share one call and one proof. Throws Invalid if the node's answer is wrong. */
-export async function proveNow(key: Uint8Array, minHeight = 0n): Promise<Fact> {
-  if (!open || open.keys.size === MAX_KEYS) open = newBatch();
-  open.keys.set(toHex(key), key);
-  if (minHeight > open.minHeight) open.minHeight = minHeight;
-  const { state, basis, height } = await open.facts;
+/** Proves one key. Keys that are asked for together share a proof. Throws Invalid if the node's answer is wrong. */
+export async function prove(key: Uint8Array, minHeight = 0n): Promise<Fact> {
+  const { state, basis, height } = await readFacts({ key, minHeight });
   const fact = state.find((one) => equal(one.key, key));
-  ensure(fact, "the proof is of other keys than the page has asked for");
-  ensure(height >= minHeight, "the proof is older than the page has asked for");
+  ensure(fact, "the proof lacks a requested key");
+  ensure(height >= minHeight, "the proof is older than requested");
   return { value: fact.value?.slice() ?? null, basis };
 }
 
-/** As `proveNow`, but an earlier answer will do while the node cannot be reached. */
-export const prove = (key: Uint8Array, minHeight = 0n): Promise<Fact> => orCopy(`fact ${toHex(key)}`, () => proveNow(key, minHeight));
-
-function newBatch(): Batch {
-  const facts = new Promise((resolve) => setTimeout(resolve)).then(async () => {
-    if (open === batch) open = undefined;
-    return verify((await social.readFacts({ keys: [...batch.keys.values()], minHeight: batch.minHeight })).proof);
-  });
-  const batch: Batch = { keys: new Map(), minHeight: ownHeight, facts };
-  return batch;
+/** Proves which keys sign for a DID. */
+export async function proveKeys(did: string): Promise<IdentityKeys> {
+  const [identity, devices] = await Promise.all([prove(stateKey.identity(did)), prove(stateKey.devices(did))]);
+  return {
+    signingKey: identity.value ? parseSigningKey(identity.value) : undefined,
+    devices: parseDevices(devices.value),
+  };
 }

@@ -1,66 +1,66 @@
 // Brings one action into the chain, at most once: docs/spec/api.md#sending-a-transaction.
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import type { Entry } from "../device/database.ts";
-import { device } from "../device/device.ts";
-import * as pb from "../gen/vivim/v1/transaction_pb.js";
+import type { Entry, Signed } from "../device/database.ts";
 import { chain, content } from "../node/clients.ts";
-import { pause, patiently, reasonOf } from "../node/errors.ts";
-import { proveNow, verify } from "../node/facts.ts";
-import { upload } from "../node/files.ts";
-import { keysOf } from "../node/persons.ts";
+import { describeCode, getReason } from "../node/errors.ts";
+import { prove, verify } from "../node/facts.ts";
+import { backOff, retry, type RetryOptions } from "../node/retry.ts";
+import { upload } from "../node/upload.ts";
 import { cidOf } from "../protocol/cid.ts";
-import { didKey, didOf, isDid } from "../protocol/did.ts";
-import { encodeDocument } from "../protocol/document.ts";
-import { ensure, fromHex, toHex } from "../protocol/encoding.ts";
-import { parseAccount, stateKey } from "../protocol/records.ts";
-import { type Key, signTransaction } from "../protocol/signing.ts";
-import { solveWork } from "../protocol/work.ts";
-import { t } from "../strings.ts";
+import { ensure, toHex } from "../protocol/encoding.ts";
+import { stateKey } from "../protocol/records.ts";
+import type { Key } from "../protocol/signing.ts";
+import { decodeBody } from "./entry.ts";
+import { proveNonce, signEntry } from "./sign.ts";
 
-type Signed = NonNullable<Entry["signed"]>;
+/** `save` stores the entry before its signature leaves the browser. `signal` cancels only an unsigned entry. */
+export type DeliveryOptions = RetryOptions & { key: Key; save?: () => Promise<void> };
 
-const EXPIRY_HEIGHTS = 1_000n;
-
-/** What the sender of an entry learns, and how it ends the delivery before anything is signed. */
-export type Sender = { key: Key; save(): Promise<void>; report?(error: unknown): void; signal?: AbortSignal };
+/** `expired` means that no block can include the signed bytes any more, so the action may be signed again. */
+type Outcome = { state: "done"; height: bigint } | { state: "failed"; code: string } | { state: "pending" | "expired" };
 
 /**
- * Returns the height of the action, once a proof shows that it has succeeded.
+ * Returns the height of the action, once a proof shows that it has succeeded. It keeps `entry.signed` up to date.
  * It outlasts any outage, and throws if the node or the chain refuses the action.
  */
-export async function deliver(entry: Entry, { key, save, report, signal }: Sender): Promise<bigint> {
-  // Large files go up before the signature, while the person can still take the entry back.
-  if (!entry.signed) await patiently(() => uploadAttachments(entry, signal), report, signal);
+export async function deliver(entry: Entry, { key, save, onRetry, signal }: DeliveryOptions): Promise<bigint> {
+  // Large files go up before the signature, while the user can still discard the entry.
+  if (!entry.signed) await retry(() => uploadAttachments(entry, signal), { onRetry, signal });
   for (let attempt = 0; ; attempt++) {
-    if (attempt > 0) await pause(attempt - 1);
-    const signed = (entry.signed ??= await patiently(() => sign(entry, key), report, signal));
-    await save();
-    const outcome = await patiently(() => offer(entry, signed), report);
+    if (attempt > 0) await backOff(attempt - 1);
+    entry.signed ??= await retry(() => signEntry(entry, key), { onRetry, signal });
+    const { signed } = entry;
+    await save?.();
+    const outcome = await retry(() => submit(entry, signed), { onRetry });
     if (outcome.state === "done") return outcome.height;
     if (outcome.state === "pending") continue;
     entry.signed = undefined;
-    if (signed.document) await unpin(signed.document);
-    if (outcome.state === "failed") throw new Error(t.outbox.failedInBlock(outcome.code));
+    if (signed.document) await unpin(new Blob([signed.document]));
+    if (outcome.state === "failed") throw new Error(describeCode(outcome.code));
   }
 }
 
-/** `spent` means that no block can include the bytes any more, so the action may be signed again. */
-type Outcome = { state: "done"; height: bigint } | { state: "failed"; code: string } | { state: "pending" | "spent" };
-
 /** Each attempt may reach another node, which may lack the files. So each attempt offers them again. */
-async function offer(entry: Entry, signed: Signed): Promise<Outcome> {
-  const { id, transaction, document } = signed;
+async function submit(entry: Entry, signed: Signed): Promise<Outcome> {
   await uploadAttachments(entry);
-  if (document) await upload(new Blob([document]), await cidOf(new Blob([document])), pinReasonOf(entry));
+  if (signed.document) {
+    const file = new Blob([signed.document]);
+    await upload(file, await cidOf(file), getPinReason(entry));
+  }
   try {
-    await chain.submit({ transaction });
+    await chain.submit({ transaction: signed.transaction });
   } catch (error) {
-    const reason = reasonOf(error);
-    if (reason === "NONCE_STALE" || reason === "EXPIRED") return proveSpent(signed);
+    const reason = getReason(error);
+    if (reason === "NONCE_STALE" || reason === "EXPIRED") return proveExpired(signed);
     // An identity registers only once, however often it signs.
-    if (reason === "REGISTRATION_UNPAID" && bodyOf(entry.body).action.case === "registerIdentity") return { state: "spent" };
+    if (reason === "REGISTRATION_UNPAID" && decodeBody(entry).action.case === "registerIdentity") {
+      return { state: "expired" };
+    }
     throw error;
   }
+  return awaitReceipt(signed.id);
+}
+
+async function awaitReceipt(id: string): Promise<Outcome> {
   const { proof, receipt } = await chain.getTransaction({ id, wait: true, prove: true });
   if (!receipt) return { state: "pending" };
   const { receipts, height } = await verify(proof);
@@ -71,63 +71,27 @@ async function offer(entry: Entry, signed: Signed): Promise<Outcome> {
 
 /**
  * A node could keep the refused bytes for later, so only a proof allows a second signature.
- * The nonce may be used by these very bytes. Then the state shows a post, and the chain refuses or ignores any other repeat.
+ * These very bytes may have used the nonce. For a post the state shows that; any other action is harmless to repeat.
  */
-async function proveSpent({ id, transaction }: Signed): Promise<Outcome> {
-  const { sender, nonce, expiryHeight } = bodyOf(transaction.body);
-  const account = await proveAccount(sender);
-  if (account.nonce <= nonce && account.height < expiryHeight) return { state: "pending" };
-  return (await proveNow(stateKey.post(id), account.height)).value ? { state: "done", height: account.height } : { state: "spent" };
+async function proveExpired({ id, transaction }: Signed): Promise<Outcome> {
+  const body = decodeBody(transaction);
+  const { nonce, height } = await proveNonce(body.sender);
+  if (nonce <= body.nonce && height < body.expiryHeight) return { state: "pending" };
+  const post = await prove(stateKey.post(id), height);
+  return post.value ? { state: "done", height } : { state: "expired" };
 }
 
-async function proveAccount(sender: string): Promise<{ nonce: bigint; height: bigint }> {
-  const { value, basis } = await proveNow(stateKey.account(sender));
-  return { nonce: parseAccount(value).nonce, height: basis.height - 1n };
+function getPinReason(entry: Entry): string {
+  return decodeBody(entry).action.case === "setProfile" ? "profile" : "post";
 }
-
-const bodyOf = (bytes: Uint8Array) => fromBinary(pb.TransactionBodySchema, bytes);
-
-const pinReasonOf = (entry: Entry): string => (bodyOf(entry.body).action.case === "post" ? "post" : "profile");
 
 async function uploadAttachments(entry: Entry, signal?: AbortSignal): Promise<void> {
-  for (const { file, cid } of entry.draft?.attachments ?? []) await upload(file, cid, pinReasonOf(entry), signal);
-}
-
-/** No post names the document. If this fails, a small file stays pinned. */
-async function unpin(document: Uint8Array<ArrayBuffer>): Promise<void> {
-  await content.removePin({ cid: await cidOf(new Blob([document])) }).catch(console.warn);
-}
-
-/** The nonce and the height come from a proof, so no node gets a signature that becomes valid only later. */
-async function sign({ body: unsigned, draft }: Entry, key: Key): Promise<Signed> {
-  const body = bodyOf(unsigned);
-  const { action, sender } = body;
-  const [{ nonce, height }, lastHeight] = await Promise.all([proveAccount(sender), lastHeightOf(sender, key)]);
-  const expiryHeight = lastHeight && lastHeight < height + EXPIRY_HEIGHTS ? lastHeight : height + EXPIRY_HEIGHTS;
-  if (expiryHeight <= height) throw new Error(t.problem.reasons.SIGNER_NOT_AUTHORIZED);
-  Object.assign(body, { chainId: device.genesis.chainId, nonce, expiryHeight });
-
-  let document;
-  if (draft && (action.case === "post" || action.case === "setProfile")) {
-    const salt = crypto.getRandomValues(new Uint8Array(32));
-    document = encodeDocument({ author: sender, nonce, salt, text: draft.text, language: "", captions: draft.attachments });
-    const files = { document: await cidOf(new Blob([document])), attachments: draft.attachments.map(({ cid }) => cid) };
-    action.value.files = create(pb.PostCidsSchema, files);
+  for (const { file, cid } of entry.content?.attachments ?? []) {
+    if (file) await upload(file, cid, getPinReason(entry), signal);
   }
-  if (action.case === "registerIdentity") body.action = await priced(action.value, nonce);
-  return { ...(await signTransaction(key, body.chainId, toBinary(pb.TransactionBodySchema, body))), document };
 }
 
-/** A device must not sign beyond its last height. */
-async function lastHeightOf(sender: string, key: Key): Promise<bigint | undefined> {
-  return isDid(sender) ? (await keysOf(sender)).devices.find((one) => one.key === didKey(key.publicKey))?.lastHeight : undefined;
-}
-
-/** Does the work, if the chain charges for a registration. */
-async function priced(registration: pb.RegisterIdentity, nonce: bigint): Promise<pb.TransactionBody["action"]> {
-  const { workBits, workAnchor } = await chain.getStatus({});
-  if (workBits === 0) return { case: "registerIdentity", value: registration };
-  const anchor = fromHex(workAnchor);
-  const counter = await solveWork(anchor, didOf(toBinary(pb.RegisterIdentitySchema, registration)), nonce, workBits);
-  return { case: "paidRegistration", value: create(pb.PaidRegistrationSchema, { registration, anchor, counter }) };
+/** If this fails, a small file stays pinned, which is no reason to fail the action. */
+async function unpin(document: Blob): Promise<void> {
+  await content.removePin({ cid: await cidOf(document) }).catch(console.warn);
 }

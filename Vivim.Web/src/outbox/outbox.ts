@@ -1,92 +1,58 @@
-// Everything that the person does on the chain waits here, durably and in order. One tab sends for all, so no two take one nonce.
-import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { database, DURABLY, type Entry } from "../device/database.ts";
-import { me } from "../device/device.ts";
-import { lead, listen, publish } from "../device/tabs.ts";
-import { TransactionBodySchema } from "../gen/vivim/v1/transaction_pb.js";
-import { describe, pause } from "../node/errors.ts";
-import { t } from "../strings.ts";
-import { deliver, type Sender } from "./delivery.ts";
+// Everything that the user does on the chain waits here, durably and in order.
+import { type Content, DURABLE, type Entry, openDatabase } from "../device/database.ts";
+import { requireSession } from "../device/device.ts";
+import { publish } from "../device/tabs.ts";
+import { type Action, createEntry } from "./entry.ts";
 
-export type Action = NonNullable<Extract<MessageInitShape<typeof TransactionBodySchema>, { $typeName?: undefined }>["action"]>;
+/** An entry with its key in the outbox. */
+export type StoredEntry = { id: number; entry: Entry };
 
 const MAX_ENTRIES = 200;
 
-export const entryOf = (summary: string, sender: string, action: Action, draft?: Entry["draft"]): Entry => ({
-  summary,
-  body: toBinary(TransactionBodySchema, create(TransactionBodySchema, { sender, action })),
-  draft,
-});
-
-/** Returns once the action is on the disk. */
-export async function enqueue(summary: string, action: Action, draft?: Entry["draft"]): Promise<void> {
-  const db = await database();
-  if ((await db.count("outbox")) >= MAX_ENTRIES) throw new Error(t.outbox.full(MAX_ENTRIES));
-  const { store, done } = db.transaction("outbox", "readwrite", DURABLY);
-  await Promise.all([store.add(entryOf(summary, me().did, action, draft)), done]);
-  publish("outbox", null);
-}
-
-/** Oldest first. */
-export async function listOutbox(): Promise<{ id: number; entry: Entry }[]> {
-  const { store } = (await database()).transaction("outbox");
-  const [ids, entries] = await Promise.all([store.getAllKeys(), store.getAll()]);
-  return ids.map((id, i) => ({ id, entry: entries[i]! }));
-}
-
-/** A node may have a signed entry, so the person cannot take that back while it is under way. A registration must stay. */
-export const canDiscard = (entry: Entry): boolean => me().isAdmitted && (!entry.signed || entry.failure !== undefined);
-
-export const discard = (id: number) => change(id, (entry) => (canDiscard(entry) ? undefined : entry));
-
-export const retry = (id: number) => change(id, (entry) => ({ ...entry, failure: undefined }));
-
-/** Sends the entries one after another. A failed entry waits for the person, and holds up no other. */
-export const runOutbox = (): Promise<never> =>
-  lead("outbox", async () => {
-    let wake = () => {};
-    listen("outbox", () => wake());
-    for (;;) {
-      const changed = new Promise<void>((resolve) => (wake = resolve));
-      try {
-        const next = (await listOutbox()).find(({ entry }) => entry.failure === undefined);
-        await (next ? send(next.id, next.entry) : changed);
-      } catch (error) {
-        // The browser's storage has failed. The entries are as they were.
-        console.warn(error);
-        await pause(Infinity);
-      }
-    }
-  });
-
-async function send(id: number, entry: Entry): Promise<void> {
-  const discarded = new AbortController();
-  const stopListening = listen("outbox", async () => (await (await database()).getKey("outbox", id)) ?? discarded.abort());
-  const sender: Sender = {
-    key: me().key,
-    signal: discarded.signal,
-    report: (error) => publish("delayed", describe(error)),
-    async save() {
-      if (!(await change(id, () => entry))) throw new Error("the person has discarded the entry");
-    },
-  };
-  try {
-    publish("sent", await deliver(entry, sender));
-  } catch (error) {
-    return void (await change(id, () => ({ ...entry, failure: describe(error) })));
-  } finally {
-    stopListening();
+/** Adds an action of the user, and returns once it is on the disk. */
+export async function enqueue(summary: string, action: Action, content?: Content): Promise<void> {
+  const database = await openDatabase();
+  if ((await database.count("outbox")) >= MAX_ENTRIES) {
+    throw new Error(`The outbox is full: it holds at most ${MAX_ENTRIES} actions.`);
   }
-  await change(id, () => undefined);
+  const { store, done } = database.transaction("outbox", "readwrite", DURABLE);
+  await Promise.all([store.add(createEntry(summary, requireSession().did, action, content)), done]);
+  publish("outboxChanged", null);
 }
 
-/** Replaces or deletes an entry. Returns false if the entry is gone. */
-async function change(id: number, to: (entry: Entry) => Entry | undefined): Promise<boolean> {
-  const { store, done } = (await database()).transaction("outbox", "readwrite", DURABLY);
-  const present = await store.get(id);
-  if (!present) return false;
-  const next = to(present);
+/** Returns all entries, oldest first. */
+export async function listEntries(): Promise<StoredEntry[]> {
+  const database = await openDatabase();
+  const entries: StoredEntry[] = [];
+  for await (const { key, value } of database.transaction("outbox").store) {
+    entries.push({ id: key, entry: value });
+  }
+  return entries;
+}
+
+/** A node may already have a signed entry, so that cannot be taken back while it is under way. */
+export function canDiscard(entry: Entry): boolean {
+  return !entry.signed || entry.failure !== undefined;
+}
+
+/** Removes an entry, unless it has been signed meanwhile. */
+export async function discardEntry(id: number): Promise<void> {
+  await updateEntry(id, (entry) => (canDiscard(entry) ? undefined : entry));
+}
+
+/** Puts a failed entry back in line. */
+export async function retryEntry(id: number): Promise<void> {
+  await updateEntry(id, (entry) => ({ ...entry, failure: undefined }));
+}
+
+/** Replaces an entry, or deletes it if `update` returns undefined. Returns false if the entry is already gone. */
+export async function updateEntry(id: number, update: (entry: Entry) => Entry | undefined): Promise<boolean> {
+  const database = await openDatabase();
+  const { store, done } = database.transaction("outbox", "readwrite", DURABLE);
+  const current = await store.get(id);
+  if (!current) return false;
+  const next = update(current);
   await Promise.all([next ? store.put(next, id) : store.delete(id), done]);
-  publish("outbox", null);
+  publish("outboxChanged", null);
   return true;
 }

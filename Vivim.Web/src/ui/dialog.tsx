@@ -1,33 +1,50 @@
 import { X } from "lucide-react";
-import { type ReactNode, useId, useLayoutEffect, useRef } from "react";
-import { createPortal } from "react-dom";
-import { t } from "../strings.ts";
+import { Dialog as Radix } from "radix-ui";
+import { type ComponentProps, type ReactNode, useState } from "react";
 import { Button } from "./button.tsx";
+import { cn } from "./cn.ts";
 
-type Props = { title: string; isOpen: boolean; onClose: () => void; children: ReactNode };
+type Props = ComponentProps<typeof Radix.Content> & { title: string; description?: ReactNode; onClose: () => void };
 
-/** The browser's own modal dialog. Radix's would inject a style element, which the page's policy forbids. */
-export const Dialog = (props: Props) => props.isOpen && createPortal(<Open {...props} />, document.body);
-
-function Open({ title, onClose, children }: Props) {
-  const [dialog, heading] = [useRef<HTMLDialogElement>(null), useId()];
-  // To close it, and not just remove it, returns the focus to where it was.
-  useLayoutEffect(() => {
-    const element = dialog.current!;
-    element.showModal();
-    return () => element.close();
-  }, []);
+/** A modal dialog that is open while it is mounted. Closing returns the focus to the control that opened it. */
+export function Dialog({ title, description, onClose, className, children, ...props }: Props): ReactNode {
+  const [opener] = useState(findOpener);
   return (
-    <dialog
-      ref={dialog}
-      aria-labelledby={heading}
-      onClose={onClose}
-      className={"mx-auto max-h-dvh w-full max-w-xl flex-col gap-4 border bg-background p-4 text-foreground backdrop:bg-black/60 open:flex "
-        + "sm:top-[8dvh] sm:max-h-[84dvh] sm:rounded-2xl sm:p-6"}
-    >
-      <h2 id={heading} className="pe-12">{title}</h2>
-      {children}
-      <Button variant="ghost" aria-label={t.close} onClick={onClose} className="absolute end-2 top-2 sm:end-4 sm:top-4"><X /></Button>
-    </dialog>
+    <Radix.Root open onOpenChange={onClose}>
+      <Radix.Portal>
+        <Radix.Overlay className="fixed inset-0 z-40 overflow-y-auto bg-black/60 p-2 motion-safe:animate-appear sm:py-[8dvh]">
+          <Radix.Content
+            className={cn(
+              "relative mx-auto grid max-w-md grid-cols-1 gap-4 rounded-2xl border bg-card p-5 shadow-2xl outline-none",
+              className,
+            )}
+            onCloseAutoFocus={() => opener?.focus({ preventScroll: true })}
+            {...(description ? {} : { "aria-describedby": undefined })}
+            {...props}
+          >
+            <Radix.Title className="pe-10 text-lg font-bold">{title}</Radix.Title>
+            {description && (
+              <Radix.Description className="-mt-2 text-muted-foreground">{description}</Radix.Description>
+            )}
+            {children}
+            <Button variant="ghost" size="icon" aria-label="Close" onClick={onClose} className="absolute end-4 top-4">
+              <X />
+            </Button>
+          </Radix.Content>
+        </Radix.Overlay>
+      </Radix.Portal>
+    </Radix.Root>
   );
+}
+
+/** The row of buttons that ends a dialog. */
+export function DialogFooter({ children }: { children: ReactNode }): ReactNode {
+  return <div className="flex flex-wrap justify-end gap-2">{children}</div>;
+}
+
+/** A menu item is gone when its dialog closes, so the menu's button stands in for it. */
+function findOpener(): HTMLElement | null {
+  const focused = document.activeElement as HTMLElement | null;
+  const menuButtonId = focused?.closest("[role=menu]")?.getAttribute("aria-labelledby");
+  return menuButtonId ? document.getElementById(menuButtonId) : focused;
 }

@@ -1,0 +1,27 @@
+import { isRetryable } from "./errors.ts";
+
+const FIRST_DELAY_MS = 500;
+const MAX_DELAY_MS = 8_000;
+
+/** `onRetry` learns of each temporary failure, and `signal` prevents further attempts. */
+export type RetryOptions = { onRetry?: (error: unknown) => void; signal?: AbortSignal };
+
+/** Waits twice as long with each attempt, from 0. Jitter keeps browsers from returning to a node all at once. */
+export function backOff(attempt: number): Promise<void> {
+  const delayMs = Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** attempt) * (1 - Math.random() / 2);
+  return new Promise((resolve) => setTimeout(resolve, delayMs));
+}
+
+/** Repeats work for as long as its failures are temporary. */
+export async function retry<T>(work: () => Promise<T>, { onRetry, signal }: RetryOptions = {}): Promise<T> {
+  for (let attempt = 0; ; attempt++) {
+    signal?.throwIfAborted();
+    try {
+      return await work();
+    } catch (error) {
+      if (!isRetryable(error)) throw error;
+      onRetry?.(error);
+      await backOff(attempt);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+// The outbox as views see it. They lay its actions over the node's answers, so an action shows at once in every tab,
+// survives a reload, and is rolled back if it fails.
+import { createStore, useStore } from "../device/store.ts";
+import { subscribe } from "../device/tabs.ts";
+import type { TransactionBody } from "../gen/vivim/v1/transaction_pb.js";
+import { decodeBody } from "./entry.ts";
+import { listEntries, type StoredEntry } from "./outbox.ts";
+
+/** An entry with its decoded action. `delay` says why its last attempt has failed. */
+export type PendingEntry = StoredEntry & { action: TransactionBody["action"]; delay?: string };
+
+const pending = createStore<PendingEntry[]>([]);
+
+/** Follows the outbox. A sent entry stays until `refresh` has fetched its effect, so that no view flickers. */
+export async function trackOutbox(refresh: (action: PendingEntry["action"]) => Promise<unknown>): Promise<void> {
+  const refreshing = new Map<number, StoredEntry>();
+  let delayed: { id: number; reason: string } | undefined;
+
+  async function reload(): Promise<void> {
+    const stored = (await listEntries()).filter(({ id }) => !refreshing.has(id));
+    const entries = [...refreshing.values(), ...stored].map(({ id, entry }) => ({
+      id,
+      entry,
+      action: decodeBody(entry).action,
+      delay: delayed?.id === id ? delayed.reason : undefined,
+    }));
+    pending.set(entries);
+  }
+
+  subscribe("outboxChanged", reload);
+  subscribe("delayed", (message) => {
+    delayed = message;
+    return reload();
+  });
+  subscribe("sent", async ({ id, entry }) => {
+    delayed = undefined;
+    refreshing.set(id, { id, entry });
+    await refresh(decodeBody(entry).action);
+    refreshing.delete(id);
+    await reload();
+  });
+  await reload();
+}
+
+/** All entries, oldest first, failed ones included. */
+export function useOutbox(): PendingEntry[] {
+  return useStore(pending);
+}
+
+/** The entries that are expected to succeed, oldest first. */
+export function usePendingEntries(): PendingEntry[] {
+  return useOutbox().filter(({ entry }) => entry.failure === undefined);
+}

@@ -1,0 +1,52 @@
+// Empties the outbox. One tab sends for all, so no two take the same nonce.
+import { openDatabase } from "../device/database.ts";
+import { requireSession } from "../device/device.ts";
+import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
+import { describeError } from "../node/errors.ts";
+import { backOff } from "../node/retry.ts";
+import { deliver } from "./delivery.ts";
+import { listEntries, type StoredEntry, updateEntry } from "./outbox.ts";
+
+/** Sends the entries one after another. A failed entry waits for the user, and holds up no other. */
+export function startSender(): void {
+  runAsLeader("outbox", async () => {
+    for (;;) {
+      const changed = Promise.withResolvers<null>();
+      const unsubscribe = subscribe("outboxChanged", changed.resolve);
+      try {
+        const next = (await listEntries()).find(({ entry }) => entry.failure === undefined);
+        await (next ? send(next) : changed.promise);
+      } catch (error) {
+        // The browser's storage has failed. The entries are as they were.
+        console.warn(error);
+        await backOff(Infinity);
+      }
+      unsubscribe();
+    }
+  });
+}
+
+async function send({ id, entry }: StoredEntry): Promise<void> {
+  const database = await openDatabase();
+  const discarded = new AbortController();
+  const unsubscribe = subscribe("outboxChanged", async () => {
+    if ((await database.getKey("outbox", id)) === undefined) discarded.abort();
+  });
+  try {
+    const height = await deliver(entry, {
+      key: requireSession().key,
+      signal: discarded.signal,
+      onRetry: (error) => publish("delayed", { id, reason: describeError(error) }),
+      async save() {
+        if (!(await updateEntry(id, () => entry))) throw new Error("The entry has been discarded.");
+      },
+    });
+    publish("sent", { id, entry, height });
+  } catch (error) {
+    await updateEntry(id, () => ({ ...entry, failure: describeError(error) }));
+    return;
+  } finally {
+    unsubscribe();
+  }
+  await updateEntry(id, () => undefined);
+}

@@ -1,0 +1,35 @@
+import type { ReactNode } from "react";
+import { createStore, useStore } from "../device/store.ts";
+import { describeError } from "../node/errors.ts";
+
+const message = createStore("");
+let timer: number | undefined;
+
+/** Shows a short message, in place of the previous one. */
+export function toast(text: string, durationMs = 4_000): void {
+  message.set(text);
+  clearTimeout(timer);
+  timer = window.setTimeout(() => message.set(""), durationMs);
+}
+
+/** Reports the failure of an action that has no form to show it in. */
+export function toastError(error: unknown): void {
+  toast(describeError(error), 10_000);
+}
+
+/** The live region in which toasts appear. */
+export function Toaster(): ReactNode {
+  const text = useStore(message);
+  return (
+    <div
+      aria-live="polite"
+      className="pointer-events-none fixed inset-x-4 bottom-20 z-50 flex justify-center sm:bottom-8"
+    >
+      {text && (
+        <p className="max-w-md rounded-xl bg-foreground px-4 py-3 text-sm font-medium text-background shadow-lg motion-safe:animate-appear">
+          {text}
+        </p>
+      )}
+    </div>
+  );
+}

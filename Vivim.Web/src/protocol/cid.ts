@@ -32,8 +32,10 @@ export async function cidOf(file: Blob): Promise<string> {
 }
 
 async function hashLeaf(chunk: Blob): Promise<Leaf> {
-  const hash = await crypto.subtle.digest("SHA-256", await chunk.arrayBuffer());
-  return { cid: encodeCid(RAW, new Uint8Array(hash)), size: chunk.size };
+  const bytes = new Uint8Array(await chunk.arrayBuffer());
+  // WebCrypto is faster, but exists only in a secure context.
+  const hash = crypto.subtle ? new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)) : sha256(bytes);
+  return { cid: encodeCid(RAW, hash), size: chunk.size };
 }
 
 function encodeCid(codec: number, hash: Uint8Array): Uint8Array {

@@ -1,6 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
-import { test as base, type BrowserContext, type BrowserContextOptions, expect, type Page } from "@playwright/test";
+import {
+  test as base,
+  type BrowserContext,
+  type BrowserContextOptions,
+  expect,
+  type JSHandle,
+  type Page,
+} from "@playwright/test";
 import { TestNode } from "./support/node.ts";
 
 export { expect };
@@ -96,6 +103,34 @@ export async function createAccount(page: Page, name: string): Promise<string> {
   await page.getByRole("button", { name: "Create account" }).click();
   await expect(page).toHaveURL("/");
   return code;
+}
+
+/** Reads the DID of the account that a page is signed in to. */
+export async function readDid(page: Page): Promise<string> {
+  const stored = await readStored<{ did: string }>(page, "vivim", "session");
+  return stored.evaluate(({ did }) => did);
+}
+
+/** Returns a handle to the one value of an IndexedDB store. */
+export function readStored<T>(page: Page, database: string, store: string): Promise<JSHandle<T>> {
+  return page.evaluateHandle(
+    async ({ database, store }) => {
+      const settle = <R>(request: IDBRequest<R>) =>
+        new Promise<R>((resolve, reject) => {
+          request.onsuccess = () => resolve(request.result);
+          request.onerror = () => reject(request.error);
+        });
+      const connection = await settle(indexedDB.open(database));
+      return settle(connection.transaction(store).objectStore(store).get("current"));
+    },
+    { database, store },
+  );
+}
+
+/** Fails unless WebCrypto refuses to export the key. */
+export async function expectNonExtractable(key: JSHandle<{ privateKey: CryptoKey }>): Promise<void> {
+  const exported = key.evaluate(({ privateKey }) => crypto.subtle.exportKey("pkcs8", privateKey));
+  await expect(exported).rejects.toThrow("key is not extractable");
 }
 
 /** Reads a value that the page offers for copying. */

@@ -13,9 +13,7 @@ const GATEWAY = resolve(ROOT, process.env.VIVIM_GATEWAY_DLL ?? "artifacts/bin/Vi
 const CLI = resolve(ROOT, process.env.VIVIM_CLI_DLL ?? "artifacts/bin/Vivim.Cli/release/vivim.dll");
 const TIMEOUT_MS = 90_000;
 
-const DEFAULT_SETTINGS = `
-  genesis.block-interval = 250ms
-  peers.listen = "/ip4/127.0.0.1/tcp/0"`;
+const DEFAULT_SETTINGS = `genesis.block-interval = 250ms, names = "insecure.test"`;
 
 /** The node reads every VIVIM_ variable as a setting. */
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));

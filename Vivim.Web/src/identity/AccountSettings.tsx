@@ -1,0 +1,43 @@
+import type { ReactNode } from "react";
+import { device, requireSession } from "../device/device.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Skeleton } from "../ui/skeleton.tsx";
+import { useAccess } from "./access.ts";
+import { Devices } from "./Devices.tsx";
+import { SignOutButton } from "./SignOutButton.tsx";
+
+/** The account's part of the settings: its DID, its devices and the pinned genesis. */
+export default function AccountSettings(): ReactNode {
+  const access = useAccess();
+  const role = access.data?.role;
+  const warning =
+    role === "device" || role === "none"
+      ? "To sign in again, you need an approval or your recovery code."
+      : "Only your recovery code can replace this key. Without the code, you lose control of your account for good.";
+  return (
+    <div className="grid grid-cols-1 gap-4">
+      <Card>
+        <CardTitle>Account</CardTitle>
+        <CardDescription>Anybody can take your name, but only you have this identifier.</CardDescription>
+        <Copyable label="Your DID" value={requireSession().did} />
+        <SignOutButton label="Sign out" warning={warning} />
+      </Card>
+      <Card>
+        <CardTitle>Devices</CardTitle>
+        {access.isPending && <Skeleton className="h-16" />}
+        {access.data && <Devices access={access.data} />}
+        <ErrorAlert error={access.error} />
+      </Card>
+      <Card>
+        <CardTitle>Pinned chain</CardTitle>
+        <CardDescription>
+          On its first visit, this browser pinned the genesis of <strong>{device.genesis.chainId}</strong>. It verifies
+          every proof against that genesis. Compare the hash with a source that you trust.
+        </CardDescription>
+        <Copyable label="Genesis hash" value={device.genesis.hash} />
+      </Card>
+    </div>
+  );
+}

@@ -1,0 +1,62 @@
+import { useMutation } from "@tanstack/react-query";
+import { type ReactNode, useEffect } from "react";
+import { confirmSession } from "../device/device.ts";
+import { retryEntry } from "../outbox/outbox.ts";
+import { useOutbox } from "../outbox/pending.ts";
+import { Alert, ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { Screen, Waiting } from "../ui/screen.tsx";
+import { toastError } from "../ui/toast.tsx";
+import { useAccess } from "./access.ts";
+import { ApprovalRequest } from "./ApprovalRequest.tsx";
+import { SignOutButton } from "./SignOutButton.tsx";
+
+const POLL_MS = 1_000;
+
+/** Waits until a proof shows that the stored key signs for its account, and then signs in. */
+export function PendingSession(): ReactNode {
+  const access = useAccess(POLL_MS);
+  const outbox = useOutbox();
+  const { mutate: confirm, error: confirmError } = useMutation({ mutationFn: confirmSession });
+
+  const role = access.data?.role;
+  const sending = outbox.find(({ entry }) => entry.failure === undefined);
+  const failure = outbox[0]?.entry.failure;
+  const isReady = (role === "signing-key" || role === "device") && !sending;
+
+  useEffect(() => {
+    if (!isReady) return;
+    // Some browsers ask the user, which must not hold up the page.
+    void navigator.storage.persist();
+    confirm();
+  }, [isReady, confirm]);
+
+  async function retryAll(): Promise<void> {
+    for (const { id } of outbox) {
+      await retryEntry(id);
+    }
+  }
+
+  if (role === "none") return <ApprovalRequest error={access.error} />;
+  return (
+    <Screen title="Almost there" description="If you close this page, it continues when you come back.">
+      {failure ? (
+        <>
+          <ErrorAlert error={failure} />
+          <Button onClick={() => retryAll().catch(toastError)}>Try again</Button>
+        </>
+      ) : (
+        <Waiting>Waiting for the chain to confirm your account…</Waiting>
+      )}
+      {sending?.delay ? (
+        <Alert variant="warning">{sending.delay} Retrying.</Alert>
+      ) : (
+        <ErrorAlert error={confirmError ?? access.error} />
+      )}
+      <SignOutButton
+        label="Start over"
+        warning="If the chain has already accepted this key, you need your recovery code to get the account back."
+      />
+    </Screen>
+  );
+}

@@ -1,0 +1,52 @@
+// What this browser's key may do for its account, according to proofs.
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { requireSession } from "../device/device.ts";
+import { DevicePermission } from "../gen/vivim/v1/transaction_pb.js";
+import { prove } from "../node/facts.ts";
+import { didKey } from "../protocol/did.ts";
+import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "../protocol/records.ts";
+
+/** `unregistered` means that the account is not on the chain. `none` means that it is, but without this key. */
+export type Role = "signing-key" | "device" | "none" | "unregistered";
+
+/** This browser's role, and all devices of the account. */
+export type Access = { role: Role; devices: (DeviceRecord & { isOwn: boolean; isExpired: boolean })[] };
+
+/** What the app needs, in the ascending order that the chain requires. */
+export const APP_PERMISSIONS = [
+  DevicePermission.FOLLOW,
+  DevicePermission.TOKEN,
+  DevicePermission.POST,
+  DevicePermission.REACT,
+  DevicePermission.FRIEND,
+  DevicePermission.MODERATE,
+];
+
+/** Names a permission as the CLI does. */
+export function formatPermission(permission: DevicePermission): string {
+  return DevicePermission[permission]?.toLowerCase() ?? `permission ${permission}`;
+}
+
+/** Polls the session's access while the tab is visible. */
+export function useAccess(intervalMs = 30_000): UseQueryResult<Access> {
+  return useQuery({
+    queryKey: ["access"],
+    queryFn: proveAccess,
+    refetchInterval: intervalMs,
+    refetchOnWindowFocus: "always",
+  });
+}
+
+async function proveAccess(): Promise<Access> {
+  const { did, key } = requireSession();
+  const ownKey = didKey(key.publicKey);
+  const [identity, listed] = await Promise.all([prove(stateKey.identity(did)), prove(stateKey.devices(did))]);
+  const devices = parseDevices(listed.value).map((record) => ({
+    ...record,
+    isOwn: record.key === ownKey,
+    isExpired: record.lastHeight > 0n && record.lastHeight <= listed.basis.height,
+  }));
+  if (!identity.value) return { role: "unregistered", devices };
+  if (parseSigningKey(identity.value) === ownKey) return { role: "signing-key", devices };
+  return { role: devices.some(({ isOwn, isExpired }) => isOwn && !isExpired) ? "device" : "none", devices };
+}

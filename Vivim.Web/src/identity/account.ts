@@ -1,0 +1,102 @@
+// The three ways in which a browser gets a key for an account: docs/spec/keys.md.
+import { create, toBinary } from "@bufbuild/protobuf";
+import { createClient } from "@connectrpc/connect";
+import { beginSession, device } from "../device/device.ts";
+import { Identity, type KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
+import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
+import { anonymousTransport } from "../node/clients.ts";
+import { proveKeys } from "../node/facts.ts";
+import { deliver } from "../outbox/delivery.ts";
+import { createEntry } from "../outbox/entry.ts";
+import { didKey, didOf, identifierOf, keyOf } from "../protocol/did.ts";
+import { ensure, equal, sha256, toHex, u8 } from "../protocol/encoding.ts";
+import { formatCode, parseCode, PREFIX_BYTES, rotationKey, SECRET_BYTES } from "../protocol/recovery.ts";
+import { type Key, newKey, signConsent } from "../protocol/signing.ts";
+
+/** An account that exists only in memory. */
+export type NewAccount = { did: string; key: Key; recoveryCode: string; registration: RegisterIdentity };
+
+const identities = createClient(Identity, anonymousTransport);
+
+/** Generates an account's keys. It stores and sends nothing, so the user can save the recovery code first. */
+export async function generateAccount(): Promise<NewAccount> {
+  const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
+  const recoveryKey = await rotationKey(secret);
+  const key = await newKey();
+  const signingKey = didKey(key.publicKey);
+  const registration = create(RegisterIdentitySchema, {
+    signingKey,
+    rotationKeys: [didKey(recoveryKey.publicKey), signingKey],
+  });
+  const did = didOf(toBinary(RegisterIdentitySchema, registration));
+  return { did, key, registration, recoveryCode: formatCode(secret, identifierOf(did)) };
+}
+
+/** Stores the key, and puts the registration and the profile into the outbox. */
+export async function registerAccount({ did, key, registration }: NewAccount, name: string): Promise<void> {
+  await beginSession({ did, key, isConfirmed: false }, [
+    createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
+    createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
+  ]);
+}
+
+/** Stores a new key, which the account's signing key has yet to approve. */
+export async function requestApproval(did: string): Promise<void> {
+  const { signingKey } = await proveKeys(did);
+  if (!signingKey) throw new Error("Nobody on this chain has that DID.");
+  await beginSession({ did, key: await newKey(), isConfirmed: false });
+}
+
+/** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */
+export async function recoverAccount(typedCode: string, onRetry: (error: unknown) => void): Promise<void> {
+  const code = parseCode(typedCode);
+  if (!code) {
+    throw new Error("This code has a typing error. Check all 12 groups of 4 letters and digits.");
+  }
+  const did = await completeDid(code.prefix);
+  const recoveryKey = await rotationKey(code.secret);
+  const sender = didKey(recoveryKey.publicKey);
+  const latest = await fetchLatestOperation(did);
+  // Whoever holds a stronger key could undo this operation.
+  if (latest.rotationKeys[0] !== sender) {
+    throw new Error(
+      "This code has been replaced. If you did not replace it, run “vivim id undo” within 72 hours of the change.",
+    );
+  }
+
+  const key = await newKey();
+  const signingKey = didKey(key.publicKey);
+  const value = {
+    identity: did,
+    previous: latest.number,
+    previousKeys: sha256(keyOf(latest.signingKey), u8(latest.rotationKeys.length), ...latest.rotationKeys.map(keyOf)),
+    signingKey,
+    rotationKeys: [sender, signingKey],
+    consent: await signConsent(key, device.genesis.chainId, did),
+  };
+  // If the tab closes meanwhile, the new key is lost, and the same code recovers the account again.
+  await deliver(createEntry("Recover your account", sender, { case: "keyOperation", value }), {
+    key: recoveryKey,
+    onRetry,
+  });
+  await beginSession({ did, key, isConfirmed: false });
+}
+
+async function completeDid(prefix: Uint8Array): Promise<string> {
+  const { did } = await identities.completeDid({ prefix: toHex(prefix) });
+  if (!did) throw new Error(`No account on the chain ${device.genesis.chainId} has this code.`);
+  ensure(equal(identifierOf(did).subarray(0, PREFIX_BYTES), prefix), "the DID does not belong to the code");
+  return did;
+}
+
+/** This needs no proof: the chain refuses an operation that follows keys which were never in force. */
+async function fetchLatestOperation(did: string): Promise<KeyOperationEntry> {
+  let from = 0;
+  for (;;) {
+    const { operations, hasMore } = await identities.listKeyOperations({ did, from });
+    const last = operations.at(-1);
+    ensure(last && last.number >= from, "the identity has no key operations");
+    if (!hasMore) return last;
+    from = last.number + 1;
+  }
+}

@@ -1,0 +1,33 @@
+// Numbers, times and identifiers as the dashboard shows them.
+
+const dollars = new Intl.NumberFormat("en", { style: "currency", currency: "USD", maximumFractionDigits: 6 });
+
+/** Groups the digits, and keeps at most two decimals. */
+export function formatNumber(value: number | bigint): string {
+  return value.toLocaleString("en", { maximumFractionDigits: 2 });
+}
+
+/** Formats millionths of a dollar without rounding, because one call can cost far less than a cent. */
+export function formatMicros(micros: bigint): string {
+  return dollars.format(Number(micros) / 1e6);
+}
+
+/** Formats a local time, with its date unless that is today. */
+export function formatTime(unixMs: bigint): string {
+  const time = new Date(Number(unixMs));
+  const isToday = time.toDateString() === new Date().toDateString();
+  return time.toLocaleString(
+    undefined,
+    isToday ? { timeStyle: "medium" } : { dateStyle: "medium", timeStyle: "short" },
+  );
+}
+
+/** Turns an enum's WEAKLY_UP into "weakly up". A newer node may send a value that has no name here. */
+export function formatEnum(name: string | undefined): string {
+  return name && name !== "UNSPECIFIED" ? name.toLowerCase().replaceAll("_", " ") : "unknown";
+}
+
+/** Keeps both ends of a did:key or a peer id. */
+export function shortenId(id: string): string {
+  return `${id.replace("did:key:", "").slice(0, 8)}…${id.slice(-6)}`;
+}

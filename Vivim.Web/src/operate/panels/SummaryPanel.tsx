@@ -1,0 +1,65 @@
+import type { ReactNode } from "react";
+import { type ClusterNode, MemberStatus } from "../../gen/vivim/v1/cluster_pb.js";
+import { WorkerState } from "../../gen/vivim/v1/workers_pb.js";
+import { chain } from "../../node/clients.ts";
+import { Alert } from "../../ui/alert.tsx";
+import { cn } from "../../ui/cn.ts";
+import { formatNumber } from "../format.ts";
+import { useNodes, usePoll, useWorkers } from "../queries.ts";
+
+/** The headline figures, and what keeps the node from being ready. A figure that cannot be refreshed is left blank. */
+export function SummaryPanel(): ReactNode {
+  const status = usePoll("status", () => chain.getStatus({}));
+  const nodes = useNodes();
+  const workers = useWorkers();
+  return (
+    <section aria-label="Summary" className="col-span-full space-y-4">
+      {status.data?.problems.map((problem) => (
+        <Alert key={problem} variant="warning">
+          Not ready: {problem}
+        </Alert>
+      ))}
+      <dl className="grid grid-cols-2 gap-4 lg:grid-cols-4">
+        <Figure label="Height">{status.isSuccess && formatNumber(status.data.height)}</Figure>
+        <Figure label="In the pool">{status.isSuccess && formatNumber(status.data.poolPending)}</Figure>
+        <Figure label="Nodes up">
+          {nodes.isSuccess && (
+            <Ratio
+              count={nodes.data.nodes.filter(isUp).length}
+              total={nodes.data.nodes.length + nodes.data.missing.length}
+            />
+          )}
+        </Figure>
+        <Figure label="Workers running">
+          {workers.isSuccess && (
+            <Ratio
+              count={workers.data.workers.filter(({ state }) => state === WorkerState.RUNNING).length}
+              total={workers.data.workers.length}
+            />
+          )}
+        </Figure>
+      </dl>
+    </section>
+  );
+}
+
+function isUp({ member, answered }: ClusterNode): boolean {
+  return answered && member?.status === MemberStatus.UP && !member.unreachable;
+}
+
+function Figure({ label, children }: { label: string; children: ReactNode }): ReactNode {
+  return (
+    <div className="rounded-2xl border bg-card p-4">
+      <dt className="text-sm text-muted-foreground">{label}</dt>
+      <dd className="mt-1 text-2xl font-bold tabular-nums">{children || "–"}</dd>
+    </div>
+  );
+}
+
+function Ratio({ count, total }: { count: number; total: number }): ReactNode {
+  return (
+    <span className={cn(count < total && "text-warning")}>
+      {count} <span className="text-base font-medium text-muted-foreground">of {total}</span>
+    </span>
+  );
+}

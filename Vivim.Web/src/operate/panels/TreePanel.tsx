@@ -1,0 +1,106 @@
+import { ChevronRight, Dot } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { useStore } from "../../device/store.ts";
+import type { Worker } from "../../gen/vivim/v1/workers_pb.js";
+import { Badge } from "../../ui/badge.tsx";
+import { cn } from "../../ui/cn.ts";
+import { cluster, supervision } from "../clients.ts";
+import { describeCause } from "../event-log.ts";
+import { eventLog } from "../event-stream.ts";
+import { formatNumber, formatTime } from "../format.ts";
+import { Panel, PanelNote } from "../Panel.tsx";
+import { usePoll, useWorkers } from "../queries.ts";
+import { type Branch, buildTrees, sortChildren } from "../tree.ts";
+import { WorkerBadge } from "./WorkerBadge.tsx";
+
+const WORKER_PATH = /^\/system\/sharding\/workers\/[^/]+\/[^/]+$/;
+const OPEN_AT_FIRST = ["", "/user"];
+
+/** The actors as a tree, which opens by itself down to each failure. */
+export function TreePanel(): ReactNode {
+  const query = usePoll("hierarchy", fetchHierarchy, 5_000);
+  const workers = useWorkers().data?.workers ?? [];
+  const { events } = useStore(eventLog);
+  return (
+    <Panel
+      title="Supervision tree"
+      description="This node’s actors, and those of other nodes that recent events name."
+      query={query}
+    >
+      {({ node, paths, cut }) => (
+        <>
+          <ul className="max-h-[70dvh] overflow-auto text-sm">
+            {buildTrees(node, paths, events).map((root) => (
+              <BranchItem key={root.name} branch={root} ownNode={node} workers={workers} />
+            ))}
+          </ul>
+          {cut && <PanelNote>The node lists only its first {formatNumber(paths.length)} actors.</PanelNote>}
+        </>
+      )}
+    </Panel>
+  );
+}
+
+async function fetchHierarchy(): Promise<{ node: string; paths: string[]; cut: boolean }> {
+  const [{ self }, { paths, cut }] = await Promise.all([cluster.status({}), supervision.actorHierarchy({})]);
+  return { node: self?.name ?? "", paths, cut };
+}
+
+type BranchProps = { branch: Branch; ownNode: string; workers: Worker[] };
+
+function BranchItem({ branch, ownNode, workers }: BranchProps): ReactNode {
+  const { name, path, lastFailureMs, children } = branch;
+  // The user's choice holds until the next failure below this branch.
+  const [choice, setChoice] = useState<{ isOpen: boolean; lastFailureMs: bigint }>();
+  const opensItself = lastFailureMs > 0n || OPEN_AT_FIRST.includes(path);
+  const isOpen = choice && choice.lastFailureMs >= lastFailureMs ? choice.isOpen : opensItself;
+
+  const [failure] = branch.failures;
+  const worker = WORKER_PATH.test(path) ? workers.find(({ workerId }) => workerId === name) : undefined;
+  const label = (
+    <>
+      <span
+        title={path}
+        className={cn("truncate", lastFailureMs > 0n && "text-destructive", (failure || !path) && "font-bold")}
+      >
+        {name}
+      </span>
+      {failure && <Badge variant="destructive">crashed</Badge>}
+      {worker && <WorkerBadge worker={worker} />}
+      {branch.node === ownNode && !branch.isListed && <Badge variant="secondary">not listed</Badge>}
+    </>
+  );
+  return (
+    <li aria-label={`${branch.node}${path}`}>
+      {children.size > 0 ? (
+        <button
+          type="button"
+          aria-expanded={isOpen}
+          className="flex w-full items-center gap-1.5 rounded-lg py-1 pe-2 -outline-offset-2 hover:bg-muted"
+          onClick={() => setChoice({ isOpen: !isOpen, lastFailureMs })}
+        >
+          <ChevronRight className={cn("size-4 shrink-0 text-muted-foreground", isOpen && "rotate-90")} />
+          {label}
+          <span className="text-xs text-muted-foreground">{children.size}</span>
+        </button>
+      ) : (
+        <p className="flex items-center gap-1.5 py-1">
+          <Dot className="size-4 shrink-0 text-muted-foreground" />
+          {label}
+        </p>
+      )}
+      {failure && (
+        <p className="ms-5 mb-1 rounded-lg bg-destructive/10 px-2.5 py-1.5 text-xs text-destructive">
+          {formatTime(failure.atMs)} · {describeCause(failure)}
+        </p>
+      )}
+      {isOpen && children.size > 0 && (
+        <ul className="ms-2 border-s sm:ps-2">
+          {sortChildren(branch).map((child) => (
+            <BranchItem key={child.name} branch={child} ownNode={ownNode} workers={workers} />
+          ))}
+        </ul>
+      )}
+    </li>
+  );
+}

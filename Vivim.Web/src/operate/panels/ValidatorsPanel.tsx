@@ -1,0 +1,43 @@
+import type { ReactNode } from "react";
+import type { ValidatorEntry } from "../../gen/vivim/v1/chain_pb.js";
+import { chain } from "../../node/clients.ts";
+import { Badge } from "../../ui/badge.tsx";
+import { Table, TableCell } from "../../ui/table.tsx";
+import { formatNumber, shortenId } from "../format.ts";
+import { Panel } from "../Panel.tsx";
+import { useNodes, usePoll } from "../queries.ts";
+
+/** The chain's validators, and the nodes of this cluster that run them. */
+export function ValidatorsPanel(): ReactNode {
+  const query = usePoll("validators", () => chain.listValidators({}));
+  const nodes = useNodes().data?.nodes;
+  return (
+    <Panel title="Validators" query={query}>
+      {({ validators }) => (
+        <Table label="Validators" columns={["Key", "Power", "Node", "Status"]}>
+          {validators.map((entry) => (
+            <tr key={entry.validator}>
+              <TableCell>
+                <code title={entry.validator}>{shortenId(entry.validator)}</code>
+              </TableCell>
+              <TableCell>
+                {formatNumber(entry.power)}
+                {entry.nextPower !== entry.power && ` → ${formatNumber(entry.nextPower)}`}
+              </TableCell>
+              <TableCell>{nodes?.find((node) => node.validators.includes(entry.validator))?.name ?? "–"}</TableCell>
+              <TableCell>
+                <ValidatorBadge entry={entry} />
+              </TableCell>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Panel>
+  );
+}
+
+function ValidatorBadge({ entry }: { entry: ValidatorEntry }): ReactNode {
+  if (entry.jailHeight > 0n) return <Badge variant="destructive">jailed at {formatNumber(entry.jailHeight)}</Badge>;
+  if (entry.isNextProposer) return <Badge variant="success">proposes next</Badge>;
+  return <Badge variant="secondary">{entry.power > 0n ? "in the set" : "incoming"}</Badge>;
+}

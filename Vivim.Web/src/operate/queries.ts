@@ -1,0 +1,43 @@
+// Polling, and the queries that several panels share.
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import type { GetOwnAdmissionResponse, OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
+import type { ListNodesResponse } from "../gen/vivim/v1/cluster_pb.js";
+import type { ListWorkersResponse } from "../gen/vivim/v1/workers_pb.js";
+import { admissions, cluster, workers } from "./clients.ts";
+
+/** Polls while the tab is visible. Components that use the same name share the answer, which goes with the last one. */
+export function usePoll<T>(
+  name: string,
+  load: (previous: T | undefined) => Promise<T>,
+  intervalMs = 2_000,
+): UseQueryResult<T> {
+  return useQuery({
+    queryKey: ["operate", name],
+    queryFn: ({ client, queryKey }) => load(client.getQueryData<T>(queryKey)),
+    refetchInterval: intervalMs,
+    refetchOnWindowFocus: true,
+    staleTime: intervalMs,
+    gcTime: 0,
+    retry: false,
+  });
+}
+
+/** This browser's code, and its admission if it has one. */
+export function useAdmission(): UseQueryResult<GetOwnAdmissionResponse> {
+  return usePoll("admission", () => admissions.getOwnAdmission({}));
+}
+
+/** Whether to offer an action. The node enforces the right. */
+export function useRight(right: OperatorRight): boolean {
+  return useAdmission().data?.admission?.rights.includes(right) ?? false;
+}
+
+/** The nodes of the cluster. */
+export function useNodes(): UseQueryResult<ListNodesResponse> {
+  return usePoll("nodes", () => cluster.listNodes({}));
+}
+
+/** The workers of the cluster. */
+export function useWorkers(): UseQueryResult<ListWorkersResponse> {
+  return usePoll("workers", () => workers.list({}));
+}

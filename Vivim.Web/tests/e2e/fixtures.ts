@@ -112,8 +112,8 @@ export async function readDid(page: Page): Promise<string> {
 }
 
 /** Returns a handle to the one value of an IndexedDB store. */
-export function readStored<T>(page: Page, database: string, store: string): Promise<JSHandle<T>> {
-  return page.evaluateHandle(
+export async function readStored<T>(page: Page, database: string, store: string): Promise<JSHandle<T>> {
+  const handle: JSHandle = await page.evaluateHandle(
     async ({ database, store }) => {
       const settle = <R>(request: IDBRequest<R>) =>
         new Promise<R>((resolve, reject) => {
@@ -125,6 +125,7 @@ export function readStored<T>(page: Page, database: string, store: string): Prom
     },
     { database, store },
   );
+  return handle as JSHandle<T>;
 }
 
 /** Fails unless WebCrypto refuses to export the key. */

@@ -5,7 +5,7 @@ import type { Worker } from "../../gen/vivim/v1/workers_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { cn } from "../../ui/cn.ts";
 import { cluster, supervision } from "../clients.ts";
-import { describeCause } from "../event-log.ts";
+import { describeCause, getEventId } from "../event-log.ts";
 import { eventLog } from "../event-stream.ts";
 import { formatNumber, formatTime } from "../format.ts";
 import { Panel, PanelNote } from "../Panel.tsx";
@@ -15,6 +15,9 @@ import { WorkerBadge } from "./WorkerBadge.tsx";
 
 const WORKER_PATH = /^\/system\/sharding\/workers\/[^/]+\/[^/]+$/;
 const OPEN_AT_FIRST = ["", "/user"];
+
+/** One crash causes several events, and only the first of them has the exception. */
+const SHOWN_FAILURES = 3;
 
 /** The actors as a tree, which opens by itself down to each failure. */
 export function TreePanel(): ReactNode {
@@ -55,17 +58,17 @@ function BranchItem({ branch, ownNode, workers }: BranchProps): ReactNode {
   const opensItself = lastFailureMs > 0n || OPEN_AT_FIRST.includes(path);
   const isOpen = choice && choice.lastFailureMs >= lastFailureMs ? choice.isOpen : opensItself;
 
-  const [failure] = branch.failures;
+  const hasFailed = branch.failures.length > 0;
   const worker = WORKER_PATH.test(path) ? workers.find(({ workerId }) => workerId === name) : undefined;
   const label = (
     <>
       <span
         title={path}
-        className={cn("truncate", lastFailureMs > 0n && "text-destructive", (failure || !path) && "font-bold")}
+        className={cn("truncate", lastFailureMs > 0n && "text-destructive", (hasFailed || !path) && "font-bold")}
       >
         {name}
       </span>
-      {failure && <Badge variant="destructive">crashed</Badge>}
+      {hasFailed && <Badge variant="destructive">crashed</Badge>}
       {worker && <WorkerBadge worker={worker} />}
       {branch.node === ownNode && !branch.isListed && <Badge variant="secondary">not listed</Badge>}
     </>
@@ -89,10 +92,17 @@ function BranchItem({ branch, ownNode, workers }: BranchProps): ReactNode {
           {label}
         </p>
       )}
-      {failure && (
-        <p className="ms-5 mb-1 rounded-lg bg-destructive/10 px-2.5 py-1.5 text-xs text-destructive">
-          {formatTime(failure.atMs)} · {describeCause(failure)}
-        </p>
+      {hasFailed && (
+        <div className="ms-5 mb-1 space-y-1 rounded-lg bg-destructive/10 px-2.5 py-1.5 text-xs text-destructive">
+          {branch.failures
+            .slice(0, SHOWN_FAILURES)
+            .reverse()
+            .map((failure) => (
+              <p key={getEventId(failure)}>
+                {formatTime(failure.atMs)} · {describeCause(failure)}
+              </p>
+            ))}
+        </div>
       )}
       {isOpen && children.size > 0 && (
         <ul className="ms-2 border-s sm:ps-2">

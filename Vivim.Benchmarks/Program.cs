@@ -28,6 +28,7 @@ object? report = args switch
     ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
         await FeedBenchmark.Run(graph, count, CancellationToken.None),
+    ["web-streams"] => await WebStreamsBenchmark.Run(),
     ["transport"] => await TransportBenchmark.Run(),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
@@ -41,7 +42,7 @@ object? report = args switch
 if (report is null)
 {
     await Console.Error.WriteLineAsync(
-        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|"
+        "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

@@ -8,7 +8,8 @@ namespace Vivim.Client;
 /// Makes calls that need a token. Each call carries a token that the key has signed for this node. A token is reused for a minute. Safe for
 /// concurrent use.
 /// </summary>
-internal sealed class TokenCalls(VivimClient client, SigningKey key, TimeProvider time)
+/// <param name="key">Null for a visitor, whose calls carry no token.</param>
+internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvider time)
 {
     /// <summary>How long a token is valid.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(2);
@@ -32,16 +33,16 @@ internal sealed class TokenCalls(VivimClient client, SigningKey key, TimeProvide
 
     /// <summary>The metadata of a call.</summary>
     public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) =>
-        new() { { "authorization", $"Bearer {await TokenAsync(cancellationToken)}" } };
+        key is null ? [] : new() { { "authorization", $"Bearer {await TokenAsync(key, cancellationToken)}" } };
 
-    private async Task<string> TokenAsync(CancellationToken cancellationToken)
+    private async Task<string> TokenAsync(SigningKey signer, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         var current = token;
         if (current is null || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
             var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken);
-            token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), key, now, Lifetime);
+            token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), signer, now, Lifetime);
         }
 
         return current.ToText();

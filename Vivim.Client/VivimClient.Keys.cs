@@ -27,11 +27,15 @@ public sealed partial class VivimClient
     }
 
     /// <summary>The did:vivim of a recovery code, or null if this chain has none. The node learns nothing secret.</summary>
-    public async Task<Did?> FindAsync(RecoveryCode code, CancellationToken cancellationToken = default)
+    public Task<Did?> FindAsync(RecoveryCode code, CancellationToken cancellationToken = default) =>
+        CompleteDidAsync(code.DidPrefix.ToArray(), cancellationToken);
+
+    /// <summary>Finds the did:vivim whose identifier begins with these 10 bytes, or null if there is none.</summary>
+    public async Task<Did?> CompleteDidAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken = default)
     {
-        var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(code.DidPrefix), MinHeight = MinHeight };
+        var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(prefix.Span), MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.CompleteDidAsync(request, o), cancellationToken);
-        return Did.TryParse(answer.Did, out var did) && code.IsFor(did) ? did : null;
+        return Did.TryParse(answer.Did, out var did) && did.Identifier.Bytes.StartsWith(prefix.Span) ? did : null;
     }
 
     /// <summary>Gets all key operations of a did:vivim, or null if it is not registered.</summary>

@@ -108,6 +108,16 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Reads feeds with the key of a registered person.</summary>
     public FeedClient Feeds(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Social.SocialClient(channel), time);
 
+    /// <summary>Reads the public feed, profiles' feeds, threads and searches without a key. All else fails with TOKEN_MISSING.</summary>
+    public FeedClient PublicFeeds() => new(new TokenCalls(this, null, time), new V1.Social.SocialClient(channel), time);
+
+    /// <summary>Finds people. With a key, a search obeys that person's mutes, and begins with those whom the person follows.</summary>
+    public PeopleClient People(SigningKey? key = null) => new(new TokenCalls(this, key, time), new V1.People.PeopleClient(channel));
+
+    /// <summary>Admits browsers to the page /operate, with an operator's key.</summary>
+    public AdmissionOperator OperateAdmissions(SigningKey key) =>
+        new(new TokenCalls(this, key, time), new V1.Admissions.AdmissionsClient(channel));
+
     /// <summary>Administers the node's cluster with an operator's key.</summary>
     public ClusterOperator Operate(SigningKey key) => new(
         new TokenCalls(this, key, time),

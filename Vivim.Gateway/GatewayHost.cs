@@ -16,6 +16,7 @@ using Vivim.Gateway.Node;
 using Vivim.Gateway.Rpc;
 using Vivim.Gateway.StatusPage;
 using Vivim.Gateway.Telemetry;
+using Vivim.Gateway.Web;
 using Vivim.Protocol.Genesis;
 
 namespace Vivim.Gateway;
@@ -112,7 +113,7 @@ internal static class GatewayHost
         foreach (var wing in wings) wing.Configure?.Invoke(builder.Services);
         builder.Services.AddJsonForms();
         builder.Services.KeepKnownFieldsOnly();
-        builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>();
+        builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>().AddSingleton<OriginGate>();
         builder.Services.AddSingleton<OperatorStreams>();
         builder.Services.AddSingleton<StatusAnswers>();
         builder.Services.AddGrpcReflection();
@@ -134,7 +135,10 @@ internal static class GatewayHost
     {
         var gate = app.Services.GetRequiredService<CallerGate>();
         app.UseCorrelation();
+        // First, so that the limits and the errors treat gRPC-Web as gRPC.
+        app.UseWhen(CallForm.IsGrpcWeb, web => web.Use(OriginGate.Guard).UseGrpcWeb(new GrpcWebOptions { DefaultEnabled = true }));
         app.UseLimits(EarlyRefusal.Write, gate.IsOperators);
+        app.Use(app.Services.GetRequiredService<OriginGate>().Serve);
         app.Use(gate.Serve);
         app.UseReasons();
         app.UseKnownQueryFields();
@@ -152,6 +156,7 @@ internal static class GatewayHost
         });
         app.MapNodeMetrics(EarlyRefusal.Write);
         app.MapStatusPage();
+        app.MapWebApp();
     }
 
     private static void Greet(WebApplication app, GenesisFile genesis, NodeSettings settings)
@@ -169,7 +174,7 @@ internal static class GatewayHost
         NodeConsole.Write($"""
 
             VIVIM node of the chain {genesis.ChainId} with {validators} is ready.
-              HTTP  {addresses[0]}   a status page; health at /readyz, the API as JSON at /v1/status
+              HTTP  {addresses[0]}   the web app; health at /readyz, the API as JSON at /v1/status
               gRPC  {addresses[1]}
               data  {Path.GetFullPath(settings.Data)}
 

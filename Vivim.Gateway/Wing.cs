@@ -1,6 +1,7 @@
 using Vivim.Actors.Parts;
 using Vivim.Agents;
 using Vivim.Chain;
+using Vivim.Gateway.Admissions;
 using Vivim.Gateway.Ai;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
@@ -22,5 +23,6 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
+        new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];
 }

@@ -21,7 +21,8 @@ using Vivim.Storage.Tables;
 namespace Vivim.Social;
 
 /// <summary>
-/// Content and feeds, as a part of a node. It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/> and <see cref="Preferences"/>.
+/// Content and feeds, as a part of a node.
+/// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -75,7 +76,8 @@ public sealed class SocialPart : INodePart
         var facts = new ChainFacts(chain, "feeds");
         var (posts, notifications) = (new PostProjection(facts, store, content, clock), new NotificationProjection(facts, store, clock));
         var texts = new TextIndex(store, content, clock);
-        node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
+        var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
+        node.Offers.Add(new PeopleQueries(store, queries));
         node.Offers.Add(new Preferences(stores, settings));
         node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));

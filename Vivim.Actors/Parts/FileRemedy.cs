@@ -16,6 +16,7 @@ public static class FileRemedy
         "journal-tasks.db" => "put an empty file in its place to go on without the workers' tasks and schedules that are kept in it",
         "content.db" => "restore a backup. In a cluster, you can instead remove it and the folder content: other nodes hold the replicas",
         "ai.db" => $"{FromCopy}, or put an empty file in its place to go on without the API keys, their log and the notes",
+        "admissions.db" => "remove it with its -wal and -shm files, and admit the operators' browsers again",
         _ => "put back a copy",
     };
 }

@@ -16,7 +16,7 @@ public sealed class NodeFolder : IDisposable
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly string[] OwnFiles =
-        [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*", "content.db*", "ai.db*"];
+        [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*", "content.db*", "ai.db*", "admissions.db*"];
 
     private readonly string path;
     private readonly FileStream heldLock;

@@ -53,6 +53,13 @@ internal sealed class CommandContext : IDisposable
     public SigningKey OpenKey() =>
         KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
 
+    /// <summary>As <see cref="OpenKey"/>, but null if the user has named no key and has no default one.</summary>
+    public SigningKey? OpenKeyIfAny()
+    {
+        var isNamed = Arguments.GetResult(GlobalOptions.Key) is { Implicit: false } || GlobalOptions.KeyOfEnvironment is not null;
+        return isNamed || Keys.Contains(KeyName) ? OpenKey() : null;
+    }
+
     /// <summary>
     /// Reads the operator's key. The order of preference is --key, the file in VIVIM_OPERATOR_KEY, VIVIM_KEY, and the key named
     /// <c>operator</c>. The last resort is the key in ./data, if the command calls that folder's node (docs/decisions/0025). The caller

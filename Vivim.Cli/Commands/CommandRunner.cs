@@ -41,10 +41,16 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
 
     /// <summary>Gives a command a body that reads feeds with the key that --key names.</summary>
     public Command Read(Command command, Func<FeedClient, CommandContext, CancellationToken, Task> body) =>
+        Read(command, isPublic: _ => false, body);
+
+    /// <summary>Gives a command a body that reads feeds.</summary>
+    /// <param name="isPublic">Whether a user without a key may read what the arguments ask for.</param>
+    public Command Read(
+        Command command, Func<ParseResult, bool> isPublic, Func<FeedClient, CommandContext, CancellationToken, Task> body) =>
         Run(command, async (context, cancellationToken) =>
         {
-            using var key = context.OpenKey();
-            await body(context.Client.Feeds(key), context, cancellationToken);
+            using var key = isPublic(context.Arguments) ? context.OpenKeyIfAny() : context.OpenKey();
+            await body(key is null ? context.Client.PublicFeeds() : context.Client.Feeds(key), context, cancellationToken);
             return ExitCodes.Success;
         });
 

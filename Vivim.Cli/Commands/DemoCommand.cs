@@ -5,7 +5,7 @@ using Vivim.Cli.Output;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim demo</c>: see <see cref="DemoRun"/> and <see cref="SocialDemo"/>.</summary>
+/// <summary><c>vivim demo</c>: see <see cref="DemoRun"/>, <see cref="SocialDemo"/> and <see cref="DemoSeeder"/>.</summary>
 internal static class DemoCommand
 {
     public static Command Build(CommandRunner vivim, OpenCommandLine open)
@@ -15,11 +15,12 @@ internal static class DemoCommand
             Description = "The gateway to run, Vivim.Gateway.dll or an executable, instead of the one built beside this program",
             HelpName = "PATH",
         };
-        var which = new Argument<string?>("social")
+        var which = new Argument<string?>("social|seed")
         {
-            Description = "Instead, show posts and their proofs on the running node that --node names. It registers two persons there",
+            Description = "Instead, use the running node that --node names. 'social' registers two persons, and shows posts and "
+                + "their proofs. 'seed' fills a development chain with a dozen invented people and their posts",
             Arity = ArgumentArity.ZeroOrOne,
-        }.AcceptOnlyFromAmong("social");
+        }.AcceptOnlyFromAmong("social", "seed");
         var reader = new Option<Uri?>("--reader-node")
         {
             Description = "With 'social': another node of the cluster, at which the reader reads",
@@ -34,6 +35,7 @@ internal static class DemoCommand
         };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
+            if (context.Arguments.GetValue(which) == "seed") return await SeedAsync(context, cancellationToken);
             var file = context.Arguments.GetValue(gateway);
             if (file is { Exists: false })
                 throw new CommandFailedException(
@@ -44,6 +46,20 @@ internal static class DemoCommand
                     context.Node, context.Arguments.GetValue(reader) ?? context.Node, open, step => Show(context.Terminal, step));
             return await context.PrintAsync(demo.RunAsync, cancellationToken) ? ExitCodes.Success : ExitCodes.Failure;
         });
+    }
+
+    private static async Task<int> SeedAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var data = SeedData.Load();
+        using var seeder = new DemoSeeder(context.Client, context.Keys);
+        var newPosts = await seeder.RunAsync(data, cancellationToken);
+        var keys = data.People.Select(person => DemoSeeder.KeyPrefix + person.Handle).ToList();
+        context.Terminal.Show(new { keys, newPosts }, page =>
+        {
+            page.Line($"The chain has {keys.Count} invented people, and {newPosts} new posts by them.");
+            page.Line($"To act as one of them, add --key {keys[0]}.");
+        });
+        return ExitCodes.Success;
     }
 
     private static void Show(Terminal terminal, DemoStep step) => terminal.Show(step, text =>

@@ -25,7 +25,9 @@ internal static class DeviceCommands
         return vivim.Run(new Command(name, "List somebody's devices") { who }, async (context, cancellationToken) =>
         {
             using var own = context.Arguments.GetValue(who) is null ? context.OpenKey() : null;
-            var named = own is null ? context.People.Find(context.Arguments.GetValue(who)!) : Did.OfKey(own.PublicKey);
+            var named = own is null
+                ? await context.People.FindAsync(context.Arguments.GetValue(who)!, context.Client, cancellationToken)
+                : Did.OfKey(own.PublicKey);
             var did = await context.People.ResolveAsync(named, context.Client, cancellationToken);
             var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
             if (!identity.Found) throw People.NotRegistered(did);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -28,7 +29,7 @@ internal static class FeedCommands
         var watch = new Option<bool>("--watch") { Description = "Show new posts as they come" };
         var command =
             new Command("feed", "List your posts and those of whom you follow, newest first") { author, everybody, watch, Limit, Token };
-        return vivim.Read(command, async (feeds, context, cancellationToken) =>
+        return vivim.Read(command, IsPublic, async (feeds, context, cancellationToken) =>
         {
             var (kind, subject) = context.Arguments.GetValue(author) is { } who
                 ? (V1.FeedKind.Profile, $"{await context.ResolveAsync(who, cancellationToken)}")
@@ -44,22 +45,37 @@ internal static class FeedCommands
             }
             else await ListAsync(feeds, context, kind, subject, cancellationToken);
         });
+
+        bool IsPublic(ParseResult arguments) =>
+            !arguments.GetValue(watch) && (arguments.GetValue(everybody) || arguments.GetValue(author) is not null);
     }
 
     public static Command Thread(CommandRunner vivim)
     {
         var post = IdArgument.Post();
         var command = new Command("thread", "List the conversation that a post belongs to, oldest first") { post, Limit, Token };
-        return vivim.Read(command, (feeds, context, cancellationToken) =>
+        return vivim.Read(command, isPublic: _ => true, (feeds, context, cancellationToken) =>
             ListAsync(feeds, context, V1.FeedKind.Thread, $"{context.Arguments.GetValue(post)}", cancellationToken));
     }
 
     public static Command Search(CommandRunner vivim)
     {
         var words = new Argument<string[]>("WORD") { Description = "Up to 8 words, in any script", Arity = ArgumentArity.OneOrMore };
-        var command = new Command("search", "List the posts that have all of some words, newest first") { words, Limit, Token };
-        return vivim.Read(command, (feeds, context, cancellationToken) =>
-            ListAsync(feeds, context, V1.FeedKind.Search, string.Join(' ', context.Arguments.GetRequiredValue(words)), cancellationToken));
+        var command = new Command("search", "Find people by name, and the posts that have all of some words") { words, Limit, Token };
+        return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
+        {
+            var query = string.Join(' ', context.Arguments.GetRequiredValue(words));
+            var token = context.Arguments.GetValue(Token)!;
+            var limit = (uint)context.Arguments.GetValue(Limit);
+            var answer = await feeds.ListAsync(V1.FeedKind.Search, query, token, limit, cancellationToken);
+            var people = token.Length == 0 ? await PeopleCommand.PreviewAsync(context, query, cancellationToken) : [];
+            context.Terminal.Show(new { answer.Posts, nextPage = NextOf(answer.NextPageToken), people }, page =>
+            {
+                PeopleCommand.Write(page, people);
+                foreach (var post in answer.Posts) Write(page, post);
+                WriteEnd(page, people.Count + answer.Posts.Count, answer.NextPageToken);
+            });
+        });
     }
 
     public static Command Notifications(CommandRunner vivim)
@@ -72,10 +88,15 @@ internal static class FeedCommands
             var arguments = context.Arguments;
             var answer = await feeds.NotificationsAsync(arguments.GetValue(Token)!, (uint)arguments.GetValue(Limit), cancellationToken);
             var notifications = answer.Notifications.Take(LargestPage)
-                .Select(one => new { one.Cursor, kind = KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead }).ToList();
+                .Select(one => new { one.Cursor, kind = KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead, one.ActorName })
+                .ToList();
             context.Terminal.Show(new { notifications, nextPage = NextOf(answer.NextPageToken) }, page =>
             {
-                foreach (var one in notifications) page.Line($"{(one.IsRead ? "" : "new"),-4}{one.kind,-15}{one.Actor} {one.Post}");
+                foreach (var one in notifications)
+                {
+                    page.Line($"{(one.IsRead ? "" : "new"),-4}{one.kind,-15}{ShortDid.Label(one.Actor, one.ActorName)} {one.Post}");
+                }
+
                 WriteEnd(page, notifications.Count, answer.NextPageToken);
             });
             if (arguments.GetValue(markRead) && notifications is [var newest, ..])
@@ -120,7 +141,7 @@ internal static class FeedCommands
     private static void Write(Page page, V1.FeedPost post)
     {
         page.Line($"post {post.Id}");
-        page.Line($"by {post.Author} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
+        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
         if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
         if (post.Quote.Length > 0) page.Line($"quotes {post.Quote}");
         foreach (var warning in post.Warnings) page.Line($"warning: {warning}");

@@ -21,10 +21,18 @@ public sealed class People(KeyStore keys)
         return Did.OfKey(key.PublicKey);
     }
 
-    /// <summary>The did:vivim that the user means.</summary>
+    /// <summary>The did:vivim that the user means. A <see cref="ShortDid"/> is enough.</summary>
     /// <exception cref="CommandFailedException">Nobody registered the key, or see <see cref="Find"/>.</exception>
-    public Task<Did> ResolveAsync(string who, VivimClient client, CancellationToken cancellationToken) =>
-        ResolveAsync(Find(who), client, cancellationToken);
+    public async Task<Did> ResolveAsync(string who, VivimClient client, CancellationToken cancellationToken) =>
+        await ResolveAsync(await FindAsync(who, client, cancellationToken), client, cancellationToken);
+
+    /// <summary>As <see cref="Find"/>, but it asks the node for the rest of a <see cref="ShortDid"/>.</summary>
+    public async Task<Did> FindAsync(string who, VivimClient client, CancellationToken cancellationToken)
+    {
+        if (ShortDid.Parse(who) is not { } prefix) return Find(who);
+        return await client.CompleteDidAsync(prefix, cancellationToken)
+            ?? throw new CommandFailedException("NOT_REGISTERED", $"no DID on this chain begins with {who}");
+    }
 
     /// <summary>
     /// The did:vivim of any DID. For a key, the key store knows it even after the key was replaced.

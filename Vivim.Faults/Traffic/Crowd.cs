@@ -89,6 +89,9 @@ internal sealed class Crowd : IDisposable
         return TransactionEnvelope.Sign(body, key);
     }
 
+    /// <summary>One of the registered persons. The crowd owns the key.</summary>
+    public (SigningKey Key, Did Did) PersonAt(int index) => people[index];
+
     public Hash256 IdOf(TransactionEnvelope transaction) => transaction.IdOn(ChainId);
 
     public void Dispose()

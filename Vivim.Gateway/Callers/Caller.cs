@@ -14,14 +14,20 @@ internal enum CallerKind
     /// <summary>Its token is by the signing key of a registered identity, or by a device that may use tokens.</summary>
     Person,
 
+    /// <summary>Its token is by a browser's key that an operator has admitted to the called method.</summary>
+    Admitted,
+
     /// <summary>Its token is by a key that may administer this node.</summary>
     Operator,
 }
 
 /// <summary>Who makes a call.</summary>
-/// <param name="Did">A person's did:vivim, or an operator's did:key; null for an anonymous caller.</param>
+/// <param name="Did">A person's did:vivim, or the did:key of an operator or an admitted browser; null for an anonymous caller.</param>
 internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
 {
+    /// <summary>The did:key of the token, in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
+    public Did? Key { get; init; }
+
     /// <summary>The address, by which turns and registrations are shared: many identities at one address get no more of them.</summary>
     public string Origin => Address.ToString();
 
@@ -39,3 +45,13 @@ internal static class CallerOfCall
 /// <summary>Opens a service or method to persons. Without this, what is not public is for operators alone.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class ForPersonsAttribute : Attribute;
+
+/// <summary>
+/// Makes a public method refuse a bad token. Its answer depends on the caller, who must not silently get a visitor's.
+/// </summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class OptionalTokenAttribute : Attribute;
+
+/// <summary>Opens a method to every valid token. Keys cost nothing, so the caller stays anonymous for the limits.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class ForAnyKeyAttribute : Attribute;

@@ -5,6 +5,7 @@ using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Callers;
 
@@ -22,9 +23,39 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     /// <summary>Serves a call, or refuses it before its request is read.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
     {
-        if (PublicMethods.NameOf(http.GetEndpoint()) is { } method && await Admit(http, method) is { } refusal)
-            await EarlyRefusal.Write(http, refusal);
+        if (PublicMethods.NameOf(http.GetEndpoint()) is not { } method) await next(http);
+        else if (await Admit(http, method) is { } refusal) await EarlyRefusal.Write(http, refusal);
+        else if (http.Features.Get<Caller>() is { Kind: CallerKind.Admitted, Did: { } key } && CallForm.IsStream(http))
+            await ServeWhileAdmitted(http, next, key, AdmittedMethods.Rights[method]);
         else await next(http);
+    }
+
+    private static bool Has<TMark>(HttpContext http)
+        where TMark : Attribute => http.GetEndpoint()?.Metadata.GetMetadata<TMark>() is not null;
+
+    private static bool NeedsValidToken(HttpContext http, string method) =>
+        !PublicMethods.All.Contains(method)
+        || (Has<OptionalTokenAttribute>(http) && TokenGate.TextOf(http.Request.Headers.Authorization) is not null);
+
+    /// <summary>Cancels a stream when its key's admission expires or is revoked.</summary>
+    private async Task ServeWhileAdmitted(HttpContext http, RequestDelegate next, Did key, OperatorRight right)
+    {
+        var aborted = http.RequestAborted;
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(aborted);
+        var denied = offers.Find<AdmissionRegistry>()?.WaitUntilDenied(key, right, end.Token) ?? Task.CompletedTask;
+        http.RequestAborted = end.Token;
+        try
+        {
+            var serving = next(http);
+            await Task.WhenAny(serving, denied);
+            await end.CancelAsync();
+            await denied.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await serving;
+        }
+        finally
+        {
+            http.RequestAborted = aborted;
+        }
     }
 
     /// <summary>A call that is refused for its token counts against its address.</summary>
@@ -34,7 +65,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         CallRefusedException? refusal = null;
         try
         {
-            caller = await (PublicMethods.All.Contains(method) ? Greet(http, caller) : Require(http, method, caller));
+            caller = await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
             http.Features.Set(caller);
         }
         catch (Exception e)
@@ -70,10 +101,25 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     {
         var call = new TokenCall(http.Request.Headers.Authorization, http.Connection.RemoteIpAddress ?? IPAddress.None, method);
         var network = offers.Require<NetworkIdentity>();
-        if (http.GetEndpoint()?.Metadata.GetMetadata<ForPersonsAttribute>() is null)
-            return anonymous with { Kind = CallerKind.Operator, Did = tokens.RequireOperator(call, network) };
+        if (Has<ForAnyKeyAttribute>(http)) return anonymous with { Key = tokens.RequireHolder(call, network) };
+        if (!Has<ForPersonsAttribute>(http)) return await RequireAdministrator(call, anonymous, network, http.RequestAborted);
         var caller = await Recognize(anonymous, tokens.RequireHolder(call, network), network, http.RequestAborted);
         return caller.Kind == CallerKind.Anonymous ? throw ErrorReason.NotAPerson.Because() : caller;
+    }
+
+    private async ValueTask<Caller> RequireAdministrator(
+        TokenCall call, Caller anonymous, NetworkIdentity network, CancellationToken cancellation)
+    {
+        // An operator's own key never waits for the database.
+        if (AdmittedMethods.Rights.TryGetValue(call.Method, out var right)
+            && tokens.HolderOf(call.Authorization, network) is { } key
+            && !tokens.IsOperator(key, network)
+            && await offers.Require<AdmissionRegistry>().Allows(key, right, cancellation))
+        {
+            return anonymous with { Kind = CallerKind.Admitted, Did = key };
+        }
+
+        return anonymous with { Kind = CallerKind.Operator, Did = tokens.RequireOperator(call, network) };
     }
 
     /// <summary>Keys cost nothing, so the holder of a key that signs for nobody stays anonymous.</summary>

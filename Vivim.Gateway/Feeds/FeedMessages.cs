@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
@@ -7,7 +8,7 @@ namespace Vivim.Gateway.Feeds;
 /// <summary>What the feeds hold, as API messages.</summary>
 internal static class FeedMessages
 {
-    public static FeedPost ToMessage(this PostView view, Viewer viewer)
+    public static FeedPost ToMessage(this PostView view, Viewer viewer, string authorName)
     {
         var (id, post, document, problem) = view;
         var attachments = post.IsDeleted ? [] : post.Latest.Files.Attachments;
@@ -16,17 +17,23 @@ internal static class FeedMessages
             Id = $"{id}",
             Cursor = $"{post.Created}",
             Author = $"{post.Author}",
+            AuthorName = authorName,
             TimeMs = post.TimeMs,
             Text = document?.Text ?? "",
             Language = document?.Language ?? "",
+            Salt = ByteString.CopyFrom(document?.Salt.ToArray() ?? []),
             Attachments =
             {
-                attachments.Select((cid, i) =>
-                    new FeedAttachment { Cid = $"{cid}", MediaType = document?.Captions[i].MediaType ?? "", Alt = document?.Captions[i].Alt
-                        ?? "" }),
+                attachments.Select((cid, i) => new FeedAttachment
+                {
+                    Cid = $"{cid}",
+                    MediaType = document?.Captions[i].MediaType ?? "",
+                    Alt = document?.Captions[i].Alt ?? "",
+                }),
             },
             Mentions = { post.IsDeleted ? [] : post.Mentions.Select(mention => $"{mention}") },
             ReplyTo = $"{post.ReplyTo?.Id}",
+            ReplyToAuthor = $"{post.ReplyTo?.Author}",
             Quote = $"{post.Quote?.Id}",
             Edits = post.Edits,
             IsDeleted = post.IsDeleted,
@@ -34,18 +41,30 @@ internal static class FeedMessages
             Replies = (uint)view.Replies,
             Quotes = (uint)view.Quotes,
             Reactions = { view.Reactions.Select(reaction => new ReactionCount { Emoji = reaction.Emoji, Count = (uint)reaction.Count }) },
+            OwnReaction = view.OwnReaction ?? "",
             Warnings =
                 { view.Labels.Select(label => label.Record.Value).Where(value => viewer.EffectOf(value) == LabelEffect.Warn).Distinct() },
         };
     }
 
-    public static Notification ToMessage(this NotificationView view, Viewer viewer) => new()
+    public static Notification ToMessage(this NotificationView view, Viewer viewer, string actorName) => new()
     {
         Cursor = $"{view.Cursor}",
         Kind = view.Kind,
         Actor = $"{view.Actor}",
+        ActorName = actorName,
         Post = $"{view.Post}",
         IsRead = view.Cursor <= viewer.ReadUpTo,
+    };
+
+    public static PersonProfile ToMessage(this ProfileView view) => new()
+    {
+        Did = $"{view.Person}",
+        Name = view.Name,
+        About = view.About,
+        Picture = view is { Document: not null, Revision.Files.Attachments: [var picture, ..] } ? $"{picture}" : "",
+        PictureMediaType = view.Document?.Captions is [var caption, ..] ? caption.MediaType : "",
+        IsMissing = view is { Revision: not null, Document: null },
     };
 
     public static ExplainPostResponse ToMessage(this Explanation explanation) => new()

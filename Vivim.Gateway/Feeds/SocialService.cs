@@ -8,16 +8,17 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
-using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using static Vivim.Gateway.Feeds.FeedRequests;
 
 namespace Vivim.Gateway.Feeds;
 
 /// <summary>Implements the gRPC service vivim.v1.Social. Vivim.Protocol/protos/vivim/v1/social.proto documents each call.</summary>
 [ForPersons]
 internal sealed class SocialService(
-    Offered<FeedQueries> feeds, Offered<Preferences> preferences, Offered<IChain> chain, IHostApplicationLifetime host)
+    Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<Preferences> preferences, Offered<IChain> chain,
+    IHostApplicationLifetime host)
     : Protocol.V1.Social.SocialBase
 {
     /// <summary>A post occupies at most about this much.</summary>
@@ -28,6 +29,7 @@ internal sealed class SocialService(
 
     private const int MaxFacts = PostRecord.MaxRevisions;
 
+    [OptionalToken]
     public override async Task<ListPostsResponse> ListPosts(ListPostsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
@@ -35,7 +37,22 @@ internal sealed class SocialService(
         var feed = await FeedOf(request.Feed, request.Subject, viewer, context.CancellationToken);
         await context.TakeBytes(size * PostBytes);
         var page = await feeds.Value.Posts(viewer, feed, at, size, context.CancellationToken);
-        return new ListPostsResponse { Posts = { page.Items.Select(post => post.ToMessage(viewer)) }, NextPageToken = $"{page.Next}" };
+        var posts = await ToMessages(page.Items, viewer, context.CancellationToken);
+        return new ListPostsResponse { Posts = { posts }, NextPageToken = $"{page.Next}" };
+    }
+
+    [OptionalToken]
+    [SameOrigin]
+    public override async Task<BatchGetPostsResponse> BatchGetPosts(BatchGetPostsRequest request, ServerCallContext context)
+    {
+        if (request.Ids.Count is 0 or > FeedQueries.MaxPageSize)
+            throw ErrorReason.InvalidArgument.Because($"name 1 to {FeedQueries.MaxPageSize} posts, not {request.Ids.Count}");
+        var ids = request.Ids.Select(id => RequestValues.Hash(id)).ToList();
+        var viewer = await ViewerOf(context);
+        await ReachPosts(request.MinHeight, context);
+        await context.TakeBytes(ids.Count * PostBytes);
+        var posts = await feeds.Value.FindPosts(viewer, ids, context.CancellationToken);
+        return new BatchGetPostsResponse { Posts = { await ToMessages(posts, viewer, context.CancellationToken) } };
     }
 
     public override Task FeedEvents(FeedEventsRequest request, IServerStreamWriter<FeedEvent> responseStream, ServerCallContext context) =>
@@ -60,7 +77,12 @@ internal sealed class SocialService(
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         await feeds.Value.RequireNotifications(request.MinHeight, context.CancellationToken);
         var (items, next, _) = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
-        return new ListNotificationsResponse { Notifications = { items.Select(one => one.ToMessage(viewer)) }, NextPageToken = $"{next}" };
+        var names = await people.Value.GetNames(viewer, items.Select(one => one.Actor), context.CancellationToken);
+        return new ListNotificationsResponse
+        {
+            Notifications = { items.Select(one => one.ToMessage(viewer, names[one.Actor])) },
+            NextPageToken = $"{next}",
+        };
     }
 
     public override async Task<ListPreferencesResponse> ListPreferences(ListPreferencesRequest request, ServerCallContext context)
@@ -78,8 +100,9 @@ internal sealed class SocialService(
 
     public override async Task<ReadFactsResponse> ReadFacts(ReadFactsRequest request, ServerCallContext context)
     {
-        if (request.Keys.Count is 0 or > MaxFacts || !request.Keys.All(key => SocialKey.IsSocial(key.Span)))
-            throw ErrorReason.InvalidArgument.Because($"name 1 to {MaxFacts} state keys of docs/spec/social.md");
+        if (request.Keys.Count is 0 or > MaxFacts
+            || !request.Keys.All(key => SocialKey.IsSocial(key.Span) || StateKey.IsOfPerson(key.Span)))
+            throw ErrorReason.InvalidArgument.Because($"name 1 to {MaxFacts} state keys of docs/spec/social.md, or of persons");
         await chain.Value.Reach(request.MinHeight, prove: true, context);
         await context.TakeBytes(AnswerBytes.ProofBytes + AnswerBytes.PageBytes);
         var proof = await chain.Value.State.Prove(
@@ -88,10 +111,6 @@ internal sealed class SocialService(
     }
 
     private static Did PersonOf(ServerCallContext context) => context.Caller().Did ?? throw ErrorReason.NotAPerson.Because();
-
-    private static int SizeOf(uint wanted) => wanted is 0 or > FeedQueries.MaxPageSize ? FeedQueries.MaxPageSize : (int)wanted;
-
-    private static EventCursor? CursorOf(string token) => token.Length == 0 ? null : RequestValues.Cursor(token);
 
     private static Explanation NotExecuted(ulong height, ChainStatus status)
     {
@@ -117,7 +136,7 @@ internal sealed class SocialService(
             var viewer = await ViewerOf(context);
             var feed = await FeedOf(request.Feed, request.Subject, viewer, cancellation);
             var (posts, next, end) = await feeds.Value.Since(viewer, feed, from, StreamPageSize, cancellation);
-            foreach (var post in posts) yield return new FeedEvent { Post = post.ToMessage(viewer) };
+            foreach (var post in await ToMessages(posts, viewer, cancellation)) yield return new FeedEvent { Post = post };
             from = next ?? (end > from ? end : from);
             if (next is not null) continue;
             yield return new FeedEvent { Progress = $"{from}" };
@@ -128,7 +147,7 @@ internal sealed class SocialService(
 
     private async Task<Feed> FeedOf(FeedKind kind, string subject, Viewer viewer, CancellationToken cancellation) => kind switch
     {
-        FeedKind.Home => new Feed(kind, viewer.Person.Identifier),
+        FeedKind.Home => new Feed(kind, viewer.RequirePerson().Identifier),
         FeedKind.Public => new Feed(kind),
         FeedKind.Profile => new Feed(kind, RequestValues.RegisteredDid(subject).Identifier),
         FeedKind.Thread => await feeds.Value.ThreadOf(viewer, RequestValues.Hash(subject), cancellation),
@@ -136,12 +155,17 @@ internal sealed class SocialService(
         _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
     };
 
+    private async Task<IEnumerable<FeedPost>> ToMessages(IReadOnlyList<PostView> posts, Viewer viewer, CancellationToken cancellation)
+    {
+        var names = await people.Value.GetNames(viewer, posts.Select(post => post.Record.Author), cancellation);
+        return posts.Select(post => post.ToMessage(viewer, names[post.Record.Author]));
+    }
+
     private async Task ReachPosts(ulong minHeight, ServerCallContext context)
     {
         await chain.Value.Reach(minHeight, prove: false, context);
         await feeds.Value.RequirePosts(minHeight, context.CancellationToken);
     }
 
-    private Task<Viewer> ViewerOf(ServerCallContext context) =>
-        preferences.Value.ViewerOf(PersonOf(context), context.Caller().Origin, context.CancellationToken);
+    private Task<Viewer> ViewerOf(ServerCallContext context) => preferences.Value.ViewerOf(context);
 }

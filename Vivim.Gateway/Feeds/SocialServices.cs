@@ -8,6 +8,7 @@ internal static class SocialServices
     public static void Map(IEndpointRouteBuilder app)
     {
         app.MapGrpcService<SocialService>();
+        app.MapGrpcService<PeopleService>();
         ContentServices.Map(app);
     }
 }

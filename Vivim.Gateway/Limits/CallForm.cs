@@ -15,6 +15,10 @@ internal static class CallForm
     /// <summary>Whether a call is served as gRPC, by a method that exists.</summary>
     public static bool IsGrpc(HttpContext http) => HasMethodsOwnPath(http) == true;
 
+    /// <summary>Whether a call is binary gRPC-Web. The node does not speak the form in base64, which no current browser needs.</summary>
+    public static bool IsGrpcWeb(HttpContext http) =>
+        !IsJson(http) && http.Request.ContentType is "application/grpc-web" or "application/grpc-web+proto";
+
     /// <summary>Whether a call's method streams its requests or its answers.</summary>
     public static bool IsStream(HttpContext http) =>
         http.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is { Method.Type: not MethodType.Unary };

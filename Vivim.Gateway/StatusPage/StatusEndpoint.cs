@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
 using Vivim.Agents.Keys;
 using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
@@ -12,8 +13,8 @@ using Vivim.Social.Feeds;
 namespace Vivim.Gateway.StatusPage;
 
 /// <summary>
-/// Serves the status page at <c>/</c> and its data stream, <c>/events/status</c>. Anyone who reaches the HTTP port can read them, so they
-/// contain only public facts (docs/decisions/0013).
+/// Serves the status page at <c>/status</c> and its data stream, <c>/events/status</c>.
+/// Anyone who reaches the HTTP port can read them, so they contain only public facts (docs/decisions/0013).
 /// </summary>
 internal static class StatusEndpoint
 {
@@ -24,27 +25,24 @@ internal static class StatusEndpoint
     /// <summary>Serves the page and its stream.</summary>
     public static void MapStatusPage(this WebApplication app)
     {
-        MapFile(app, "/", "status.html", "text/html; charset=utf-8");
-        MapFile(app, "/status.css", "status.css", "text/css; charset=utf-8");
-        MapFile(app, "/status.js", "status.js", "text/javascript; charset=utf-8");
+        app.MapGet("/status", ServePage).WithMetadata(new SameOriginAttribute());
+        app.MapGet("/status.css", (HttpResponse response) => Serve(response, "status.css", "text/css; charset=utf-8"));
+        app.MapGet("/status.js", (HttpResponse response) => Serve(response, "status.js", "text/javascript; charset=utf-8"));
         var viewers = new StatusViewers();
         app.MapGet("/events/status", (HttpContext http, IReadiness readiness, Offers offers, IHostApplicationLifetime lifetime) =>
             Stream(http, readiness, offers, lifetime, viewers));
     }
 
-    private static void MapFile(WebApplication app, string path, string resource, string type)
+    /// <summary>Answers with the page.</summary>
+    public static IResult ServePage(HttpResponse response) => Serve(response, "status.html", "text/html; charset=utf-8");
+
+    private static FileStreamHttpResult Serve(HttpResponse response, string resource, string type)
     {
-        using var embedded = typeof(StatusEndpoint).Assembly.GetManifestResourceStream(resource)!;
-        var content = new byte[embedded.Length];
-        embedded.ReadExactly(content);
-        app.MapGet(path, (HttpResponse response) =>
-        {
-            response.Headers.ContentSecurityPolicy = Policy;
-            response.Headers.XContentTypeOptions = "nosniff";
-            response.Headers["Referrer-Policy"] = "no-referrer";
-            response.Headers.CacheControl = "no-cache";
-            return TypedResults.Bytes(content, type);
-        });
+        response.Headers.ContentSecurityPolicy = Policy;
+        response.Headers.XContentTypeOptions = "nosniff";
+        response.Headers["Referrer-Policy"] = "no-referrer";
+        response.Headers.CacheControl = "no-cache";
+        return TypedResults.Stream(typeof(StatusEndpoint).Assembly.GetManifestResourceStream(resource)!, type);
     }
 
     private static Results<ServerSentEventsResult<string>, ProblemHttpResult> Stream(

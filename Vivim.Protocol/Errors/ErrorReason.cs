@@ -130,6 +130,10 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         "the node lacks this gRPC method, or its compression: compare with the .proto files, and send uncompressed");
     public static readonly ErrorReason RouteUnknown =
         Row(StatusCode.NotFound, "there is no such path with this HTTP method: openapi.json has all");
+    public static readonly ErrorReason HostRefused =
+        Row(StatusCode.PermissionDenied, "call the node by its address, or have its operator add the name to the setting names");
+    public static readonly ErrorReason OriginRefused =
+        Row(StatusCode.PermissionDenied, "only the node's own pages may call this; a proxy must pass the Host header on unchanged");
     public static readonly ErrorReason NotAnswered =
         Temporary(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
     public static readonly ErrorReason DatabaseUnavailable =
@@ -175,6 +179,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason TokenExpired = Row(StatusCode.Unauthenticated, "sign another");
     public static readonly ErrorReason NotAnOperator =
         Row(StatusCode.PermissionDenied, "use the node's keys/operator.key, or a key that its setting operators names");
+    public static readonly ErrorReason AdmissionUnknown = Row(StatusCode.NotFound, "see the codes with: vivim operator list");
+    public static readonly ErrorReason AdmissionsLimited = Row(StatusCode.ResourceExhausted, "revoke an admission first");
     public static readonly ErrorReason NotAPerson =
         Row(StatusCode.PermissionDenied, "sign the token with an identity's signing key, or a device that may use tokens");
     public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take a name that Show lists; the message has them");

@@ -22,7 +22,11 @@ public sealed record FeedRange(EventCursor From, EventCursor Before, bool IsOlde
 /// <param name="Passed">The label values that hide nothing from this reader.</param>
 public sealed record FeedFilter(
     IReadOnlyCollection<Did> Muted, IReadOnlyCollection<Did> Blocked, IReadOnlyCollection<Did> Labelers,
-    IReadOnlyCollection<string> Passed);
+    IReadOnlyCollection<string> Passed)
+{
+    /// <summary>Who reads, or null for a visitor without a token.</summary>
+    public Did? Reader { get; init; }
+}
 
 /// <summary>A label on a post or on its author.</summary>
 public sealed record FoundLabel(Did Labeler, bool IsOnAuthor, LabelRecord Record);
@@ -43,6 +47,9 @@ public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document,
 
     /// <summary>The most frequent first.</summary>
     public IReadOnlyList<(string Emoji, int Count)> Reactions { get; init; } = [];
+
+    /// <summary>The emoji with which the reader has reacted, or null.</summary>
+    public string? OwnReaction { get; init; }
 
     /// <summary>The labels of the labelers that the operator follows.</summary>
     public IReadOnlyList<FoundLabel> Labels { get; init; } = [];

@@ -26,11 +26,14 @@ public abstract record SocialFact
     /// <summary>A friendship, or an open request for one. The record says which person asked.</summary>
     public sealed record Friendship(Did One, Did Other, FriendshipRecord? Record) : SocialFact;
 
+    /// <summary>The latest profile of a person.</summary>
+    public sealed record Profile(Did Person, Revision Record) : SocialFact;
+
     /// <summary>A label on a post or a person. <see cref="SocialKey.SlotOf"/> derives the slot from the label's value.</summary>
     public sealed record Label(Hash256 Target, Did Labeler, ulong Slot, LabelRecord? Record) : SocialFact;
 
     /// <summary>Reads a row whose key has one of <see cref="SocialKey.FactPrefixes"/>.</summary>
-    /// <exception cref="MalformedException">The row is something else. Posts and revisions are never absent.</exception>
+    /// <exception cref="MalformedException">The row is something else. Posts, revisions and profiles are never absent.</exception>
     public static SocialFact Of(byte[] key, byte[]? value)
     {
         var parts = new CanonicalReader(key);
@@ -41,6 +44,7 @@ public abstract record SocialFact
             SocialKey.ReactionTag => new Reaction(parts.Hash(), parts.Person(), value is null ? null : ReactionRecord.FromBytes(value)),
             SocialKey.FriendshipTag =>
                 new Friendship(parts.Person(), parts.Person(), value is null ? null : FriendshipRecord.FromBytes(value)),
+            SocialKey.ProfileTag => new Profile(parts.Person(), Revision.FromBytes(value)),
             SocialKey.LabelTag => new Label(parts.Hash(), parts.Person(), parts.U64(), value is null ? null : LabelRecord.FromBytes(value)),
             _ => EdgeOf(StateKey.ParseEdge(key), value),
         };

@@ -15,7 +15,7 @@ public static class SocialKey
 
     /// <summary>The prefixes of all keys that <see cref="SocialFact.Of"/> reads.</summary>
     public static IReadOnlyList<byte[]> FactPrefixes =>
-        [[PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag]];
+        [[PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag], [ProfileTag]];
 
     /// <summary>A <see cref="PostRecord"/>.</summary>
     public static byte[] Post(in Hash256 id) => [PostTag, .. id.Bytes];
@@ -58,6 +58,7 @@ public static class SocialKey
             LedgerEventType.PostEdited => [Post(target), Revision(target, (uint)amount - 1)],
             LedgerEventType.Reacted or LedgerEventType.Unreacted => [Reaction(target, happened.Actor)],
             >= LedgerEventType.FriendRequested and <= LedgerEventType.Unfriended => [Friendship(happened.Actor, happened.Subject)],
+            LedgerEventType.ProfileSet => [Profile(happened.Actor)],
             LedgerEventType.Labeled or LedgerEventType.Unlabeled => [Label(target, happened.Actor, amount)],
             LedgerEventType.Appealed => [Label(target, happened.Subject, amount)],
             _ => [],

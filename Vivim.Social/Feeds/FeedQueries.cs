@@ -29,6 +29,9 @@ public sealed class FeedQueries
     /// <summary>How long a stream waits for a text. A stream sends each post only once, so its reader cannot simply look again.</summary>
     private static readonly TimeSpan StreamPatience = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a read waits for profiles. It is short, because a page is of use without a name.</summary>
+    private static readonly TimeSpan NameTimeout = TimeSpan.FromSeconds(2);
+
     private readonly FeedStore store;
     private readonly IFactSource chain;
     private readonly PostProjection posts;
@@ -90,6 +93,22 @@ public sealed class FeedQueries
         return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), deadline, cancellation);
     }
 
+    /// <summary>Finds the posts with some ids, as far as the reader sees them.</summary>
+    public async Task<List<PostView>> FindPosts(Viewer viewer, IReadOnlyList<Hash256> ids, CancellationToken cancellation)
+    {
+        var deadline = await CatchUp([posts], null, cancellation);
+        List<PostView> found = [];
+        await Until(viewer, TryReadAll, deadline, cancellation);
+        return found;
+
+        bool TryReadAll(FeedConnection feeds)
+        {
+            if (feeds.PositionOf(posts.Name) is not { IsConsistent: true }) throw ErrorReason.FeedBehind.Because();
+            found = [.. ids.Select(new FeedReader(feeds, viewer.Filter).FindPost).OfType<PostView>()];
+            return !found.Exists(post => post.IsPending);
+        }
+    }
+
     /// <summary>The oldest posts of a feed from a cursor on, for a stream. The cursor may lie in the future.</summary>
     public async Task<FeedPage<PostView>> Since(Viewer viewer, Feed feed, EventCursor from, int size, CancellationToken cancellation)
     {
@@ -107,7 +126,7 @@ public sealed class FeedQueries
             feeds =>
             {
                 var range = RangeOf(new[] { posts, notifications }.Min(one => EndOf(feeds, one)), at, isOldestFirst: false, size);
-                var found = new FeedReader(feeds, viewer.Filter).Notifications(viewer.Person, range, viewer.Silenced);
+                var found = new FeedReader(feeds, viewer.Filter).Notifications(viewer.RequirePerson(), range, viewer.Silenced);
                 return PageOf(found, notification => notification.Cursor, range);
             },
             cancellation);
@@ -144,17 +163,24 @@ public sealed class FeedQueries
         new Deadline(clock, limit),
         cancellation);
 
+    /// <summary>Waits a while for the projection of posts to reach the node's chain, and a page's cursor.</summary>
+    internal Task WaitForPosts(EventCursor? at, CancellationToken cancellation) => CatchUp([posts], at, cancellation);
+
+    /// <summary>Repeats a read of profiles after each write, until it is complete or a short time is over.</summary>
+    internal Task WaitForNames(Viewer viewer, Func<FeedConnection, bool> isComplete, CancellationToken cancellation) =>
+        Until(viewer, isComplete, new Deadline(clock, patience < NameTimeout ? patience : NameTimeout), cancellation);
+
     private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
         feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();
 
     /// <summary>The range has room for one more item, which shows whether another page follows.</summary>
     /// <exception cref="CallRefusedException">FEED_BEHIND: going on would skip items that only the previous page's node has.</exception>
-    private static FeedRange RangeOf(EventCursor end, EventCursor? at, bool isOldestFirst, int size) =>
+    internal static FeedRange RangeOf(EventCursor end, EventCursor? at, bool isOldestFirst, int size) =>
         at >= end ? throw ErrorReason.FeedBehind.Because()
         : isOldestFirst ? new FeedRange(at.GetValueOrDefault(), end, IsOldestFirst: true, size + 1)
         : new FeedRange(default, at ?? end, IsOldestFirst: false, size + 1);
 
-    private static FeedPage<T> PageOf<T>(List<T> found, Func<T, EventCursor> cursorOf, FeedRange range) => found.Count < range.Limit
+    internal static FeedPage<T> PageOf<T>(List<T> found, Func<T, EventCursor> cursorOf, FeedRange range) => found.Count < range.Limit
         ? new FeedPage<T>(found, null, range.Before)
         : new FeedPage<T>(found[..^1], cursorOf(range.IsOldestFirst ? found[^1] : found[^2]), range.Before);
 

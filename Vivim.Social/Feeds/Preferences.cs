@@ -20,9 +20,9 @@ public sealed class Preferences
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
 
-    /// <summary>How a person wants to see things now.</summary>
-    public async Task<Viewer> ViewerOf(Did person, string origin, CancellationToken cancellation) =>
-        new(person, await List(person, origin, cancellation), settings) { Origin = origin };
+    /// <summary>How a person wants to see things now. A visitor, who is null, has no preferences.</summary>
+    public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation) =>
+        new(person, person is { } known ? await List(known, origin, cancellation) : [], settings) { Origin = origin };
 
     /// <summary>Sets a preference, or removes it if its value is empty. A read mark only moves on, whichever device is late.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>

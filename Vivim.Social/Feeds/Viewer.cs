@@ -34,20 +34,25 @@ public sealed class Viewer
 
     private readonly Dictionary<string, LabelEffect> labels;
 
-    internal Viewer(Did person, IEnumerable<Preference> preferences, FeedSettings settings)
+    internal Viewer(Did? person, IEnumerable<Preference> preferences, FeedSettings settings)
     {
-        Person = person;
         var byKind = preferences.ToLookup(preference => preference.Kind);
         labels = byKind[PreferenceKind.Label].ToDictionary(label => label.Name, label => Effects[label.Value]);
         foreach (var value in settings.Warn) labels.TryAdd(value, LabelEffect.Warn);
         HashSet<Did> blocked = [.. byKind[PreferenceKind.Block].Select(block => Did.Parse(block.Name))];
         HashSet<Did> muted = [.. blocked, .. byKind[PreferenceKind.Mute].Select(mute => Did.Parse(mute.Name))];
-        Filter = new FeedFilter(muted, blocked, settings.Labelers, [.. labels.Keys.Where(value => EffectOf(value) != LabelEffect.Hide)]);
+        Filter = new FeedFilter(muted, blocked, settings.Labelers, [.. labels.Keys.Where(value => EffectOf(value) != LabelEffect.Hide)])
+        {
+            Reader = person,
+        };
         Silenced = [.. byKind[PreferenceKind.Notify].Select(kind => Kinds[kind.Name])];
         ReadUpTo = byKind[PreferenceKind.Read].Select(mark => EventCursor.Parse(mark.Value)).SingleOrDefault();
     }
 
-    public Did Person { get; }
+    /// <summary>The reader, for what only a person has.</summary>
+    /// <exception cref="CallRefusedException">TOKEN_MISSING: the reader is a visitor.</exception>
+    public Did RequirePerson() =>
+        Filter.Reader ?? throw ErrorReason.TokenMissing.Because("this needs a token, as metadata 'authorization: Bearer TOKEN'");
 
     /// <summary>The address from which the person calls. Addresses take turns.</summary>
     public string Origin { get; internal init; } = "";

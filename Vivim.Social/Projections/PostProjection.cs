@@ -14,16 +14,47 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
     private const int ReleasesAtOnce = 100;
 
     private ulong newestPostHeight;
+    private bool isMigrated;
 
     /// <summary>The height of the newest post that this process has applied.</summary>
     public ulong NewestPostHeight => Volatile.Read(ref newestPostHeight);
 
-    protected override void Clear(FeedConnection feeds) => PostTables.Clear(feeds);
+    protected override void Clear(FeedConnection feeds)
+    {
+        PostTables.Clear(feeds);
+        PeopleTables.Clear(feeds);
+    }
 
     protected override void Apply(FeedConnection feeds, SocialFact fact)
     {
         PostTables.Apply(feeds, fact);
+        PeopleTables.Apply(feeds, fact);
         if (fact is SocialFact.Post post) Volatile.Write(ref newestPostHeight, Math.Max(newestPostHeight, post.Record.Created.Height));
+    }
+
+    /// <summary>
+    /// Backfills profiles and friendships. A rebuild would drop the texts that only this file still has.
+    /// The position stays, so the events correct whatever changes meanwhile.
+    /// </summary>
+    protected override async Task Migrate(CancellationToken cancellation)
+    {
+        if (isMigrated) return;
+        if (!await Store.ReadForWorker(PeopleTables.AreFilled, cancellation))
+        {
+            await foreach (var (facts, _) in Source.Copy(cancellation))
+            {
+                await Store.Write(feeds => Backfill(feeds, facts), cancellation);
+            }
+
+            await Store.Write(PeopleTables.MarkFilled, cancellation);
+        }
+
+        isMigrated = true;
+
+        static void Backfill(FeedConnection feeds, IReadOnlyList<SocialFact> facts)
+        {
+            foreach (var fact in facts) PeopleTables.Apply(feeds, fact);
+        }
     }
 
     protected override async Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation)

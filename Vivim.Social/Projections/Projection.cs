@@ -44,6 +44,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
             return;
         }
 
+        await Migrate(cancellation);
         if (at.Next == new EventCursor(source.Height + 1, 0))
         {
             if (at.IsConsistent && await ReleaseFiles(cancellation)) return;
@@ -85,6 +86,9 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     protected abstract void Clear(FeedConnection feeds);
 
     protected abstract void Apply(FeedConnection feeds, SocialFact fact);
+
+    /// <summary>Completes the tables that an earlier release has built. It runs before every batch.</summary>
+    protected virtual Task Migrate(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Makes sure that the files of changed facts stay pinned. It runs before the position moves, so a crash repeats it.</summary>
     protected virtual Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;

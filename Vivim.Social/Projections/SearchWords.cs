@@ -35,14 +35,20 @@ internal static class SearchWords
     /// The FTS5 query for posts that have all words of a text. Tokens hold only letters and digits, so no syntax gets through.
     /// </summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT: the text is too long, or has no word or too many.</exception>
-    public static string QueryOf(string text)
+    public static string QueryOf(string text) => BuildQuery(text, wordSuffix: "");
+
+    /// <summary>As <see cref="QueryOf"/>, but each word may be only a beginning. Null if the text has no word.</summary>
+    public static string? PrefixQueryOf(string text) =>
+        text.Length <= MaxQueryLength && Runs(text).Count == 0 ? null : BuildQuery(text, wordSuffix: "*");
+
+    private static string BuildQuery(string text, string wordSuffix)
     {
         if (text.Length > MaxQueryLength || Runs(text) is not { Count: > 0 and <= MaxQueryWords } runs)
             throw ErrorReason.InvalidArgument.Because($"a search has 1 to {MaxQueryWords} words, and at most {MaxQueryLength} characters");
         if (runs.Where(run => run.Script == Script.Unspaced).Sum(run => run.Text.EnumerateRunes().Count()) > MaxUnspacedLength)
             throw ErrorReason.InvalidArgument.Because($"a search has at most {MaxUnspacedLength} characters of scripts without spaces");
         return string.Join(' ', runs.Select(run =>
-            run.Script == Script.Spaced ? $"\"{Word(run.Text)}\""
+            run.Script == Script.Spaced ? $"\"{Word(run.Text)}\"{wordSuffix}"
             : Pairs(run.Text).Any() ? $"\"{string.Join(' ', Pairs(run.Text))}\""
             : $"\"{run.Text}\"*").Distinct());
     }

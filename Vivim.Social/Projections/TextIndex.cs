@@ -1,7 +1,7 @@
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Feeds;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sources;
 using Vivim.Storage.Feeds;
@@ -9,7 +9,7 @@ using Vivim.Storage.Feeds;
 namespace Vivim.Social.Projections;
 
 /// <summary>
-/// The worker <c>messageidx</c>: fetches the documents of posts, so that feeds can show their texts and search can find them.
+/// The worker <c>messageidx</c>: fetches the documents of posts and profiles, so that feeds can show them and search can find them.
 /// The first attempt asks the cluster, the second also the protected peers, and later attempts also strangers.
 /// </summary>
 /// <param name="batchSize">The documents of one transaction.</param>
@@ -36,7 +36,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
 
     /// <summary>Retries outlast a round, so a slow outsider delays no other text. They only fetch, and a later round writes.</summary>
-    private readonly Dictionary<EventCursor, (Reach Reach, Task<Action<FeedConnection>> Outcome)> retries = [];
+    private readonly Dictionary<long, (Reach Reach, Task<Action<FeedConnection>> Outcome)> retries = [];
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -47,8 +47,8 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         foreach (var missing in overdue)
         {
             var reach = ReachOf(missing);
-            if (!retries.ContainsKey(missing.Post.Created) && retries.Values.Count(retry => retry.Reach == reach) < RetriesAtOnce)
-                retries[missing.Post.Created] = (reach, FetchAgain(missing, cancellation));
+            if (!retries.ContainsKey(missing.Key) && retries.Values.Count(retry => retry.Reach == reach) < RetriesAtOnce)
+                retries[missing.Key] = (reach, FetchAgain(missing, cancellation));
         }
 
         if (fresh.Count > 0) await FetchFresh(fresh, cancellation);
@@ -105,8 +105,8 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     private async Task<Action<FeedConnection>[]> Fetch(MissingText[] batch, CancellationToken cancellation)
     {
         // FTS5 writes a segment whenever a row comes out of order.
-        Array.Sort(batch, static (one, other) => one.Post.Created.CompareTo(other.Post.Created));
-        var own = await content.ReadOwn([.. batch.Select(missing => missing.Post.Latest.Files.Document)], cancellation);
+        Array.Sort(batch, static (one, other) => one.Key.CompareTo(other.Key));
+        var own = await content.ReadOwn([.. batch.Select(missing => missing.Revision.Files.Document)], cancellation);
         var outcomes = new Action<FeedConnection>[batch.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
         await Parallel.ForAsync(0, batch.Length, options, async (i, token) => outcomes[i] = await Fetch(batch[i], own[i], token));
@@ -114,13 +114,13 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     }
 
     private async Task<Action<FeedConnection>> FetchAgain(MissingText missing, CancellationToken cancellation) =>
-        await Fetch(missing, (await content.ReadOwn([missing.Post.Latest.Files.Document], cancellation))[0], cancellation);
+        await Fetch(missing, (await content.ReadOwn([missing.Revision.Files.Document], cancellation))[0], cancellation);
 
     /// <param name="own">The document, if this node has it.</param>
     /// <returns>What to write about the document.</returns>
     private async Task<Action<FeedConnection>> Fetch(MissingText missing, byte[]? own, CancellationToken cancellation)
     {
-        var (post, cid) = (missing.Post, missing.Post.Latest.Files.Document);
+        var cid = missing.Revision.Files.Document;
         try
         {
             if ((own ?? await content.Fetch(cid, ReachOf(missing), cancellation)) is not { } bytes)
@@ -129,16 +129,18 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
                 var problem = missing.Attempts == 0 ? null : $"nobody in this cluster has pinned {cid}, and no outsider has sent it";
                 var pauses = missing.Attempts - (int)Reach.Strangers;
                 // The next wider attempt is due at once, and comes before all older retries.
-                return pauses < 0 ? feeds => TextTables.Postpone(feeds, post, problem, 1 + missing.Attempts) : Retry(problem, pauses);
+                return pauses < 0 ? feeds => TextTables.Postpone(feeds, missing, problem, 1 + missing.Attempts) : Retry(problem, pauses);
             }
 
-            var document = post.Latest.Open(bytes, post.Author);
-            var words = SearchWords.Of(string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
-            return feeds => TextTables.Store(feeds, post, bytes, words);
+            var document = missing.Revision.Open(bytes, missing.Author);
+            var words = SearchWords.Of(missing.IsProfile
+                ? ProfileView.NameOf(document)
+                : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
+            return feeds => TextTables.Store(feeds, missing, bytes, words);
         }
         catch (MalformedException e)
         {
-            return feeds => TextTables.Postpone(feeds, post, $"its document is invalid: {e.Message}", long.MaxValue);
+            return feeds => TextTables.Postpone(feeds, missing, $"its document is invalid: {e.Message}", long.MaxValue);
         }
         catch (CallRefusedException e)
         {
@@ -148,7 +150,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         Action<FeedConnection> Retry(string? problem, int pauses)
         {
             var dueAtMs = NowMs + ((long)FirstPause.TotalMilliseconds << Math.Min(pauses, 15));
-            return feeds => TextTables.Postpone(feeds, post, problem, dueAtMs);
+            return feeds => TextTables.Postpone(feeds, missing, problem, dueAtMs);
         }
     }
 }

@@ -22,6 +22,7 @@ public sealed class FeedDatabase : IDisposable
         CREATE TABLE IF NOT EXISTS name (id INTEGER PRIMARY KEY, hash BLOB NOT NULL UNIQUE);
         {Positions.Schema}
         {PostTables.Schema}
+        {PeopleTables.Schema}
         {TextTables.Schema}
         {NotificationTable.Schema}
         """;

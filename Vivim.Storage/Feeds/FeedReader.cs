@@ -36,7 +36,7 @@ public sealed class FeedReader
 
     private static readonly string ViewStatement = $"""
         SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
-          EXISTS (SELECT 1 FROM reaction WHERE post = own.id)
+          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = $5)
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
         WHERE own.cursor = $4
         """;
@@ -48,10 +48,12 @@ public sealed class FeedReader
 
     private readonly FeedConnection feeds;
     private readonly object[] filter;
+    private readonly long readerId;
 
     public FeedReader(FeedConnection feeds, FeedFilter hidden)
     {
         this.feeds = feeds;
+        readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
         filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), NamesOf(hidden.Labelers), JsonSerializer.Serialize(hidden.Passed)];
     }
 
@@ -65,6 +67,31 @@ public sealed class FeedReader
             Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $4", feed.Match, range, "search.rowid"),
         _ => Select("post p WHERE NOT p.is_deleted", 0, range),
     }).ConvertAll(ViewOf);
+
+    /// <summary>Finds a post that the reader sees, or the marker of a deleted one.</summary>
+    public PostView? FindPost(Hash256 id) =>
+        Query($"SELECT p.cursor FROM post p WHERE p.id = $4 AND {PostIsSeen}", row => row.GetInt64(0), feeds.Find(id))
+            .ConvertAll(ViewOf).SingleOrDefault();
+
+    /// <summary>Finds persons by an FTS5 query for their names: first those whom the reader follows, then the shortest names.</summary>
+    public List<Did> FindPeople(string match, int limit) => Query(
+        $"""
+        SELECT hash FROM name_search CROSS JOIN profile p ON p.cursor = name_search.rowid CROSS JOIN name ON id = p.person
+        WHERE name_search MATCH $4 AND {IsSeen("p.person")}
+        ORDER BY EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.person) DESC, length(words), p.height, hash
+        LIMIT $6
+        """,
+        row => PersonOf(row[0]),
+        match, readerId, limit);
+
+    /// <summary>Lists the persons with the newest profiles that the node can show.</summary>
+    public List<Did> ListNewestPeople(int limit) => Query(
+        $"""
+        SELECT hash FROM profile p CROSS JOIN document USING (cursor) CROSS JOIN name ON id = p.person
+        WHERE {IsSeen("p.person")} ORDER BY p.height DESC, hash LIMIT $4
+        """,
+        row => PersonOf(row[0]),
+        limit);
 
     /// <summary>A post of the projection, whether the reader would see it or not.</summary>
     public PostView ViewOf(PostRecord post) => ViewOf(FeedConnection.NumberOf(post.Created));
@@ -130,8 +157,9 @@ public sealed class FeedReader
             {
                 Replies = row.GetInt32(6),
                 Quotes = row.GetInt32(7),
+                OwnReaction = row[9] as string,
             }),
-            cursor)[0];
+            cursor, readerId)[0];
         return view with
         {
             Reactions = hasReactions && !view.Record.IsDeleted

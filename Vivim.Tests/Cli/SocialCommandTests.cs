@@ -114,6 +114,41 @@ public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
         await Eventually.Async(async () => (await JsonAsync("content pins --key ann")).GetProperty("pins").GetArrayLength() == 1);
     }
 
+    [Fact]
+    public async Task A_seeded_chain_has_people_whom_a_visitor_reads_and_a_person_follows_by_a_short_DID()
+    {
+        var seeded = (await JsonAsync("demo seed")).GetProperty("newPosts").GetInt32();
+        Assert.Equal(0, (await JsonAsync("demo seed")).GetProperty("newPosts").GetInt32());
+
+        var authors = Each(await JsonAsync("feed --public"), "posts", "authorName");
+        Assert.Equal(seeded, authors.Count);
+        Assert.Equal(12, authors.Distinct().Count());
+        Assert.Equal(["Tomás Ferreiro"], Each(await JsonAsync("search tomas"), "people", "name"));
+        await RunAsync("feed", "KEY_NOT_FOUND");
+
+        var mara = Each(await JsonAsync("people mara lind"), "people", "did").Single();
+        await RunAsync("profile set Bob --key bob");
+        await RunAsync($"follow {ShortDid.Label(mara, "Mara").Split(' ')[0]} --key bob");
+        await RunAsync("follow did:vivim:baaaaaaaaaaaaaaaa --key bob", "NOT_REGISTERED");
+        Assert.Equal("Bob", Each(await JsonAsync("notifications --key demo-mara"), "notifications", "actorName")[0]);
+
+        var token = (await JsonAsync("token --key bob")).GetProperty("token").GetString();
+        gateway.Http.DefaultRequestHeaders.Authorization = new("Bearer", token);
+        var home = await gateway.Http.GetStringAsync(new Uri("/v1/posts?feed=FEED_KIND_HOME", UriKind.Relative));
+        Assert.Equal([mara], Each(JsonDocument.Parse(home).RootElement, "posts", "author"));
+    }
+
+    [Fact]
+    public async Task Only_a_development_chain_is_seeded()
+    {
+        await gateway.DisposeAsync();
+        gateway = await InnerGateway.StartAsync(folder.PathOf("other"), [], ("genesis.chain-id", "our-town"));
+
+        await RunAsync("demo seed", "NOT_A_DEVELOPMENT_CHAIN");
+
+        Assert.False(Keys.Contains("demo-mara"));
+    }
+
     private async Task RegisterAsync(string name)
     {
         await RunAsync($"key new {name}");

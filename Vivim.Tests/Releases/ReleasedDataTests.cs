@@ -63,6 +63,10 @@ public sealed class ReleasedDataTests(ReleasedData released) : IClassFixture<Rel
                 breaks => $"`{answer.Query}`: {string.Join("; ", breaks)}");
         }
 
+        // The release kept no index of names.
+        var found = await cli.RunAsync(node, "people anna");
+        Assert.Equal("Annabel", (string?)found["people"]?[0]?["name"]);
+
         var feed = await reader.RunAsync(node, "feed --key bob");
         var copy = released.Files.PathOf("copy");
         File.Delete(copy);

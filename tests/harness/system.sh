@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai cluster clients browser deploy readme release compose)
+system_parts=(lint node ai cluster clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -43,9 +43,14 @@ system_clients() {
   step "the Python and TypeScript samples over kill -9" 10 tests/samples.py $gateway
 }
 
-system_browser() {
-  install_debian chromium
-  run_system_tests Browser
+system_web() {
+  install_debian chromium fonts-dejavu-core
+  install_node
+  run_system_tests Web
+  prepare "the web app's packages" 10 run_web_npm ci --no-audit --no-fund --loglevel error || return
+  step "the web app's built files are current" 3 run_web_npm run check
+  step "the web app's unit tests" 3 run_web_npm test
+  step "the web app in Chromium" 15 run_playwright
 }
 
 system_deploy() {
@@ -75,6 +80,17 @@ system_release() {
 system_compose() {
   install_docker
   step "docker compose" 25 tests/compose.sh --short
+}
+
+# run_web_npm ARGUMENT...
+run_web_npm() {
+  require tests/interop/node_modules/.bin/node
+  npm --prefix Vivim.Web "$@"
+}
+
+run_playwright() {
+  require chromium
+  run_web_npm run e2e
 }
 
 check_openapi_file() {

@@ -148,7 +148,8 @@ for (const { request, answer } of calls)
 
 const called = operations.filter(operation => calls.some(call => operationOf(call.request) === operation));
 assert(called.length > 0, "the page calls no route");
-for (const operation of called) {
+// Where the token is optional, the answer depends on the request.
+for (const operation of called.filter(({ security }) => security.length < 2)) {
   const { request } = calls.find(call => operationOf(call.request) === operation);
   const { status } = await send({ ...request, headers: { "content-type": "application/json" } });
   assert.equal(status === 401, operation.security.length > 0, `${operation.operationId} answers ${status} without a token`);

@@ -115,6 +115,14 @@ const streamOf = schema => ({
 });
 const lastEventId = { name: "Last-Event-ID", in: "header", description: "Replaces `from` for server-sent events.", schema: string };
 
+// These public methods answer as the caller wants to see things, so a generated client must still send its token.
+const personalMethods = /\/(ListPosts|BatchGetPosts|SearchPeople)$/;
+
+function securityOf(method) {
+  if (!publicMethods.includes(`"${method}"`)) return [{ token: [] }];
+  return personalMethods.test(method) ? [{ token: [] }, {}] : [];
+}
+
 function operationOf(method, { pattern, body }) {
   const { parent: service, input: { fields }, output } = method;
   const isStream = method.methodKind === "server_streaming";
@@ -126,7 +134,7 @@ function operationOf(method, { pattern, body }) {
     operationId: `${service.name}_${method.name}`,
     tags: [service.name],
     description: commentOf(method) ?? assert.fail(`${method} has no comment`),
-    security: publicMethods.includes(`"/${service.typeName}/${method.name}"`) ? [] : [{ token: [] }],
+    security: securityOf(`/${service.typeName}/${method.name}`),
     parameters: [
       ...inPath.map(field => parameter(field, "path")),
       ...inQuery.map(field => parameter(field, "query")),

@@ -4,6 +4,7 @@ using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Admissions;
 using Vivim.Storage.Ai;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Tables;
@@ -42,6 +43,21 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
             Assert.Throws<NpgsqlException>(() => store.Load(large.PublicKey));
         });
         Assert.Equal(next.Version, patient.Require(key.PublicKey).Version);
+    }
+
+    [PostgresFact]
+    public void The_table_of_admissions_understands_PostgreSQL()
+    {
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AdmissionTable.Schema);
+        var table = new AdmissionTable(database);
+        var admission = new V1.Admission { Code = "code", Rights = { V1.OperatorRight.View }, ExpiresAtMs = long.MaxValue };
+
+        table.Put(admission, nowMs: 1);
+        table.Put(admission, nowMs: 2);
+
+        Assert.Equal([admission], table.List(nowMs: 3));
+        Assert.True(table.Delete("code"));
+        Assert.Empty(table.List(nowMs: 3));
     }
 
     [PostgresFact]

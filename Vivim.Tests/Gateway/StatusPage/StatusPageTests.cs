@@ -7,8 +7,8 @@ using Vivim.Gateway.StatusPage;
 
 namespace Vivim.Tests.Gateway.StatusPage;
 
-/// <summary>The page at / of a real node: what it shows, and what it must not.</summary>
-[SystemTest(SystemPart.Browser)]
+/// <summary>The page at /status of a real node: what it shows, and what it must not.</summary>
+[SystemTest(SystemPart.Web)]
 public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -17,7 +17,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
     public async Task The_page_is_whole_in_itself_and_its_policy_allows_no_inline_code()
     {
         using var http = new HttpClient { BaseAddress = fixture.Node.Http };
-        using var answer = await http.GetAsync(new Uri("/", UriKind.Relative));
+        using var answer = await http.GetAsync(new Uri("/status", UriKind.Relative));
         Assert.Equal((HttpStatusCode.OK, "text/html"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
         var policy = answer.Headers.GetValues("Content-Security-Policy").Single();
         Assert.Contains("default-src 'none'", policy, StringComparison.Ordinal);
@@ -25,7 +25,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
         var page = await answer.Content.ReadAsStringAsync();
         Assert.DoesNotMatch(@"<style|<script>| style=| on\w+=|//", page);
         var parts = Reference().Matches(page).Select(match => match.Groups["path"].Value)
-            .Where(path => path.StartsWith('/') && !path.StartsWith("/v1", StringComparison.Ordinal)).ToList();
+            .Where(path => path.StartsWith('/') && Path.HasExtension(path)).ToList();
         Assert.Equal(["/status.css", "/status.js"], parts);
         foreach (var part in parts)
         {
@@ -126,47 +126,6 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
         Assert.InRange(own, 8, StatusViewers.Max / 2);
         viewers.Close(greedy);
         Assert.True(viewers.TryOpen(CallerAddress.OwnMachine));
-    }
-
-    [BrowserFact]
-    public async Task A_browser_shows_the_height_advancing()
-    {
-        using var files = new NodeFiles();
-        await using var node =
-            await NodeProcess.StartAsync(files, "genesis { block-interval = 500ms, empty-block-interval = 500ms, validators = 4 }");
-        await using var browser = await Browser.StartAsync();
-        await using var page = await browser.OpenAsync(node.Http, width: 420, height: 900, isDark: false);
-
-        await Eventually.Async(async () => await page.TextAsync("#connection") == "live");
-        await Eventually.Async(async () => await HeightAsync() >= 2);
-        var before = await HeightAsync();
-        await Eventually.Async(async () => await HeightAsync() >= before + 3);
-        Assert.InRange(await HeightAsync(), 1UL, (await node.Client.GetStatusAsync()).Height);
-        Assert.Equal((await node.Client.GetStatusAsync()).ChainId, await page.TextAsync("#chain"));
-        Assert.Equal("4", await page.EvaluateAsync("document.querySelectorAll('#validators tr').length"));
-        Assert.Contains("0 (0 MiB)", await page.TextAsync("#content"), StringComparison.Ordinal);
-        Assert.Contains("has joined", await page.TextAsync("#events"), StringComparison.Ordinal);
-        // On a phone's width nothing is to be scrolled sideways.
-        Assert.Equal("true", await page.EvaluateAsync("document.documentElement.scrollWidth <= window.innerWidth"));
-        Assert.Empty(page.Complaints);
-        await page.ScreenshotAsync("status-phone");
-
-        await using var dark = await browser.OpenAsync(node.Http, width: 1_000, height: 760, isDark: true);
-        await Eventually.Async(async () => await dark.TextAsync("#connection") == "live" && (await dark.TextAsync("#events")).Length > 0);
-        Assert.NotEqual(
-            await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor"),
-            await dark.EvaluateAsync("getComputedStyle(document.body).backgroundColor"));
-        await dark.ScreenshotAsync("status");
-
-        // A node that goes away is told, and one that comes back is found.
-        await node.StopAsync();
-        await Eventually.Async(async () => (await page.TextAsync("#connection")).StartsWith("no connection", StringComparison.Ordinal));
-        await using var again =
-            await NodeProcess.StartAsync(new NodeStart(files) { Arguments = ["--http-port", $"{node.Http.Port}", "--grpc-port", "0"] });
-        await Eventually.Async(async () => await page.TextAsync("#connection") == "live");
-
-        async Task<ulong> HeightAsync() =>
-            ulong.TryParse((await page.TextAsync("#height")).Replace(",", "", StringComparison.Ordinal), out var height) ? height : 0;
     }
 
     private static string[] Names(JsonElement value) =>

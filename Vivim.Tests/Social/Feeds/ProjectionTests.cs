@@ -96,7 +96,7 @@ public sealed class ProjectionTests : IDisposable
     {
         var post = chain.Post(Ann, "late");
         while (node.Posts.Lag != 0) await node.Posts.Advance(default);
-        var due = (await node.Store.ReadForWorker(feeds => TextTables.Fresh(feeds, 1), default))[0].Post;
+        var due = (await node.Store.ReadForWorker(feeds => TextTables.Fresh(feeds, 1), default))[0];
         chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(post) } });
         await node.CatchUp();
 
@@ -125,14 +125,14 @@ public sealed class ProjectionTests : IDisposable
         await node.CatchUp();
         chain.Post(Ann, "one");
         await node.Posts.Advance(default);
-        var first = (await node.Store.Write(feeds => TextTables.Fresh(feeds, 1), default))[0].Post;
+        var first = (await node.Store.Write(feeds => TextTables.Fresh(feeds, 1), default))[0];
         var streamed = node.Queries.Since(Bob, Public, default, size: 10, default);
         // An address's reads take turns, so the stream has read once when this read ends.
         Assert.True((await node.Read(Bob, Public)).Single().IsPending);
 
         chain.Post(Ann, "two");
         await node.Posts.Advance(default);
-        await node.Store.Write(feeds => TextTables.Store(feeds, first, chain.Documents[first.Latest.Files.Document], "one"), default);
+        await node.Store.Write(feeds => TextTables.Store(feeds, first, chain.Documents[first.Revision.Files.Document], "one"), default);
 
         var page = await streamed;
         Assert.Equal(["one"], page.Items.Select(post => post.Document?.Text));

@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Protocol.Tokens;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary><c>vivim token</c>: a caller token for other programs.</summary>
+internal static class TokenCommand
+{
+    public static Command Build(CommandRunner vivim)
+    {
+        var asOperator = new Option<bool>("--operator") { Description = "Sign with the operator's key" };
+        var command = new Command("token", "Print a token for curl or grpcurl. It is valid at this node for five minutes")
+        {
+            asOperator,
+        };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.Arguments.GetValue(asOperator) ? context.OpenOperatorKey() : context.OpenKey();
+            var status = await context.Client.GetStatusAsync(cancellationToken);
+            var nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+            var signed = CallerToken.Sign(status.ChainId, CallerToken.NodeOf(context.Node), key, nowMs, CallerToken.MaxLifetime);
+            var token = signed.ToText();
+            context.Terminal.ShowLine(new { token, signed.ExpiresAtMs }, $"{token}");
+            return ExitCodes.Success;
+        });
+    }
+}

@@ -1,0 +1,38 @@
+using System.Runtime.CompilerServices;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Gateway.Callers;
+using Vivim.Storage.Admissions;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Gateway.Admissions;
+
+/// <summary>The part of a node that offers the <see cref="AdmissionRegistry"/>.</summary>
+internal sealed class AdmissionsPart : INodePart
+{
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("admissions");
+
+    /// <summary>The part has no settings.</summary>
+    public void CheckSettings(SettingsReader settings)
+    {
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        yield return NodeStage.Stores;
+        var table = new AdmissionTable(node.Own(OpenDatabase(node)));
+        node.Offers.Add(node.Own(new AdmissionRegistry(table, node.Clock)));
+    }
+
+    private static SqlDatabase OpenDatabase(PartContext node)
+    {
+        if (node.Database is DatabaseSettings.PostgreSql shared)
+            return new SharedDatabase(shared.ConnectionString, AdmissionTable.Schema);
+
+        var path = Path.Combine(node.Folder.FullPath, AdmissionFile.FileName);
+        node.Databases.Add(path);
+        return new AdmissionFile(path);
+    }
+}

@@ -1,0 +1,17 @@
+namespace Vivim.Gateway.Callers;
+
+/// <summary>The public route patterns of the web app. A catch-all would hide the API's ROUTE_UNKNOWN.</summary>
+internal static class WebRoutes
+{
+    private static readonly string[] FirstSegments =
+    [
+        "public", "search", "notifications", "friends", "join", "sign-in", "outbox", "settings", "profile", "post",
+        "operate",
+    ];
+
+    /// <summary>The routes of the app's router. Each gets index.html.</summary>
+    public static IEnumerable<string> Views => FirstSegments.Select(segment => $"/{segment}/{{**rest}}");
+
+    /// <summary>The routes of the other built files.</summary>
+    public static IEnumerable<string> Files => ["/assets/{name}", "/icon.svg", "/licenses.txt"];
+}

@@ -1,0 +1,105 @@
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Projections;
+using Vivim.Storage.Feeds;
+
+namespace Vivim.Social.Feeds;
+
+/// <summary>Reads profiles and friendships. Refuses as <see cref="FeedQueries"/> does. Thread-safe.</summary>
+public sealed class PeopleQueries
+{
+    private readonly FeedStore store;
+    private readonly FeedQueries posts;
+
+    internal PeopleQueries(FeedStore store, FeedQueries posts)
+    {
+        this.store = store;
+        this.posts = posts;
+    }
+
+    /// <summary>Reads the profiles of some persons, in their order.</summary>
+    public async Task<List<ProfileView>> GetProfiles(
+        Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation)
+    {
+        await posts.WaitForPosts(null, cancellation);
+        await store.Read(viewer.Origin, RequireFilled, cancellation);
+        return await ReadProfiles(viewer, persons, cancellation);
+    }
+
+    /// <summary>Reads the names for a page that was just read. A name that the node lacks is empty.</summary>
+    public async Task<Dictionary<Did, string>> GetNames(
+        Viewer viewer, IEnumerable<Did> persons, CancellationToken cancellation)
+    {
+        var profiles = await ReadProfiles(viewer, [.. persons.Distinct()], cancellation);
+        return profiles.ToDictionary(profile => profile.Person, profile => profile.Name);
+    }
+
+    /// <summary>Finds persons by the beginnings of the words of their names, or by a whole DID.</summary>
+    /// <param name="query">Empty for the newest profiles.</param>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: the query is too long.</exception>
+    public async Task<List<ProfileView>> Search(Viewer viewer, string query, int limit, CancellationToken cancellation)
+    {
+        query = query.Trim();
+        if (Did.TryParse(query, out var person))
+        {
+            var profiles = await GetProfiles(viewer, [person], cancellation);
+            return profiles.FindAll(profile => profile.Revision is not null);
+        }
+
+        // A search runs as the person types, so a lone "@" or an emoji is no error.
+        var match = SearchWords.PrefixQueryOf(query);
+        if (match is null && query.Length > 0) return [];
+
+        await posts.WaitForPosts(null, cancellation);
+        await posts.WaitForNames(viewer, TextTables.AreProfilesCurrent, cancellation);
+        return await store.Search(viewer.Origin, Find, cancellation);
+
+        List<ProfileView> Find(FeedConnection feeds)
+        {
+            RequireFilled(feeds);
+            var reader = new FeedReader(feeds, viewer.Filter);
+            var found = match is null ? reader.ListNewestPeople(limit) : reader.FindPeople(match, limit);
+            return found.ConvertAll(one => PeopleTables.ReadProfile(feeds, one));
+        }
+    }
+
+    /// <summary>Lists a page of a person's friends or open requests, newest first.</summary>
+    /// <param name="at">The <see cref="FeedPage{T}.Next"/> of the previous page, or null for the first page.</param>
+    public async Task<FeedPage<ProfileView>> ListFriends(
+        Viewer viewer, Did person, FriendState state, EventCursor? at, int size, CancellationToken cancellation)
+    {
+        await posts.WaitForPosts(at, cancellation);
+        var page = await store.Read(viewer.Origin, List, cancellation);
+        var profiles = await ReadProfiles(viewer, [.. page.Items.Select(friend => friend.Person)], cancellation);
+        return new FeedPage<ProfileView>(profiles, page.Next, page.End);
+
+        FeedPage<Friend> List(FeedConnection feeds)
+        {
+            var range = FeedQueries.RangeOf(RequireFilled(feeds), at, isOldestFirst: false, size);
+            return FeedQueries.PageOf(PeopleTables.ListFriends(feeds, person, state, range), friend => friend.Since, range);
+        }
+    }
+
+    /// <returns>The cursor before which the tables hold everything.</returns>
+    private static EventCursor RequireFilled(FeedConnection feeds) =>
+        PeopleTables.AreFilled(feeds) && feeds.PositionOf(PostProjection.TypeName) is { IsConsistent: true } position
+            ? position.Next
+            : throw ErrorReason.FeedBehind.Because();
+
+    private async Task<List<ProfileView>> ReadProfiles(
+        Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation)
+    {
+        List<ProfileView> profiles = [];
+        if (persons.Count > 0) await posts.WaitForNames(viewer, TryReadAll, cancellation);
+        return profiles;
+
+        bool TryReadAll(FeedConnection feeds)
+        {
+            profiles = [.. persons.Select(person => PeopleTables.ReadProfile(feeds, person))];
+            return !profiles.Exists(profile => profile.IsPending);
+        }
+    }
+}

@@ -1,6 +1,8 @@
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
 import { App } from "./app/App.tsx";
+import { watchNavigation } from "./app/navigation.ts";
+import { refreshAfter, startRefreshing } from "./app/refresh.ts";
 import { device, loadDevice } from "./device/device.ts";
 import { subscribe } from "./device/tabs.ts";
 import { fetchGenesis, watchChain } from "./node/chain.ts";
@@ -8,17 +10,32 @@ import { queryClient } from "./node/query-client.ts";
 import { retry } from "./node/retry.ts";
 import { trackOutbox } from "./outbox/pending.ts";
 import { startSender } from "./outbox/sender.ts";
+import { ErrorAlert } from "./ui/alert.tsx";
+import { Screen } from "./ui/screen.tsx";
 import { Toaster } from "./ui/toast.tsx";
 
 const root = createRoot(document.getElementById("root")!);
 
+function showError(title: string, description: string, error: unknown): void {
+  root.render(
+    <Screen title={title} description={description}>
+      <ErrorAlert error={error} />
+    </Screen>,
+  );
+}
+
 async function start(): Promise<void> {
-  await loadDevice(() => retry(fetchGenesis));
+  await loadDevice(() =>
+    retry(fetchGenesis, { onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error) }),
+  );
   subscribe("deviceChanged", () => location.reload());
+  // Only the tab that has begun the session has it in memory.
   subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));
-  await trackOutbox(() => queryClient.invalidateQueries());
+  await trackOutbox(refreshAfter);
   if (device.session) startSender();
+  startRefreshing();
   watchChain();
+  watchNavigation();
   root.render(
     <QueryClientProvider client={queryClient}>
       <App />
@@ -27,4 +44,6 @@ async function start(): Promise<void> {
   );
 }
 
-void start();
+start().catch((error: unknown) =>
+  showError("The app cannot start", "Check that the browser lets this site store data, then reload.", error),
+);

@@ -32,7 +32,7 @@ interface Schema extends DBSchema {
   genesis: { key: "current"; value: string };
   session: { key: "current"; value: Session };
   outbox: { key: number; value: Entry };
-  /** The pictures of unsent drafts, by CID. */
+  /** The pictures of unsent drafts, by draft and CID. */
   pictures: { key: string; value: Blob };
 }
 

@@ -10,6 +10,7 @@ type Messages = {
   /** The user has signed in or out. */
   deviceChanged: null;
   preferencesChanged: null;
+  notificationsRead: null;
   outboxChanged: null;
   /** Why an outbox entry has to wait. */
   delayed: { id: number; reason: string };
@@ -17,6 +18,8 @@ type Messages = {
   uploadProgress: { cid: string; fraction: number };
   /** An outbox entry has succeeded at this height. */
   sent: { id: number; entry: Entry; height: bigint };
+  /** The stream is running, after a time in which events may have been missed. */
+  streamOpened: null;
   /** The chain has a new block. */
   block: null;
   /** Somebody has done something that concerns the user, at this height. */

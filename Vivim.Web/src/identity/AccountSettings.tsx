@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { device, requireSession } from "../device/device.ts";
+import { requireSession } from "../device/device.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -8,7 +8,7 @@ import { useAccess } from "./access.ts";
 import { Devices } from "./Devices.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
-/** The account's part of the settings: its DID, its devices and the pinned genesis. */
+/** The account's part of the settings: its DID and its devices. */
 export default function AccountSettings(): ReactNode {
   const access = useAccess();
   const role = access.data?.role;
@@ -29,14 +29,6 @@ export default function AccountSettings(): ReactNode {
         {access.isPending && <Skeleton className="h-16" />}
         {access.data && <Devices access={access.data} />}
         <ErrorAlert error={access.error} />
-      </Card>
-      <Card>
-        <CardTitle>Pinned chain</CardTitle>
-        <CardDescription>
-          On its first visit, this browser pinned the genesis of <strong>{device.genesis.chainId}</strong>. It verifies
-          every proof against that genesis. Compare the hash with a source that you trust.
-        </CardDescription>
-        <Copyable label="Genesis hash" value={device.genesis.hash} />
       </Card>
     </div>
   );

@@ -88,6 +88,7 @@ async function relayEvents(height: bigint): Promise<boolean> {
       if (item.case === "event" && item.value.actor !== viewer) {
         publish("notified", parseCursor(item.value.cursor).height);
       } else if (item.case === "progress" && item.value !== cursor) {
+        if (cursor === "") publish("streamOpened", null);
         cursor = item.value;
         publish("block", null);
       }

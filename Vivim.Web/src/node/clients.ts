@@ -4,6 +4,7 @@ import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { device } from "../device/device.ts";
 import { Chain } from "../gen/vivim/v1/chain_pb.js";
 import { Content } from "../gen/vivim/v1/content_pb.js";
+import { Graph } from "../gen/vivim/v1/graph_pb.js";
 import { People } from "../gen/vivim/v1/people_pb.js";
 import { Social } from "../gen/vivim/v1/social_pb.js";
 import { type Key, signToken } from "../protocol/signing.ts";
@@ -37,5 +38,6 @@ const uploadTransport = createTransport(() => device.session?.key);
 
 export const chain = createClient(Chain, anonymousTransport);
 export const content = createClient(Content, uploadTransport);
+export const graph = createClient(Graph, anonymousTransport);
 export const people = createClient(People, viewerTransport);
 export const social = createClient(Social, viewerTransport);

@@ -9,6 +9,8 @@ export const queryClient = new QueryClient({
     queries: {
       networkMode: "always",
       staleTime: 30_000,
+      // Back restores the scroll position only if the list is still cached.
+      gcTime: 30 * 60_000,
       refetchOnWindowFocus: false,
       retry: (failures, error) => failures < MAX_RETRIES && isRetryable(error),
     },

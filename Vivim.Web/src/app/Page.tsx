@@ -1,0 +1,41 @@
+import { ArrowLeft, Settings } from "lucide-react";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { useUnreadCount } from "../notifications/queries.ts";
+import { Button } from "../ui/button.tsx";
+import { goBack } from "./navigation.ts";
+import { StatusBadge } from "./StatusBadge.tsx";
+
+type Props = { title: string; documentTitle?: string; hasBack?: boolean; aside?: ReactNode; children: ReactNode };
+
+/** A view in the center column, below its sticky heading. */
+export function Page({ title, documentTitle = title, hasBack, aside, children }: Props): ReactNode {
+  const unread = useUnreadCount();
+  return (
+    <>
+      <title>{`${unread && `(${unread}) `}${documentTitle} · VIVIM`}</title>
+      <header className="sticky top-0 z-20 flex h-14 items-center gap-3 border-b bg-background/95 px-4 backdrop-blur">
+        {hasBack ? (
+          <Button variant="ghost" size="icon" aria-label="Back" className="-ms-2" onClick={goBack}>
+            <ArrowLeft />
+          </Button>
+        ) : (
+          <img src="/icon.svg" alt="" className="size-7 sm:hidden" />
+        )}
+        <h1 id="page-title" className="grow text-lg font-bold">
+          {title}
+        </h1>
+        {aside}
+        <StatusBadge />
+        {!hasBack && (
+          <Button asChild variant="ghost" size="icon" className="-me-2 sm:hidden">
+            <Link href="/settings" aria-label="Settings">
+              <Settings />
+            </Link>
+          </Button>
+        )}
+      </header>
+      {children}
+    </>
+  );
+}

@@ -1,0 +1,37 @@
+import { lazy, type ReactNode } from "react";
+import { device, getViewer } from "../device/device.ts";
+import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
+import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { NodeLinks } from "./NodeLinks.tsx";
+import { Page } from "./Page.tsx";
+
+const AccountSettings = lazy(() => import("../identity/AccountSettings.tsx"));
+
+/** The user's mutes, blocks and account, and the chain that the browser has pinned. */
+export function SettingsPage(): ReactNode {
+  return (
+    <Page title="Settings">
+      <div className="grid grid-cols-1 gap-4 p-4">
+        {getViewer() && (
+          <>
+            <HiddenPeople mode="mute" />
+            <HiddenPeople mode="block" />
+            <AccountSettings />
+          </>
+        )}
+        <Card>
+          <CardTitle>Pinned chain</CardTitle>
+          <CardDescription>
+            On its first visit, this browser pinned the genesis of <strong>{device.genesis.chainId}</strong>. It
+            verifies every proof against that genesis. Compare the hash with a source that you trust.
+          </CardDescription>
+          <Copyable label="Genesis hash" value={device.genesis.hash} />
+        </Card>
+        <div className="px-4 lg:hidden">
+          <NodeLinks />
+        </div>
+      </div>
+    </Page>
+  );
+}

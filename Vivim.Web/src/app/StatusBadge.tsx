@@ -1,0 +1,41 @@
+import { Clock, CloudOff, TriangleAlert } from "lucide-react";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { useStore } from "../device/store.ts";
+import { connection } from "../node/chain.ts";
+import { useOutbox } from "../outbox/pending.ts";
+import { Badge } from "../ui/badge.tsx";
+
+/** Tells when the node is unreachable, or when actions are stuck in the outbox. */
+export function StatusBadge(): ReactNode {
+  const isDown = useStore(connection) === "down";
+  const entries = useOutbox();
+  const failed = entries.filter(({ entry }) => entry.failure !== undefined).length;
+  const isWaiting = entries.some(({ delay }) => isDown || delay);
+  return (
+    <div role="status" className="flex items-center gap-1.5">
+      {isDown && (
+        <Badge variant="warning">
+          <CloudOff />
+          Offline
+        </Badge>
+      )}
+      {failed > 0 && (
+        <Link href="/outbox" className="flex py-2">
+          <Badge variant="destructive">
+            <TriangleAlert />
+            {failed} not sent
+          </Badge>
+        </Link>
+      )}
+      {failed === 0 && isWaiting && (
+        <Link href="/outbox" className="flex py-2">
+          <Badge variant="secondary">
+            <Clock />
+            {entries.length} waiting
+          </Badge>
+        </Link>
+      )}
+    </div>
+  );
+}

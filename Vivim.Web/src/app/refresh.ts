@@ -1,0 +1,71 @@
+// Decides which cached answers each event makes stale.
+import type { QueryKey } from "@tanstack/react-query";
+import { getViewer } from "../device/device.ts";
+import { subscribe } from "../device/tabs.ts";
+import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { queryClient } from "../node/query-client.ts";
+import type { PendingEntry } from "../outbox/pending.ts";
+import { toHex } from "../protocol/encoding.ts";
+
+/** A busy chain makes a block each second. Feeds look for new posts less often. */
+const FEED_CHECK_INTERVAL_MS = 3_000;
+
+/** Fetches the effects of an action that the chain has accepted. */
+export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
+  switch (action.case) {
+    case "post":
+      return invalidate(
+        ["feed-head"],
+        ["thread"],
+        ["post", toHex(action.value.replyTo)],
+        ["post", toHex(action.value.quote)],
+      );
+    case "editPost":
+    case "deletePost":
+    case "react":
+    case "unreact":
+      return invalidate(["feed-head"], ["thread"], ["post", toHex(action.value.post)]);
+    case "follow":
+    case "unfollow":
+      return invalidate(["graph"], ["feed", FeedKind.HOME], ["feed-head"]);
+    case "changeFriendship":
+      return invalidate(["graph"], ["notifications", "unread"]);
+    case "setProfile":
+      return invalidate(["profile", getViewer()]);
+    case "report":
+      return Promise.resolve();
+    default:
+      return queryClient.invalidateQueries();
+  }
+}
+
+/** Keeps this tab's views current with the stream, and with what other tabs do. */
+export function startRefreshing(): void {
+  subscribe("notified", () => invalidate(["notifications"], ["graph"], ["thread"]));
+  subscribe("notificationsRead", () => invalidate(["notifications", "unread"]));
+  subscribe("preferencesChanged", () => queryClient.invalidateQueries());
+  subscribe("streamOpened", () => {
+    void queryClient.refetchQueries({ type: "active", predicate: ({ state }) => state.status === "error" });
+    void invalidate(["notifications", "unread"], ["graph"]);
+  });
+
+  let hasNewBlock = false;
+  subscribe("block", () => {
+    hasNewBlock = true;
+  });
+  setInterval(() => {
+    if (!hasNewBlock || document.hidden || queryClient.isFetching({ queryKey: ["feed-head"] })) return;
+    hasNewBlock = false;
+    void invalidate(["feed-head"]);
+  }, FEED_CHECK_INTERVAL_MS);
+}
+
+function invalidate(...keys: QueryKey[]): Promise<unknown> {
+  return Promise.all(
+    keys.map(async (queryKey) => {
+      // Invalidating alone would let a first fetch finish, whose answer may predate the event.
+      await queryClient.cancelQueries({ queryKey });
+      await queryClient.invalidateQueries({ queryKey });
+    }),
+  );
+}

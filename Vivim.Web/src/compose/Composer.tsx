@@ -1,0 +1,168 @@
+import { useMutation } from "@tanstack/react-query";
+import { ImagePlus } from "lucide-react";
+import type { ClipboardEvent, DragEvent, KeyboardEvent, ReactNode } from "react";
+import { requireSession } from "../device/device.ts";
+import { createStore, useStore } from "../device/store.ts";
+import { describeError } from "../node/errors.ts";
+import { Avatar } from "../people/Avatar.tsx";
+import { PictureInput } from "../pictures/PictureInput.tsx";
+import { preparePicture } from "../pictures/prepare.ts";
+import { QuotedPost } from "../posts/QuotedPost.tsx";
+import { MAX_ATTACHMENTS } from "../protocol/document.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { DraftPictures } from "./DraftPictures.tsx";
+import { type DraftState, storePicture, useDraft } from "./drafts.ts";
+import { LengthCounter } from "./LengthCounter.tsx";
+import { MentionTextarea } from "./MentionTextarea.tsx";
+import {
+  type ComposeTarget,
+  createDraft,
+  getDraftKey,
+  getFinalText,
+  type PostDraft,
+  submitDraft,
+  validateDraft,
+} from "./post-draft.ts";
+
+const PICTURE_SIDE = 2_048;
+
+const TEXTS = {
+  new: { title: "New post", placeholder: "Share something with everybody", submit: "Post" },
+  reply: { title: "Reply", placeholder: "Write your reply", submit: "Reply" },
+  quote: { title: "Quote post", placeholder: "Add a comment", submit: "Post" },
+  edit: { title: "Edit post", placeholder: "Write the new text", submit: "Save" },
+};
+
+const openTarget = createStore<ComposeTarget | undefined>(undefined);
+
+/** Opens the composer, with the draft that was last left for this target. */
+export function openComposer(target: ComposeTarget): void {
+  openTarget.set(target);
+}
+
+/** The dialog in which posts are written. The shell mounts it once. */
+export function Composer(): ReactNode {
+  const target = useStore(openTarget);
+  return (
+    target && <ComposeDialog key={getDraftKey(target)} target={target} onClose={() => openTarget.set(undefined)} />
+  );
+}
+
+function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: () => void }): ReactNode {
+  const draftKey = getDraftKey(target);
+  const { draft, update, discard } = useDraft(draftKey, () => createDraft(target));
+  const attach = useMutation({
+    mutationFn: (files: File[]) => addPictures(files, draftKey, update),
+    scope: { id: draftKey },
+  });
+  const submit = useMutation({ mutationFn: (current: PostDraft) => submitDraft(target, current), onSuccess: finish });
+
+  const texts = TEXTS[target.kind];
+  const text = getFinalText(draft);
+  const problem = validateDraft(draft);
+  const isEmpty = !text && draft.pictures.length === 0;
+  const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending;
+
+  function finish(): void {
+    discard();
+    onClose();
+  }
+
+  function handleKeyDown(event: KeyboardEvent): void {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    if (canSubmit && !event.repeat) submit.mutate(draft);
+  }
+
+  function handleFiles(event: ClipboardEvent | DragEvent, { files, types }: DataTransfer): void {
+    // Office programs put a picture of the copied text beside the text itself.
+    if (files.length === 0 || types.includes("text/rtf")) return;
+    event.preventDefault();
+    attach.mutate([...files]);
+  }
+
+  return (
+    <Dialog
+      title={texts.title}
+      className="max-w-xl gap-3 pb-3"
+      onClose={onClose}
+      onKeyDown={handleKeyDown}
+      onEscapeKeyDown={leaveEscapeToPicker}
+      onPaste={(event) => handleFiles(event, event.clipboardData)}
+      onDrop={(event) => handleFiles(event, event.dataTransfer)}
+      onDragOver={(event) => event.preventDefault()}
+    >
+      {target.kind === "reply" && <ReferencedPost id={target.post.id} />}
+      <div className="flex gap-3">
+        <Avatar did={requireSession().did} />
+        <MentionTextarea value={draft} placeholder={texts.placeholder} onChange={update} />
+      </div>
+      <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
+      <div role="status" className="text-xs text-muted-foreground">
+        {attach.isPending && <p>Preparing pictures…</p>}
+        {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
+        {target.kind === "edit" && <p>Earlier versions stay readable. New mentions notify nobody.</p>}
+      </div>
+      {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
+      <ErrorAlert error={problem ?? submit.error ?? attach.error} />
+      <div className="-mx-5 flex items-center gap-3 border-t ps-3 pe-4 pt-3">
+        <div className="flex grow items-center gap-1">
+          <PictureInput
+            multiple
+            variant="ghost"
+            size="icon"
+            className="text-primary"
+            aria-label="Add pictures"
+            title="Add pictures"
+            onPick={attach.mutate}
+          >
+            <ImagePlus />
+          </PictureInput>
+          {!isEmpty && (
+            <Button variant="ghost" size="sm" className="px-2.5" onClick={finish}>
+              Discard
+            </Button>
+          )}
+        </div>
+        <LengthCounter text={text} />
+        <Button disabled={!canSubmit} onClick={() => submit.mutate(draft)}>
+          {texts.submit}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
+
+function ReferencedPost({ id }: { id: string }): ReactNode {
+  return (
+    <div inert className="*:max-h-40 *:overflow-hidden">
+      <QuotedPost id={id} />
+    </div>
+  );
+}
+
+function leaveEscapeToPicker(event: Event): void {
+  if ((event.target as Element).hasAttribute("aria-activedescendant")) event.preventDefault();
+}
+
+/** Adds every file that it can, and then throws if any was refused. */
+async function addPictures(files: File[], draftKey: string, update: DraftState<PostDraft>["update"]): Promise<void> {
+  const problems = new Set<string>();
+  const tooMany = `A post can have at most ${MAX_ATTACHMENTS} pictures.`;
+  for (const file of files) {
+    try {
+      const picture = await storePicture(draftKey, await preparePicture(file, PICTURE_SIDE));
+      update(({ pictures }) => {
+        if (pictures.length >= MAX_ATTACHMENTS) throw new Error(tooMany);
+        if (pictures.some(({ cid }) => cid === picture.cid)) throw new Error("That picture is already attached.");
+        return { pictures: [...pictures, picture] };
+      });
+    } catch (error) {
+      problems.add(describeError(error));
+      if (problems.has(tooMany)) break;
+    }
+  }
+  if (problems.size > 0) throw new Error([...problems].join(" "));
+}

@@ -1,0 +1,114 @@
+import { type KeyboardEvent, type ReactNode, useEffect, useId, useRef, useState } from "react";
+import { flushSync } from "react-dom";
+import { Avatar } from "../people/Avatar.tsx";
+import { Name } from "../people/Name.tsx";
+import { type Person, usePeopleSearch } from "../people/queries.ts";
+import { type EditableText, findMentionQuery, insertMention, type MentionQuery } from "../text/mentions.ts";
+import { useDebounced } from "../ui/hooks.ts";
+
+const MAX_OPTIONS = 5;
+const DEBOUNCE_MS = 120;
+
+type Props = { value: EditableText; placeholder: string; onChange: (value: EditableText) => void };
+
+/** The text of a post. Typing "@" lists people: arrows choose, Enter or Tab inserts, and Escape closes the list. */
+export function MentionTextarea({ value, placeholder, onChange }: Props): ReactNode {
+  const textarea = useRef<HTMLTextAreaElement>(null);
+  const listId = useId();
+  const [mention, setMention] = useState<MentionQuery>();
+  const [activeDid, setActiveDid] = useState<string>();
+  const { data: found = [] } = usePeopleSearch(useDebounced(mention?.query, DEBOUNCE_MS), MAX_OPTIONS);
+  const options = mention ? found : [];
+  const active = options.find(({ did }) => did === activeDid) ?? options[0];
+
+  // A restored draft continues at its end.
+  useEffect(() => {
+    const element = textarea.current;
+    element?.setSelectionRange(element.value.length, element.value.length);
+  }, []);
+
+  function handleChange({ value: text, selectionStart }: HTMLTextAreaElement): void {
+    onChange({ text, mentions: value.mentions });
+    setMention(findMentionQuery(text, selectionStart));
+    setActiveDid(undefined);
+  }
+
+  function closeIfCaretLeft({ selectionStart }: HTMLTextAreaElement): void {
+    setMention((current) => (current?.end === selectionStart ? current : undefined));
+  }
+
+  function choose(person: Person): void {
+    if (!mention) return;
+    const inserted = insertMention(value, mention, person);
+    setMention(undefined);
+    flushSync(() => onChange(inserted.value));
+    textarea.current?.setSelectionRange(inserted.caret, inserted.caret);
+  }
+
+  function handleKeyDown(event: KeyboardEvent): void {
+    if (!active || event.nativeEvent.isComposing || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    const move = (step: number) => setActiveDid(options.at((options.indexOf(active) + step) % options.length)?.did);
+    switch (event.key) {
+      case "ArrowDown":
+        move(1);
+        break;
+      case "ArrowUp":
+        move(-1);
+        break;
+      case "Enter":
+      case "Tab":
+        choose(active);
+        break;
+      case "Escape":
+        setMention(undefined);
+        break;
+      default:
+        return;
+    }
+    event.preventDefault();
+  }
+
+  return (
+    <div className="relative min-w-0 grow">
+      <textarea
+        ref={textarea}
+        dir="auto"
+        rows={4}
+        aria-label="Post text"
+        aria-autocomplete="list"
+        aria-controls={active && listId}
+        aria-activedescendant={active && `${listId}-${active.did}`}
+        placeholder={placeholder}
+        value={value.text}
+        onChange={({ target }) => handleChange(target)}
+        onSelect={({ currentTarget }) => closeIfCaretLeft(currentTarget)}
+        onBlur={() => setMention(undefined)}
+        onKeyDown={handleKeyDown}
+        className="field-sizing-content max-h-[45dvh] min-h-24 w-full resize-none pt-2 text-lg leading-snug outline-none"
+      />
+      {active && (
+        <ul
+          id={listId}
+          role="listbox"
+          aria-label="People to mention"
+          onMouseDown={(event) => event.preventDefault()}
+          className="absolute z-10 w-full max-w-80 rounded-xl border bg-card p-1 shadow-lg"
+        >
+          {options.map((person) => (
+            <li
+              key={person.did}
+              id={`${listId}-${person.did}`}
+              role="option"
+              aria-selected={person === active}
+              onClick={() => choose(person)}
+              className="flex cursor-pointer items-center gap-2 rounded-lg p-2 hover:bg-muted aria-selected:bg-accent"
+            >
+              <Avatar did={person.did} className="size-7" />
+              <Name did={person.did} />
+            </li>
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,63 @@
+// A post from its draft to the outbox.
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { enqueue } from "../outbox/outbox.ts";
+import { getCachedName } from "../people/queries.ts";
+import { MAX_ALT_BYTES, MAX_TEXT_BYTES, withoutControls } from "../protocol/document.ts";
+import { fromHex, utf8 } from "../protocol/encoding.ts";
+import { pluralize } from "../text/format.ts";
+import { decodeMentions, type EditableText, encodeMentions, listMentions } from "../text/mentions.ts";
+import { type DraftPicture, loadPicture } from "./drafts.ts";
+
+/** What the composer is open for. */
+export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"; post: FeedPost };
+
+/** A post as it is being written. */
+export type PostDraft = EditableText & { pictures: DraftPicture[] };
+
+const MAX_MENTIONS = 16;
+
+/** Each target has a draft of its own, so a reply never ends up below another post. */
+export function getDraftKey(target: ComposeTarget): string {
+  return target.kind === "new" ? "new" : `${target.kind}/${target.post.id}`;
+}
+
+/** An empty draft, or for an edit the post as it is. */
+export function createDraft(target: ComposeTarget): PostDraft {
+  if (target.kind !== "edit") return { text: "", mentions: {}, pictures: [] };
+  return { ...decodeMentions(target.post.text, getCachedName), pictures: target.post.attachments };
+}
+
+/** The text as it will be published. */
+export function getFinalText(draft: PostDraft): string {
+  return withoutControls(encodeMentions(draft)).trim();
+}
+
+/** Says why a draft cannot be published, if it breaks a limit. */
+export function validateDraft(draft: PostDraft): string | undefined {
+  const text = getFinalText(draft);
+  const excess = utf8(text).length - MAX_TEXT_BYTES;
+  if (excess > 0) return `The text is ${pluralize(excess, "byte")} too long.`;
+  if (listMentions(text).length > MAX_MENTIONS) return `A post can mention at most ${MAX_MENTIONS} people.`;
+  for (const [index, { alt }] of draft.pictures.entries()) {
+    const altExcess = utf8(alt).length - MAX_ALT_BYTES;
+    if (altExcess > 0) return `The alt text of picture ${index + 1} is ${pluralize(altExcess, "byte")} too long.`;
+  }
+  return undefined;
+}
+
+/** Puts a valid draft in the outbox. */
+export async function submitDraft(target: ComposeTarget, draft: PostDraft): Promise<void> {
+  const text = getFinalText(draft);
+  const pictures = draft.pictures.map((picture) => ({ ...picture, alt: withoutControls(picture.alt).trim() }));
+  const attachments = await Promise.all(pictures.map(loadPicture));
+  if (target.kind === "edit") {
+    const { id, language } = target.post;
+    return enqueue("Edit a post", { case: "editPost", value: { post: fromHex(id) } }, { text, language, attachments });
+  }
+  const value = {
+    mentions: listMentions(text),
+    replyTo: target.kind === "reply" ? fromHex(target.post.id) : undefined,
+    quote: target.kind === "quote" ? fromHex(target.post.id) : undefined,
+  };
+  return enqueue("Publish a post", { case: "post", value }, { text, attachments });
+}

@@ -1,0 +1,46 @@
+// Mutes and blocks. They lie in the cluster's database, and never reach the chain.
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { getViewer } from "../device/device.ts";
+import { publish } from "../device/tabs.ts";
+import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { social } from "../node/clients.ts";
+import type { Person } from "../people/queries.ts";
+import { formatPerson } from "../text/plain.ts";
+import { toast, toastError } from "../ui/toast.tsx";
+
+/** A way to hide a person. */
+export type HideMode = "mute" | "block";
+
+const MODES = {
+  mute: { kind: PreferenceKind.MUTE, done: "Muted", undone: "Unmuted" },
+  block: { kind: PreferenceKind.BLOCK, done: "Blocked", undone: "Unblocked" },
+};
+
+/** The DIDs that the user has muted, and those that the user has blocked. */
+export function useHiddenPeople(): UseQueryResult<Record<HideMode, string[]>> {
+  return useQuery({
+    queryKey: ["preferences"],
+    async queryFn() {
+      const { preferences } = await social.listPreferences({});
+      const list = (kind: PreferenceKind) => preferences.filter((one) => one.kind === kind).map(({ name }) => name);
+      return { mute: list(PreferenceKind.MUTE), block: list(PreferenceKind.BLOCK) };
+    },
+    enabled: getViewer() !== undefined,
+  });
+}
+
+/** Sets or lifts a mute or a block, and reports the outcome in a toast. */
+export async function setHidden(person: Person, mode: HideMode, isHidden: boolean): Promise<void> {
+  const { kind, done, undone } = MODES[mode];
+  try {
+    await social.setPreference({ kind, name: person.did, value: isHidden ? "on" : "" });
+    publish("preferencesChanged", null);
+    toast(
+      isHidden
+        ? `${done} ${formatPerson(person)}. You can undo this in Settings.`
+        : `${undone} ${formatPerson(person)}`,
+    );
+  } catch (error) {
+    toastError(error);
+  }
+}

@@ -1,0 +1,42 @@
+import { type InfiniteData, useInfiniteQuery, type UseInfiniteQueryResult, useQuery } from "@tanstack/react-query";
+import { getViewer } from "../device/device.ts";
+import { publish } from "../device/tabs.ts";
+import { type ListNotificationsResponse, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { social } from "../node/clients.ts";
+import { getMinHeight } from "../node/height.ts";
+import { PAGING } from "../node/paging.ts";
+
+const PAGE_SIZE = 30;
+
+function fetchPage(pageToken: string): Promise<ListNotificationsResponse> {
+  return social.listNotifications({ pageToken, pageSize: PAGE_SIZE, minHeight: getMinHeight() });
+}
+
+/** The user's notifications, newest first. */
+export function useNotifications(): UseInfiniteQueryResult<InfiniteData<ListNotificationsResponse>> {
+  return useInfiniteQuery({
+    queryKey: ["notifications", "list"],
+    queryFn: ({ pageParam }) => fetchPage(pageParam),
+    ...PAGING,
+    staleTime: 0,
+  });
+}
+
+/** The number of unread notifications, such as "3" or "30+". Empty if there are none. */
+export function useUnreadCount(): string {
+  const { data } = useQuery({
+    queryKey: ["notifications", "unread"],
+    queryFn: () => fetchPage(""),
+    enabled: getViewer() !== undefined,
+    refetchOnWindowFocus: true,
+  });
+  const count = data?.notifications.filter(({ isRead }) => !isRead).length;
+  if (!count) return "";
+  return count === PAGE_SIZE ? `${count}+` : String(count);
+}
+
+/** Marks everything up to a cursor as read, on all of the user's devices. */
+export async function markRead(cursor: string): Promise<void> {
+  await social.setPreference({ kind: PreferenceKind.READ, name: "notifications", value: cursor });
+  publish("notificationsRead", null);
+}

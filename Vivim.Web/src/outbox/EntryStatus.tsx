@@ -1,0 +1,91 @@
+import { Clock, LoaderCircle } from "lucide-react";
+import { type ReactNode, useEffect, useState } from "react";
+import type { Attachment } from "../device/database.ts";
+import { useStore } from "../device/store.ts";
+import { subscribe } from "../device/tabs.ts";
+import { connection } from "../node/chain.ts";
+import { Alert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { copyText } from "../ui/clipboard.ts";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { Progress } from "../ui/progress.tsx";
+import { toastError } from "../ui/toast.tsx";
+import { canDiscard, discardEntry, retryEntry } from "./outbox.ts";
+import type { PendingEntry } from "./pending.ts";
+
+/** How far an outbox entry has come, and what the user can do about it. */
+export function EntryStatus({ pending }: { pending: PendingEntry }): ReactNode {
+  const { entry, delay } = pending;
+  const isWaiting = useStore(connection) === "down" || delay !== undefined;
+  const uploads = entry.content?.attachments.filter(({ file }) => file) ?? [];
+  if (entry.failure !== undefined) return <Failure pending={pending} />;
+  return (
+    <div className="flex min-h-8 items-center gap-2 text-sm text-muted-foreground">
+      {isWaiting ? (
+        <Clock className="size-4 shrink-0" />
+      ) : (
+        <LoaderCircle className="size-4 shrink-0 motion-safe:animate-spin" />
+      )}
+      <span role="status" className="grow">
+        {isWaiting ? `Waiting to send. ${delay ?? ""}` : "Sending…"}
+      </span>
+      {uploads.length > 0 && !entry.signed && <UploadProgress uploads={uploads} />}
+      {(isWaiting || uploads.length > 0) && canDiscard(entry) && <DiscardButton id={pending.id} />}
+    </div>
+  );
+}
+
+function UploadProgress({ uploads }: { uploads: Attachment[] }): ReactNode {
+  const [latest, setLatest] = useState({ cid: "", fraction: 0 });
+  useEffect(() => subscribe("uploadProgress", setLatest), []);
+  // The files go up in order.
+  const index = uploads.findIndex(({ cid }) => cid === latest.cid);
+  return (
+    <Progress
+      label="Uploading pictures"
+      className="w-1/3"
+      value={index < 0 ? 0 : (index + latest.fraction) / uploads.length}
+    />
+  );
+}
+
+function Failure({ pending: { id, entry } }: { pending: PendingEntry }): ReactNode {
+  const text = entry.content?.text;
+  return (
+    <div className="mb-1.5 flex flex-wrap gap-2">
+      <Alert variant="destructive" className="w-full">
+        {entry.failure}{" "}
+        {entry.signed ? "It may have arrived all the same. Trying again will not repeat it." : "Nothing was published."}
+      </Alert>
+      <Button size="sm" variant="secondary" onClick={() => void retryEntry(id).catch(toastError)}>
+        Try again
+      </Button>
+      {text && (
+        <Button size="sm" variant="ghost" onClick={() => void copyText("Text", text)}>
+          Copy text
+        </Button>
+      )}
+      <DiscardButton id={id} />
+    </div>
+  );
+}
+
+function DiscardButton({ id }: { id: number }): ReactNode {
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <>
+      <Button size="sm" variant="ghost" onClick={() => setAsking(true)}>
+        Discard
+      </Button>
+      {isAsking && (
+        <ConfirmDialog
+          title="Discard this?"
+          description="It is removed from the outbox, with its text and pictures."
+          confirmLabel="Discard"
+          onConfirm={() => discardEntry(id)}
+          onClose={() => setAsking(false)}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+import { UserRound } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { Link } from "wouter";
+import { getFileUrl } from "../node/files.ts";
+import { cn } from "../ui/cn.ts";
+import { useProfile } from "./queries.ts";
+
+type Props = { did: string; className?: string };
+
+/** A hue that is always the same for a DID. */
+export function getHue(did: string): number {
+  return [...did].reduce((hue, character) => (hue * 31 + character.charCodeAt(0)) % 360, 0);
+}
+
+/** A person's picture, or else their initial. It is decoration: a name always stands beside it. */
+export function Avatar({ did, className }: Props): ReactNode {
+  const { data: profile } = useProfile(did);
+  const [brokenCid, setBrokenCid] = useState<string>();
+  const classes = cn("size-11 shrink-0 rounded-full bg-muted object-cover", className);
+  if (!profile) return <span className={cn(classes, "block")} />;
+  if (profile.picture && profile.picture !== brokenCid) {
+    return (
+      <img
+        src={getFileUrl(profile.picture)}
+        alt=""
+        loading="lazy"
+        className={classes}
+        onError={() => setBrokenCid(profile.picture)}
+      />
+    );
+  }
+  const initial = /[\p{L}\p{N}]/u.exec(profile.name)?.[0];
+  return (
+    <span
+      aria-hidden
+      className={cn(classes, "@container flex items-center justify-center text-white select-none")}
+      style={{ backgroundColor: `oklch(0.5 0.11 ${getHue(did)})` }}
+    >
+      {initial ? (
+        <span className="text-[44cqw] font-semibold uppercase">{initial}</span>
+      ) : (
+        <UserRound className="size-1/2" />
+      )}
+    </span>
+  );
+}
+
+/** An avatar that leads to the profile. The keyboard skips it, since the name beside it is the same link. */
+export function AvatarLink(props: Props): ReactNode {
+  return (
+    <Link href={`/profile/${props.did}`} aria-hidden tabIndex={-1} className="h-fit shrink-0">
+      <Avatar {...props} />
+    </Link>
+  );
+}

@@ -1,0 +1,97 @@
+import { useMutation } from "@tanstack/react-query";
+import { Camera, UserRound } from "lucide-react";
+import type { ReactNode, SubmitEvent } from "react";
+import { DraftThumbnail } from "../compose/DraftPictures.tsx";
+import { type DraftPicture, loadPicture, storePicture, useDraft } from "../compose/drafts.ts";
+import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
+import { enqueue } from "../outbox/outbox.ts";
+import { PictureInput } from "../pictures/PictureInput.tsx";
+import { preparePicture } from "../pictures/prepare.ts";
+import { MAX_TEXT_BYTES, withoutControls } from "../protocol/document.ts";
+import { utf8 } from "../protocol/encoding.ts";
+import { pluralize } from "../text/format.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog, DialogFooter } from "../ui/dialog.tsx";
+import { Field } from "../ui/field.tsx";
+import { Input } from "../ui/input.tsx";
+import { Textarea } from "../ui/textarea.tsx";
+
+type ProfileDraft = { name: string; about: string; pictures: DraftPicture[] };
+
+const DRAFT_KEY = "profile";
+const MAX_NAME_LENGTH = 64;
+const PICTURE_SIDE = 400;
+
+/** Changes the user's name, description and picture. */
+export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile; onClose: () => void }): ReactNode {
+  const { draft, update, discard } = useDraft<ProfileDraft>(DRAFT_KEY, () => ({
+    name: profile.name,
+    about: profile.about,
+    pictures: profile.picture ? [{ cid: profile.picture, mediaType: profile.pictureMediaType, alt: "" }] : [],
+  }));
+  const [picture] = draft.pictures;
+  const pick = useMutation({
+    mutationFn: async (file: File) => storePicture(DRAFT_KEY, await preparePicture(file, PICTURE_SIDE)),
+    onSuccess: (stored) => update({ pictures: [stored] }),
+  });
+  const save = useMutation({ mutationFn: saveProfile, onSuccess: finish });
+
+  function finish(): void {
+    discard();
+    onClose();
+  }
+
+  function handleSubmit(event: SubmitEvent): void {
+    event.preventDefault();
+    save.mutate(draft);
+  }
+
+  return (
+    <Dialog title="Edit profile" description="Everybody can see your profile." onClose={onClose}>
+      <form onSubmit={handleSubmit} className="grid grid-cols-1 gap-4">
+        <div className="flex flex-wrap items-center gap-2">
+          <div className="me-2 flex size-18 items-center justify-center overflow-hidden rounded-full bg-muted">
+            {picture ? <DraftThumbnail picture={picture} /> : <UserRound className="size-8 text-muted-foreground" />}
+          </div>
+          <PictureInput size="sm" variant="secondary" onPick={([file]) => file && pick.mutate(file)}>
+            <Camera />
+            Choose picture
+          </PictureInput>
+          {picture && (
+            <Button size="sm" variant="ghost" onClick={() => update({ pictures: [] })}>
+              Remove
+            </Button>
+          )}
+        </div>
+        <ErrorAlert error={pick.error} />
+        <Field label="Name">
+          <Input value={draft.name} onChange={({ target }) => update({ name: target.value })} />
+        </Field>
+        <Field label="About you">
+          <Textarea value={draft.about} onChange={({ target }) => update({ about: target.value })} />
+        </Field>
+        <ErrorAlert error={save.error} />
+        <DialogFooter>
+          <Button variant="secondary" onClick={finish}>
+            Discard changes
+          </Button>
+          <Button type="submit" disabled={pick.isPending || save.isPending}>
+            Save
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
+
+async function saveProfile(draft: ProfileDraft): Promise<void> {
+  const name = withoutControls(draft.name).trim();
+  if (!name) throw new Error("Enter a name.");
+  if ([...name].length > MAX_NAME_LENGTH) throw new Error(`A name can have at most ${MAX_NAME_LENGTH} characters.`);
+  const text = `${name}\n${withoutControls(draft.about).trim()}`.trimEnd();
+  const excess = utf8(text).length - MAX_TEXT_BYTES;
+  if (excess > 0) throw new Error(`The text about you is ${pluralize(excess, "byte")} too long.`);
+  const attachments = await Promise.all(draft.pictures.map(loadPicture));
+  await enqueue("Update your profile", { case: "setProfile", value: {} }, { text, attachments });
+}

@@ -1,0 +1,33 @@
+import { Check, Plus } from "lucide-react";
+import type { ReactNode } from "react";
+import { withAccount } from "../app/SignInPrompt.tsx";
+import { getViewer } from "../device/device.ts";
+import { useEnqueue } from "../outbox/useEnqueue.ts";
+import { formatPerson } from "../text/plain.ts";
+import { Button } from "../ui/button.tsx";
+import type { Person } from "./queries.ts";
+import { useIsFollowing } from "./relations.ts";
+
+/** Follows or unfollows a person. */
+export function FollowButton({ person }: { person: Person }): ReactNode {
+  const isFollowing = useIsFollowing(person.did);
+  const enqueue = useEnqueue();
+
+  function toggle(): void {
+    const summary = `${isFollowing ? "Unfollow" : "Follow"} ${formatPerson(person)}`;
+    enqueue(summary, { case: isFollowing ? "unfollow" : "follow", value: { followee: person.did } });
+  }
+
+  if (person.did === getViewer()) return null;
+  return (
+    <Button
+      size="sm"
+      variant={isFollowing === false ? "default" : "secondary"}
+      disabled={isFollowing === undefined}
+      onClick={withAccount(toggle)}
+    >
+      {isFollowing ? <Check /> : <Plus />}
+      {isFollowing ? "Following" : "Follow"}
+    </Button>
+  );
+}

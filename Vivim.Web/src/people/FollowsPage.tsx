@@ -1,0 +1,42 @@
+import { useInfiniteQuery } from "@tanstack/react-query";
+import { UsersRound } from "lucide-react";
+import type { ReactNode } from "react";
+import { Page } from "../app/Page.tsx";
+import { graph } from "../node/clients.ts";
+import { getMinHeight } from "../node/height.ts";
+import { PAGING } from "../node/paging.ts";
+import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { NameLink } from "./Name.tsx";
+import { PersonList } from "./PersonList.tsx";
+
+const PAGE_SIZE = 30;
+
+/** A person's followers, or the people whom they follow. */
+export function FollowsPage({ did, list }: { did: string; list: "followers" | "following" }): ReactNode {
+  const isFollowers = list === "followers";
+  const query = useInfiniteQuery({
+    queryKey: ["follows", list, did],
+    async queryFn({ pageParam }) {
+      const request = { did, pageSize: PAGE_SIZE, pageToken: pageParam, minHeight: getMinHeight() };
+      return isFollowers ? graph.listFollowers(request) : graph.listFollowing(request);
+    },
+    ...PAGING,
+    staleTime: 0,
+  });
+  const people = query.data?.pages.flatMap((page) => ("followers" in page ? page.followers : page.following));
+  const tabs = [
+    { href: `/profile/${did}/followers`, label: "Followers" },
+    { href: `/profile/${did}/following`, label: "Following" },
+  ];
+  return (
+    <Page title={isFollowers ? "Followers" : "Following"} hasBack aside={<NameLink did={did} />}>
+      <Tabs label="Follows" tabs={tabs} />
+      {people ? <PersonList people={people} /> : <QueryFallback query={query} />}
+      {people?.length === 0 && (
+        <EmptyState icon={UsersRound} title={isFollowers ? "No followers yet" : "Not following anybody yet"} />
+      )}
+      <LoadMore query={query} />
+    </Page>
+  );
+}

@@ -1,0 +1,61 @@
+import { UserRoundCheck } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { withAccount } from "../app/SignInPrompt.tsx";
+import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
+import type { Action } from "../outbox/entry.ts";
+import { enqueue } from "../outbox/outbox.ts";
+import { useEnqueue } from "../outbox/useEnqueue.ts";
+import { formatPerson } from "../text/plain.ts";
+import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import type { Person } from "./queries.ts";
+import { useFriendStatus } from "./relations.ts";
+
+/** The next step of a friendship: ask, withdraw, answer or end. */
+export function FriendButton({ person }: { person: Person }): ReactNode {
+  const status = useFriendStatus(person.did);
+  const [isEnding, setEnding] = useState(false);
+  const send = useEnqueue();
+  const name = formatPerson(person);
+  const toAction = (step: FriendshipStep): Action => ({
+    case: "changeFriendship",
+    value: { person: person.did, step },
+  });
+
+  const request = () => send(`Send a friend request to ${name}`, toAction(FriendshipStep.REQUEST));
+  const withdraw = () => send(`Cancel the friend request to ${name}`, toAction(FriendshipStep.END));
+  const accept = () => send(`Accept the friend request of ${name}`, toAction(FriendshipStep.ACCEPT));
+  const decline = () => send(`Decline the friend request of ${name}`, toAction(FriendshipStep.DECLINE));
+  const end = () => enqueue(`Unfriend ${name}`, toAction(FriendshipStep.END));
+
+  // One button serves all states, so that it keeps the focus.
+  const { label, onClick } = {
+    none: { label: "Add friend", onClick: withAccount(request) },
+    outgoing: { label: "Cancel request", onClick: withdraw },
+    incoming: { label: "Accept request", onClick: accept },
+    friends: { label: "Friends", onClick: () => setEnding(true) },
+  }[status ?? "none"];
+
+  return (
+    <div className="flex gap-2">
+      <Button size="sm" variant={status === "incoming" ? "default" : "secondary"} disabled={!status} onClick={onClick}>
+        {status === "friends" && <UserRoundCheck />}
+        {label}
+      </Button>
+      {status === "incoming" && (
+        <Button size="sm" variant="secondary" onClick={decline}>
+          Decline
+        </Button>
+      )}
+      {isEnding && (
+        <ConfirmDialog
+          title="End this friendship?"
+          description={`To be friends with ${name} again, one of you must accept a new request.`}
+          confirmLabel="Unfriend"
+          onConfirm={end}
+          onClose={() => setEnding(false)}
+        />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,172 @@
+import { useQuery } from "@tanstack/react-query";
+import { Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { Link } from "wouter";
+import { Page } from "../app/Page.tsx";
+import { getViewer } from "../device/device.ts";
+import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
+import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { ModerationItems } from "../moderation/ModerationItems.tsx";
+import { useHiddenPeople } from "../moderation/preferences.ts";
+import { ReportDialog } from "../moderation/ReportDialog.tsx";
+import { prove } from "../node/facts.ts";
+import { usePendingEntries } from "../outbox/pending.ts";
+import { Feed } from "../posts/Feed.tsx";
+import { identifierOf } from "../protocol/did.ts";
+import { parseAccount, stateKey } from "../protocol/records.ts";
+import { formatCount } from "../text/format.ts";
+import { formatName, formatPerson, shortDid } from "../text/plain.ts";
+import { RichText } from "../text/RichText.tsx";
+import { Alert, ErrorAlert } from "../ui/alert.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Button } from "../ui/button.tsx";
+import { copyText } from "../ui/clipboard.ts";
+import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
+import { EmptyState, QueryFallback } from "../ui/list.tsx";
+import { Avatar, getHue } from "./Avatar.tsx";
+import { EditProfileDialog } from "./EditProfileDialog.tsx";
+import { FollowButton } from "./FollowButton.tsx";
+import { FriendButton } from "./FriendButton.tsx";
+import { useProfile } from "./queries.ts";
+import { proveFollow } from "./relations.ts";
+
+type AccountFacts = { isRegistered: boolean; followers: number; following: number; followsViewer: boolean };
+
+/** A person's profile and posts. */
+export function ProfilePage({ did }: { did: string }): ReactNode {
+  const profile = useProfile(did);
+  const account = useQuery({ queryKey: ["graph", "account", did], queryFn: () => proveAccount(did), staleTime: 0 });
+
+  if (!profile.data)
+    return (
+      <Page title="Profile" hasBack>
+        <QueryFallback query={profile} />
+      </Page>
+    );
+  if (account.data?.isRegistered === false) {
+    return (
+      <Page title="Profile" hasBack>
+        <EmptyState icon={UserRoundX} title="Nobody on this chain has this DID" />
+      </Page>
+    );
+  }
+  return (
+    <Page title="Profile" documentTitle={formatPerson(profile.data)} hasBack>
+      <Header profile={profile.data} account={account.data} />
+      <ErrorAlert error={account.error} className="m-4" />
+      <Posts did={did} />
+    </Page>
+  );
+}
+
+async function proveAccount(did: string): Promise<AccountFacts> {
+  const [identity, account, followsViewer] = await Promise.all([
+    prove(stateKey.identity(did)),
+    prove(stateKey.account(did)),
+    proveFollow(did, getViewer()),
+  ]);
+  const { followers, following } = parseAccount(account.value);
+  return { isRegistered: identity.value !== null, followers, following, followsViewer };
+}
+
+function Header({ profile, account }: { profile: PersonProfile; account: AccountFacts | undefined }): ReactNode {
+  const { did } = profile;
+  const hue = getHue(did);
+  return (
+    <section aria-label="About" className="border-b">
+      <div
+        className="h-28 sm:h-36 dark:opacity-70"
+        style={{ background: `linear-gradient(120deg, oklch(0.66 0.12 ${hue}), oklch(0.82 0.1 ${hue + 70}))` }}
+      />
+      <div className="grid grid-cols-1 gap-2 px-4 pb-4">
+        <div className="flex items-start gap-2">
+          <Avatar did={did} className="relative -mt-10 size-20 ring-4 ring-background sm:-mt-12 sm:size-24" />
+          <div className="flex grow flex-wrap justify-end gap-2 pt-3">
+            {did === getViewer() ? (
+              <EditButton profile={profile} />
+            ) : (
+              <>
+                <FriendButton person={profile} />
+                <FollowButton person={profile} />
+              </>
+            )}
+            <ProfileMenu profile={profile} />
+          </div>
+        </div>
+        <div>
+          <h2 className="overflow-hidden text-2xl font-extrabold tracking-tight">
+            <bdi>{formatName(profile.name)}</bdi>
+          </h2>
+          <details className="text-muted-foreground">
+            <summary className="w-fit">
+              {shortDid(did)} {account?.followsViewer && <Badge variant="secondary">Follows you</Badge>}
+            </summary>
+            <code className="text-xs break-all select-all">{did}</code>
+          </details>
+        </div>
+        <RichText text={profile.about} />
+        {profile.isMissing && <Alert>This node has not received the text of this profile yet.</Alert>}
+        <div className="flex gap-4 text-muted-foreground *:hover:underline [&_b]:font-semibold [&_b]:text-foreground">
+          <Link href={`/profile/${did}/followers`}>
+            <b>{account ? formatCount(account.followers) : "–"}</b>{" "}
+            {account?.followers === 1 ? "follower" : "followers"}
+          </Link>
+          <Link href={`/profile/${did}/following`}>
+            <b>{account ? formatCount(account.following) : "–"}</b> following
+          </Link>
+        </div>
+      </div>
+    </section>
+  );
+}
+
+function EditButton({ profile }: { profile: PersonProfile }): ReactNode {
+  const [isEditing, setEditing] = useState(false);
+  // A second edit would start from the old profile, and so undo the first.
+  const isSaving = usePendingEntries().some(({ action }) => action.case === "setProfile");
+  return (
+    <>
+      <Button size="sm" variant="secondary" aria-disabled={isSaving} onClick={() => setEditing(!isSaving)}>
+        {isSaving ? "Saving…" : "Edit profile"}
+      </Button>
+      {isEditing && <EditProfileDialog profile={profile} onClose={() => setEditing(false)} />}
+    </>
+  );
+}
+
+function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
+  const [isReporting, setReporting] = useState(false);
+  return (
+    <>
+      <DropdownMenu
+        trigger={
+          <Button size="icon" variant="secondary" className="size-8" aria-label="Profile options">
+            <Ellipsis />
+          </Button>
+        }
+      >
+        <DropdownMenuItem onSelect={() => void copyText("DID", profile.did)}>
+          <Copy />
+          Copy DID
+        </DropdownMenuItem>
+        <ModerationItems person={profile} reportLabel="Report account" onReport={() => setReporting(true)} />
+      </DropdownMenu>
+      {isReporting && (
+        <ReportDialog title="Report account" target={identifierOf(profile.did)} onClose={() => setReporting(false)} />
+      )}
+    </>
+  );
+}
+
+function Posts({ did }: { did: string }): ReactNode {
+  const { data: hidden } = useHiddenPeople();
+  const isBlocked = hidden?.block.includes(did);
+  if (isBlocked || hidden?.mute.includes(did)) {
+    return (
+      <EmptyState icon={EyeOff} title={`You have ${isBlocked ? "blocked" : "muted"} this account`}>
+        You can undo that in the menu above, or in Settings.
+      </EmptyState>
+    );
+  }
+  return <Feed kind={FeedKind.PROFILE} subject={did} empty={<EmptyState icon={Feather} title="No posts yet" />} />;
+}

@@ -1,0 +1,54 @@
+// Profiles and the search for people. Both are the node's claims.
+import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
+import { batchCalls } from "../node/batch.ts";
+import { people } from "../node/clients.ts";
+import { getMinHeight } from "../node/height.ts";
+import { queryClient } from "../node/query-client.ts";
+import { isDid } from "../protocol/did.ts";
+import { ensure } from "../protocol/encoding.ts";
+
+/** Enough to name somebody. */
+export type Person = { did: string; name: string };
+
+const getProfiles = batchCalls(100, (dids: string[]) => people.batchGetProfiles({ dids, minHeight: getMinHeight() }));
+
+/** A person's profile. All profiles of one render share a call. */
+export function useProfile(did: string): UseQueryResult<PersonProfile> {
+  return useQuery({
+    queryKey: ["profile", did],
+    async queryFn() {
+      const { profiles } = await getProfiles(did);
+      const profile = profiles.find((one) => one.did === did);
+      ensure(profile, "a requested profile is missing");
+      return profile;
+    },
+    // One malformed DID would fail the whole batch.
+    enabled: isDid(did),
+  });
+}
+
+/** The name of a person whose profile has been loaded. */
+export function getCachedName(did: string): string | undefined {
+  return queryClient.getQueryData<PersonProfile>(["profile", did])?.name;
+}
+
+/** Keeps the profiles that came with a list, so that its rows need no further call. */
+export function cacheProfiles(profiles: PersonProfile[]): void {
+  for (const profile of profiles) queryClient.setQueryData(["profile", profile.did], profile);
+}
+
+/** Finds people by name. An empty query lists the newest profiles, and an undefined one asks nothing. */
+export function usePeopleSearch(query: string | undefined, limit = 50): UseQueryResult<PersonProfile[]> {
+  return useQuery({
+    queryKey: ["people", query, limit],
+    async queryFn({ signal }) {
+      const { profiles } = await people.searchPeople({ query, limit, minHeight: getMinHeight() }, { signal });
+      cacheProfiles(profiles);
+      return profiles;
+    },
+    enabled: query !== undefined,
+    placeholderData: query === undefined ? undefined : keepPreviousData,
+    staleTime: 0,
+  });
+}

@@ -1,0 +1,56 @@
+import { useQuery } from "@tanstack/react-query";
+import { ImageOff } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import type { Attachment } from "../device/database.ts";
+import { describeError } from "../node/errors.ts";
+import { download } from "../node/files.ts";
+import { neutralizeBidi } from "../text/plain.ts";
+import { cn } from "../ui/cn.ts";
+import { useNearViewport } from "../ui/hooks.ts";
+import { BlobImage } from "./BlobImage.tsx";
+
+/** SVG is missing, because it can hold scripts. */
+const PICTURE_TYPES = ["image/png", "image/jpeg", "image/gif", "image/webp", "image/avif"];
+
+const MAX_PICTURE_BYTES = 20_000_000;
+
+/** Whether an attachment can be shown in the page. */
+export function isPicture({ mediaType }: Attachment): boolean {
+  return PICTURE_TYPES.includes(mediaType);
+}
+
+/** A picture that loads as it comes near, and shows once its bytes match its CID. */
+export function Picture({ picture, className }: { picture: Attachment; className?: string }): ReactNode {
+  const { cid, mediaType, alt, file } = picture;
+  const [ref, isNear] = useNearViewport();
+  const [isDamaged, setDamaged] = useState(false);
+  const { data, error } = useQuery({
+    queryKey: ["picture", cid, mediaType],
+    queryFn: async ({ signal }) => new Blob([await download(cid, MAX_PICTURE_BYTES, signal)], { type: mediaType }),
+    initialData: file,
+    enabled: isNear,
+    staleTime: "static",
+    gcTime: 60_000,
+  });
+  const classes = cn("size-full bg-muted object-cover", className);
+
+  if (error || isDamaged) {
+    return (
+      <span
+        ref={ref}
+        className={cn(classes, "flex flex-col items-center justify-center gap-2 p-4 text-sm text-muted-foreground")}
+      >
+        <ImageOff />
+        {error ? describeError(error) : "This picture is damaged."}
+      </span>
+    );
+  }
+  const description = neutralizeBidi(alt) || "A picture without a description";
+  if (!data)
+    return (
+      <span ref={ref} className={cn(classes, "block")}>
+        <span className="sr-only">{description}</span>
+      </span>
+    );
+  return <BlobImage blob={data} alt={description} className={classes} onError={() => setDamaged(true)} />;
+}

@@ -1,0 +1,25 @@
+import type { ComponentProps, ReactNode } from "react";
+import { formatCount } from "../text/format.ts";
+import { cn } from "../ui/cn.ts";
+
+type Props = ComponentProps<"button"> & { label: string; count?: number };
+
+/** An icon below a post, with its count. */
+export function ActionButton({ label, count, className, children, ...props }: Props): ReactNode {
+  return (
+    <button
+      type="button"
+      title={label}
+      aria-label={count ? `${label} (${count})` : label}
+      className={cn(
+        "flex h-8 w-fit shrink-0 items-center gap-1.5 rounded-full px-2 text-sm text-muted-foreground tabular-nums",
+        "enabled:hover:bg-muted [&_svg]:size-4.5",
+        className,
+      )}
+      {...props}
+    >
+      {children}
+      {count ? formatCount(count) : null}
+    </button>
+  );
+}

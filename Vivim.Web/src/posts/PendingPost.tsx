@@ -1,0 +1,46 @@
+import type { ReactNode } from "react";
+import { requireSession } from "../device/device.ts";
+import { EntryStatus } from "../outbox/EntryStatus.tsx";
+import { type PendingEntry, useOutbox } from "../outbox/pending.ts";
+import { AvatarLink } from "../people/Avatar.tsx";
+import { NameLink } from "../people/Name.tsx";
+import { Attachments } from "../pictures/Attachments.tsx";
+import { toHex } from "../protocol/encoding.ts";
+import { RichText } from "../text/RichText.tsx";
+import { cn } from "../ui/cn.ts";
+import type { PostRef } from "./queries.ts";
+import { QuotedPost } from "./QuotedPost.tsx";
+
+/** A post in the outbox, with the ids of the posts that it refers to. */
+export type UnsentPost = PendingEntry & { replyTo: string; quote: string };
+
+/** The posts in the outbox, oldest first, except those that the node already lists in `shown`. */
+export function usePendingPosts(shown: PostRef[]): UnsentPost[] {
+  return useOutbox().flatMap((pending) => {
+    const { action, entry } = pending;
+    if (action.case !== "post" || shown.some(({ id }) => id === entry.signed?.id)) return [];
+    return [{ ...pending, replyTo: toHex(action.value.replyTo), quote: toHex(action.value.quote) }];
+  });
+}
+
+/** A post of the user that is not on the chain yet. It takes the room that the sent post will. */
+export function PendingPost({ pending, isInThread }: { pending: UnsentPost; isInThread?: boolean }): ReactNode {
+  const { did } = requireSession();
+  const { text = "", attachments = [] } = pending.entry.content ?? {};
+  return (
+    <article className={cn("flex gap-3 px-4 pt-3 pb-1.5", !isInThread && "border-b")}>
+      <AvatarLink did={did} className={cn(isInThread && "size-8")} />
+      <div className="min-w-0 grow">
+        <div className="mb-0.5 flex">
+          <NameLink did={did} />
+        </div>
+        <div className="mb-1.5 grid grid-cols-1 gap-2">
+          <RichText text={text} />
+          <Attachments attachments={attachments} />
+          {pending.quote && <QuotedPost id={pending.quote} />}
+        </div>
+        <EntryStatus pending={pending} />
+      </div>
+    </article>
+  );
+}

@@ -1,0 +1,98 @@
+import { Reply } from "lucide-react";
+import { memo, type ReactNode } from "react";
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { usePendingEntries } from "../outbox/pending.ts";
+import { AvatarLink } from "../people/Avatar.tsx";
+import { NameLink } from "../people/Name.tsx";
+import { formatDateTime } from "../text/format.ts";
+import { cn } from "../ui/cn.ts";
+import { QueryFallback } from "../ui/list.tsx";
+import { applyPending, type PendingChanges } from "./optimistic.ts";
+import { PostActions } from "./PostActions.tsx";
+import { describeAbsence, openThread, PostBody, PostTime } from "./PostParts.tsx";
+import { usePost } from "./queries.ts";
+import { QuotedPost } from "./QuotedPost.tsx";
+import { useVerification } from "./verification.ts";
+
+/** In a thread, the `selected` post stands below its ancestors and above its replies. */
+type Variant = "feed" | "ancestor" | "selected" | "reply";
+
+/** A post with its actions. A deleted or hidden one leaves a feed, but keeps its place in a thread. */
+export const Post = memo(function Post({ id, variant = "feed" }: { id: string; variant?: Variant }): ReactNode {
+  const query = usePost(id);
+  const entries = usePendingEntries();
+  const post = query.data;
+  if (post === undefined) return <QueryFallback query={query} rows={1} />;
+  const changes = post && applyPending(post, entries);
+  if (post && changes && !changes.isDeleted) return <PostCard post={post} changes={changes} variant={variant} />;
+  return (
+    variant !== "feed" && (
+      <p className="m-3 rounded-xl bg-muted p-3 text-sm text-muted-foreground">{describeAbsence(post)}</p>
+    )
+  );
+});
+
+function PostCard({
+  post,
+  changes,
+  variant,
+}: {
+  post: FeedPost;
+  changes: PendingChanges;
+  variant: Variant;
+}): ReactNode {
+  const verification = useVerification(post);
+  const actions = <PostActions post={post} changes={changes} verification={verification} />;
+  const body = (
+    <PostBody
+      post={post}
+      verification={verification}
+      edit={changes.edit}
+      textClassName={cn(variant === "selected" && "line-clamp-none overflow-hidden text-lg leading-snug")}
+    >
+      {post.quote && <QuotedPost id={post.quote} />}
+    </PostBody>
+  );
+
+  if (variant === "selected") {
+    return (
+      <article aria-current className="border-b px-4 pt-3 pb-1.5">
+        <div className="mb-3 flex items-center gap-3">
+          <AvatarLink did={post.author} />
+          <NameLink did={post.author} name={post.authorName} isStacked />
+        </div>
+        {body}
+        <p className="border-b py-3 text-sm text-muted-foreground">
+          {formatDateTime(post.timeMs)}
+          {post.edits > 0 && " · edited"}
+        </p>
+        {actions}
+      </article>
+    );
+  }
+  return (
+    <article
+      onClick={(event) => openThread(event, post.id)}
+      className={cn("flex cursor-pointer gap-3 px-4 pt-3 pb-1.5 hover:bg-muted/40", variant === "feed" && "border-b")}
+    >
+      <div className="flex shrink-0 flex-col items-center">
+        <AvatarLink did={post.author} className={cn(variant === "reply" && "size-8")} />
+        {variant === "ancestor" && <span className="mt-1 -mb-3.5 w-0.5 grow bg-border" />}
+      </div>
+      <div className="min-w-0 grow">
+        <div className="mb-0.5 flex items-baseline gap-1">
+          <NameLink did={post.author} name={post.authorName} />
+          <PostTime post={post} />
+        </div>
+        {variant === "feed" && post.replyToAuthor && (
+          <div className="mb-0.5 flex items-center gap-1 text-sm whitespace-nowrap text-muted-foreground [&_bdi]:font-medium">
+            <Reply className="size-3.5 shrink-0" />
+            Reply to <NameLink did={post.replyToAuthor} />
+          </div>
+        )}
+        {body}
+        {actions}
+      </div>
+    </article>
+  );
+}

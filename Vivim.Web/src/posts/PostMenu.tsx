@@ -1,0 +1,69 @@
+import { Ellipsis, Link, Pencil, Trash2 } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { openComposer } from "../compose/Composer.tsx";
+import { getViewer } from "../device/device.ts";
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { ModerationItems } from "../moderation/ModerationItems.tsx";
+import { ReportDialog } from "../moderation/ReportDialog.tsx";
+import { enqueue } from "../outbox/outbox.ts";
+import { fromHex } from "../protocol/encoding.ts";
+import { excerpt, isolate } from "../text/plain.ts";
+import { copyText } from "../ui/clipboard.ts";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
+import { ActionButton } from "./ActionButton.tsx";
+
+type Props = { post: FeedPost; canAct: boolean; canEdit: boolean };
+
+/** Edit and delete for the user's own post; mute, block and report for anybody else's. */
+export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
+  const [dialog, setDialog] = useState<"delete" | "report">();
+  const close = () => setDialog(undefined);
+  const remove = () =>
+    enqueue(`Delete “${isolate(excerpt(post.text))}”`, { case: "deletePost", value: { post: fromHex(post.id) } });
+  return (
+    <>
+      <DropdownMenu
+        trigger={
+          <ActionButton label="Post options">
+            <Ellipsis />
+          </ActionButton>
+        }
+      >
+        <DropdownMenuItem onSelect={() => void copyText("Link", `${location.origin}/post/${post.id}`)}>
+          <Link />
+          Copy link
+        </DropdownMenuItem>
+        {canAct && post.author === getViewer() && (
+          <>
+            <DropdownMenuItem disabled={!canEdit} onSelect={() => openComposer({ kind: "edit", post })}>
+              <Pencil />
+              Edit post
+            </DropdownMenuItem>
+            <DropdownMenuItem className="text-destructive" onSelect={() => setDialog("delete")}>
+              <Trash2 />
+              Delete post
+            </DropdownMenuItem>
+          </>
+        )}
+        {canAct && (
+          <ModerationItems
+            person={{ did: post.author, name: post.authorName }}
+            reportLabel="Report post"
+            onReport={() => setDialog("report")}
+          />
+        )}
+      </DropdownMenu>
+      {dialog === "delete" && (
+        <ConfirmDialog
+          title="Delete this post?"
+          description="This cannot be undone. The chain still records that you posted, and other people may keep copies."
+          confirmLabel="Delete"
+          onConfirm={remove}
+          onClose={close}
+        />
+      )}
+      {dialog === "report" && <ReportDialog title="Report post" target={fromHex(post.id)} onClose={close} />}
+    </>
+  );
+}

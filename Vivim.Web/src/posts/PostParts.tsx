@@ -1,0 +1,96 @@
+// What a post in a feed and a quoted post have in common.
+import { EyeOff } from "lucide-react";
+import { type MouseEvent, type ReactNode, useState } from "react";
+import { Link } from "wouter";
+import { navigate } from "wouter/use-browser-location";
+import type { Content } from "../device/database.ts";
+import { createStore, useStore } from "../device/store.ts";
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { Mention } from "../people/Name.tsx";
+import { Attachments } from "../pictures/Attachments.tsx";
+import { formatAge, formatDateTime } from "../text/format.ts";
+import { excerpt } from "../text/plain.ts";
+import { RichText } from "../text/RichText.tsx";
+import { Alert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import type { Verification } from "./verification.ts";
+
+const clock = createStore(Date.now());
+setInterval(() => clock.set(Date.now()), 30_000);
+
+/** A post's age, as the link to its thread. */
+export function PostTime({ post }: { post: FeedPost }): ReactNode {
+  const age = formatAge(Number(post.timeMs), useStore(clock));
+  return (
+    <Link
+      href={`/post/${post.id}`}
+      title={formatDateTime(post.timeMs)}
+      className="shrink-0 text-sm text-muted-foreground hover:underline"
+    >
+      <span className="sr-only">Open thread </span>· {age}
+      {post.edits > 0 && " · edited"}
+    </Link>
+  );
+}
+
+/** Opens a post's thread on a click that meant nothing else. */
+export function openThread(event: MouseEvent, id: string): void {
+  // React also bubbles the clicks of dialogs and menus, which lie elsewhere in the document.
+  const isOnCard = (event.target as Element).closest("a, button, blockquote, article") === event.currentTarget;
+  if (isOnCard && !getSelection()?.toString()) navigate(`/post/${id}`);
+}
+
+type BodyProps = {
+  post: FeedPost;
+  verification: Verification;
+  edit?: Content;
+  textClassName?: string;
+  children?: ReactNode;
+};
+
+/** A post's text and files, followed by `children`. A wrong post shows none of them, and a labeled one asks first. */
+export function PostBody({ post, verification, edit, textClassName, children }: BodyProps): ReactNode {
+  const [isRevealed, setRevealed] = useState(false);
+  if (verification.state === "wrong")
+    return (
+      <Alert variant="destructive" role="note">
+        This post is hidden. {verification.reason}
+      </Alert>
+    );
+  if (post.missing)
+    return <p className="text-muted-foreground italic">This node has not received the text of this post yet.</p>;
+  if (post.warnings.length > 0 && !isRevealed) {
+    return (
+      <div className="flex items-center gap-2 rounded-xl bg-muted p-2 ps-3 text-sm">
+        <EyeOff className="size-4 shrink-0" />
+        <span className="min-w-0 grow">
+          Labeled <bdi>{excerpt(post.warnings.join(", "))}</bdi>
+        </span>
+        <Button size="sm" variant="outline" onClick={() => setRevealed(true)}>
+          Show
+        </Button>
+      </div>
+    );
+  }
+  const { text, attachments } = edit ?? post;
+  const otherMentions = post.mentions.filter((did) => !text.includes(did));
+  return (
+    <div className="grid grid-cols-1 gap-2">
+      <RichText text={text} language={post.language} className={textClassName} />
+      {otherMentions.length > 0 && (
+        <div className="flex flex-wrap gap-x-2 overflow-hidden text-sm">
+          {otherMentions.map((did, index) => (
+            <Mention key={index} did={did} />
+          ))}
+        </div>
+      )}
+      <Attachments attachments={attachments} />
+      {children}
+    </div>
+  );
+}
+
+/** Says why a post is not there. */
+export function describeAbsence(post: FeedPost | null): string {
+  return post ? "This post has been deleted." : "This post is unknown here, or hidden by a mute, a block or a label.";
+}

@@ -1,0 +1,39 @@
+import type { ReactNode } from "react";
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { Avatar } from "../people/Avatar.tsx";
+import { NameLink } from "../people/Name.tsx";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Skeleton } from "../ui/skeleton.tsx";
+import { describeAbsence, openThread, PostBody, PostTime } from "./PostParts.tsx";
+import { ProofBadge } from "./ProofBadge.tsx";
+import { usePost } from "./queries.ts";
+import { useVerification } from "./verification.ts";
+
+/** A post within another post, a notification or the composer. It shows a badge only if its proof has a problem. */
+export function QuotedPost({ id }: { id: string }): ReactNode {
+  const { data: post, error } = usePost(id);
+  if (post === undefined) return error ? <ErrorAlert error={error} /> : <Skeleton className="h-20 rounded-xl" />;
+  if (!post || post.isDeleted)
+    return <p className="rounded-xl border p-3 text-sm text-muted-foreground">{describeAbsence(post)}</p>;
+  return <Quote post={post} />;
+}
+
+function Quote({ post }: { post: FeedPost }): ReactNode {
+  const verification = useVerification(post);
+  return (
+    <blockquote
+      onClick={(event) => openThread(event, post.id)}
+      className="cursor-pointer rounded-xl border p-3 hover:border-input"
+    >
+      <div className="mb-1 flex h-6 items-center gap-1.5">
+        <Avatar did={post.author} className="size-5" />
+        <NameLink did={post.author} name={post.authorName} />
+        <PostTime post={post} />
+        {verification.state !== "verified" && verification.state !== "checking" && (
+          <ProofBadge verification={verification} />
+        )}
+      </div>
+      <PostBody post={post} verification={verification} />
+    </blockquote>
+  );
+}

@@ -1,0 +1,88 @@
+import { useMutation } from "@tanstack/react-query";
+import { Heart, SmilePlus } from "lucide-react";
+import type { ReactNode } from "react";
+import { withAccount } from "../app/SignInPrompt.tsx";
+import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { enqueue } from "../outbox/outbox.ts";
+import { fromHex } from "../protocol/encoding.ts";
+import { excerpt, formatPerson } from "../text/plain.ts";
+import { cn } from "../ui/cn.ts";
+import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
+import { toastError } from "../ui/toast.tsx";
+import { ActionButton } from "./ActionButton.tsx";
+import type { PendingChanges } from "./optimistic.ts";
+
+const LIKE = "❤️";
+const SUGGESTED = ["👍", "😂", "🎉", "😮", "😢"];
+
+/** The like button, and a menu of the other reactions. A person has one reaction to a post, so a new one replaces it. */
+export function Reactions({ post, changes }: { post: FeedPost; changes: PendingChanges }): ReactNode {
+  const { ownReaction, reactions } = changes;
+  const others = reactions.filter(({ emoji }) => emoji !== LIKE);
+  const choices = [...new Set([...SUGGESTED, ...others.map(({ emoji }) => emoji)])];
+  const getCount = (emoji: string) => reactions.find((one) => one.emoji === emoji)?.count;
+
+  const change = useMutation({
+    async mutationFn(emoji: string) {
+      const target = `a post by ${formatPerson({ did: post.author, name: post.authorName })}`;
+      const id = fromHex(post.id);
+      if (ownReaction) await enqueue(`Remove your reaction to ${target}`, { case: "unreact", value: { post: id } });
+      if (emoji !== ownReaction) await enqueue(`React to ${target}`, { case: "react", value: { post: id, emoji } });
+    },
+    onError: toastError,
+  });
+  const createToggle = (emoji: string) =>
+    withAccount(() => {
+      if (!change.isPending) change.mutate(emoji);
+    });
+
+  const trigger = (
+    <ActionButton
+      label="React"
+      count={others.reduce((sum, { count }) => sum + count, 0)}
+      className={cn(ownReaction && ownReaction !== LIKE && "bg-accent text-primary")}
+    >
+      {others.length === 0 ? (
+        <SmilePlus />
+      ) : (
+        <span className="flex">
+          {others.slice(0, 2).map(({ emoji }) => (
+            <Emoji key={emoji} emoji={emoji} />
+          ))}
+        </span>
+      )}
+    </ActionButton>
+  );
+  return (
+    <>
+      <ActionButton
+        label="Like"
+        count={getCount(LIKE)}
+        aria-pressed={ownReaction === LIKE}
+        className="aria-pressed:text-like aria-pressed:*:fill-current"
+        onClick={createToggle(LIKE)}
+      >
+        <Heart />
+      </ActionButton>
+      <DropdownMenu trigger={trigger} align="center" className="flex max-w-80 flex-wrap">
+        {choices.map((emoji) => (
+          <DropdownMenuItem
+            key={emoji}
+            role="menuitemradio"
+            aria-checked={emoji === ownReaction}
+            className="gap-1 p-2 aria-checked:bg-accent [&_bdi]:text-xl"
+            onSelect={createToggle(emoji)}
+          >
+            <Emoji emoji={emoji} />
+            {getCount(emoji)}
+          </DropdownMenuItem>
+        ))}
+      </DropdownMenu>
+    </>
+  );
+}
+
+/** The chain accepts any short text as a reaction. */
+function Emoji({ emoji }: { emoji: string }): ReactNode {
+  return <bdi className="max-w-12 truncate">{excerpt(emoji, 4)}</bdi>;
+}

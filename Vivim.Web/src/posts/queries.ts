@@ -1,0 +1,50 @@
+// Each post is cached once, by its id. Lists refer to it, so a change shows in all of them and reorders none.
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { FeedKind, type FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { batchCalls } from "../node/batch.ts";
+import { social } from "../node/clients.ts";
+import { getMinHeight } from "../node/height.ts";
+import { queryClient } from "../node/query-client.ts";
+
+/** What never changes about a post. */
+export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo">;
+
+/** One page of a feed. `firstCursor` is that of the first post that the node has listed. */
+export type PostPage = { posts: PostRef[]; firstCursor: string; nextPageToken: string };
+
+const FEED_PAGE_SIZE = 20;
+const THREAD_PAGE_SIZE = 50;
+const MISSING_TEXT_POLL_MS = 10_000;
+
+const getPosts = batchCalls(50, (ids: string[]) => social.batchGetPosts({ ids, minHeight: getMinHeight() }));
+
+/** Whether a text has the form of a post's id. */
+export function isPostId(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}
+
+/** A post as the node shows it. Null if it is unknown, or hidden from the user. */
+export function usePost(id: string): UseQueryResult<FeedPost | null> {
+  return useQuery({
+    queryKey: ["post", id],
+    async queryFn() {
+      const { posts } = await getPosts(id);
+      return posts.find((post) => post.id === id) ?? null;
+    },
+    refetchInterval: ({ state: { data } }) => (data?.missing && !data.isDeleted ? MISSING_TEXT_POLL_MS : false),
+  });
+}
+
+/** Fetches one page of a feed, and caches its posts. */
+export async function fetchPosts(
+  feed: FeedKind,
+  subject: string,
+  pageToken: string,
+  signal: AbortSignal,
+): Promise<PostPage> {
+  const pageSize = feed === FeedKind.THREAD ? THREAD_PAGE_SIZE : FEED_PAGE_SIZE;
+  const request = { feed, subject, pageToken, pageSize, minHeight: getMinHeight() };
+  const { posts, nextPageToken } = await social.listPosts(request, { signal });
+  for (const post of posts) queryClient.setQueryData(["post", post.id], post);
+  return { posts, firstCursor: posts[0]?.cursor ?? "", nextPageToken };
+}

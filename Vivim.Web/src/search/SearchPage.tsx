@@ -1,0 +1,68 @@
+import { Search, SearchX } from "lucide-react";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { navigate, useSearch } from "wouter/use-browser-location";
+import { Page } from "../app/Page.tsx";
+import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { PersonList } from "../people/PersonList.tsx";
+import { usePeopleSearch } from "../people/queries.ts";
+import { Feed } from "../posts/Feed.tsx";
+import { Button } from "../ui/button.tsx";
+import { useDebounced } from "../ui/hooks.ts";
+import { EmptyState, QueryFallback } from "../ui/list.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { getSearchHref, SearchBox } from "./SearchBox.tsx";
+
+const DEBOUNCE_MS = 200;
+
+/** Finds people by name and posts by their words, as the user types. The address holds the query. */
+export function SearchPage({ tab }: { tab: "people" | "posts" }): ReactNode {
+  const typed = new URLSearchParams(useSearch()).get("q") ?? "";
+  const query = useDebounced(typed.trim(), DEBOUNCE_MS);
+  const tabs = [
+    { href: getSearchHref(typed, "people"), label: "People" },
+    { href: getSearchHref(typed, "posts"), label: "Posts" },
+  ];
+  return (
+    <Page title="Search">
+      <div className="px-4 pt-3 pb-1">
+        <SearchBox value={typed} onChange={(text) => navigate(getSearchHref(text, tab), { replace: true })} />
+      </div>
+      <Tabs label="Results" tabs={tabs} current={getSearchHref(typed, tab)} />
+      {tab === "people" ? <People query={query} /> : <Posts query={query} />}
+    </Page>
+  );
+}
+
+function People({ query }: { query: string }): ReactNode {
+  const found = usePeopleSearch(query.replace(/^@/, ""));
+  if (!found.data) return <QueryFallback query={found} />;
+  if (found.data.length > 0) return <PersonList people={found.data} />;
+  const action = (
+    <Button asChild variant="secondary">
+      <Link href={getSearchHref(query, "posts")} replace>
+        Search posts instead
+      </Link>
+    </Button>
+  );
+  return (
+    <EmptyState icon={SearchX} title="Nobody found" action={action}>
+      Try the start of a name, or a whole DID.
+    </EmptyState>
+  );
+}
+
+function Posts({ query }: { query: string }): ReactNode {
+  if (!/[\p{L}\p{N}]/u.test(query))
+    return (
+      <EmptyState icon={Search} title="Search posts">
+        Type up to eight words.
+      </EmptyState>
+    );
+  const empty = (
+    <EmptyState icon={SearchX} title="No posts found">
+      A post must contain all of these words, each as a whole word.
+    </EmptyState>
+  );
+  return <Feed kind={FeedKind.SEARCH} subject={query} empty={empty} />;
+}

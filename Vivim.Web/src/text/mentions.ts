@@ -1,0 +1,70 @@
+// A post mentions a person as "@did:vivim:…", because names change and are not unique. Its writer sees "@Name".
+import { DID } from "../protocol/did.ts";
+import { formatName, shortDid } from "./plain.ts";
+
+/** A text as its writer sees it. `mentions` maps labels such as "@Ada" to DIDs. */
+export type EditableText = { text: string; mentions: Record<string, string> };
+
+/** The "@word" that is being typed, and its place in the text. */
+export type MentionQuery = { query: string; start: number; end: number };
+
+type Person = { did: string; name: string };
+
+/** Matches a mention, and captures its DID. A DID within a word or an address is none. */
+export const MENTION = new RegExp(`(?<![\\w/=])@?(${DID.source})(?![a-z2-7])`, "g");
+
+/** The DIDs that a post's text mentions, each once. */
+export function listMentions(text: string): string[] {
+  return [...new Set(text.match(MENTION)?.map((mention) => mention.replace("@", "")))];
+}
+
+/** Finds the "@word" that ends at the caret. An email address is none. */
+export function findMentionQuery(text: string, caret: number): MentionQuery | undefined {
+  const match = /(?<![\w/=@])@[\p{L}\p{M}\p{N}'-]{0,40}$/u.exec(text.slice(0, caret));
+  return match ? { query: match[0].slice(1), start: match.index, end: caret } : undefined;
+}
+
+/** Replaces the "@word" with a person's label. Returns the new text, and the caret after the label. */
+export function insertMention(
+  { text, mentions }: EditableText,
+  { start, end }: MentionQuery,
+  person: Person,
+): { value: EditableText; caret: number } {
+  const before = text.slice(0, start);
+  const after = text.slice(end).replace(/^ /, "");
+  const label = chooseLabel({ text: before + after, mentions }, person);
+  return {
+    value: { text: `${before}${label} ${after}`, mentions: { ...mentions, [label]: person.did } },
+    caret: start + label.length + 1,
+  };
+}
+
+/** Turns labels into DIDs. A label that the writer has changed stays plain text. */
+export function encodeMentions({ text, mentions }: EditableText): string {
+  const labels = Object.keys(mentions).sort((a, b) => b.length - a.length);
+  if (labels.length === 0) return text;
+  const alternatives = labels.map((label) => label.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");
+  // Only Latin letters continue a label, since other scripts attach particles to a name or use no spaces.
+  const pattern = new RegExp(`(?<![\\w/=])(?:${alternatives})(?![\\p{Script=Latin}\\d])`, "gu");
+  return text.replace(pattern, (label) => `@${mentions[label]}`);
+}
+
+/** Turns the DIDs of a post into labels, for editing. A person of unknown name keeps the DID. */
+export function decodeMentions(encoded: string, getName: (did: string) => string | undefined): EditableText {
+  const mentions: EditableText["mentions"] = {};
+  const text = encoded.replace(MENTION, (mention, did: string) => {
+    const name = getName(did);
+    if (!name) return mention;
+    const label = chooseLabel({ text: encoded, mentions }, { did, name });
+    mentions[label] = did;
+    return label;
+  });
+  return { text, mentions };
+}
+
+/** The shortest label that means nothing else in this text. */
+function chooseLabel({ text, mentions }: EditableText, { did, name }: Person): string {
+  const labels = [`@${formatName(name)}`, `@${formatName(name)} (${shortDid(did)})`];
+  const isFree = (label: string) => (label in mentions ? mentions[label] === did : !text.includes(label));
+  return labels.find(isFree) ?? `@${did}`;
+}

@@ -1,0 +1,40 @@
+// Text from strangers. React renders it as text, so it cannot run. What remains is to keep it from deceiving.
+
+const DID_PREFIX = "did:vivim:";
+
+/** The base's letter and 80 bits, as in the CLI. An impostor could afford to match a much shorter prefix. */
+const SHORT_DID_LENGTH = 17;
+
+const graphemes = new Intl.Segmenter();
+
+/** Makes the characters visible that override or nest the direction of a text (UAX #9). No script needs them. */
+export function neutralizeBidi(text: string): string {
+  return text.replace(/[\u202a-\u202e\u2066-\u2069]/g, "\ufffd");
+}
+
+/** The start of a DID's identifier, which tells apart people of the same name. */
+export function shortDid(did: string): string {
+  return did.slice(DID_PREFIX.length, DID_PREFIX.length + SHORT_DID_LENGTH);
+}
+
+/** The start of a text on one line, cut between whole characters. */
+export function excerpt(text: string, length = 60): string {
+  const line = neutralizeBidi(text).replace(/\s+/g, " ").trim();
+  const cut = [...graphemes.segment(line)][length];
+  return cut ? `${line.slice(0, cut.index)}…` : line;
+}
+
+/** A profile's name as it is shown. A name without a visible character counts as none. */
+export function formatName(name: string): string {
+  return /[^\s\p{Default_Ignorable_Code_Point}]/u.test(name) ? excerpt(name, 64) : "Unnamed";
+}
+
+/** Keeps a stranger's words from reordering the sentence around them, where no <bdi> can be used. */
+export function isolate(text: string): string {
+  return `\u2068${neutralizeBidi(text)}\u2069`;
+}
+
+/** A name with its short DID, for use in a sentence. */
+export function formatPerson({ did, name }: { did: string; name: string }): string {
+  return `${isolate(formatName(name))} (${shortDid(did)})`;
+}

@@ -1,0 +1,41 @@
+// Finds the links and mentions in a text.
+import { find } from "linkifyjs";
+import { MENTION } from "./mentions.ts";
+import { neutralizeBidi } from "./plain.ts";
+
+/** A run of a text. */
+export type Segment =
+  { kind: "text"; text: string } | { kind: "link"; text: string; href: string } | { kind: "mention"; did: string };
+
+const MAX_PATH_LENGTH = 24;
+
+/** Splits a text into plain runs, web links and mentions. */
+export function splitText(source: string): Segment[] {
+  const text = neutralizeBidi(source);
+  const segments: Segment[] = [];
+  let position = 0;
+  for (const { value, start, end } of find(text, "url")) {
+    const link = parseLink(value);
+    if (!link) continue;
+    segments.push(...splitMentions(text.slice(position, start)), link);
+    position = end;
+  }
+  return [...segments, ...splitMentions(text.slice(position))];
+}
+
+function splitMentions(text: string): Segment[] {
+  // The captured DIDs land at the odd indexes.
+  return text.split(MENTION).flatMap((part, index): Segment[] => {
+    if (index % 2 === 1) return [{ kind: "mention", did: part }];
+    return part ? [{ kind: "text", text: part }] : [];
+  });
+}
+
+/** Shows the host as the browser will use it: a look-alike in Punycode, and no user name that poses as a host. */
+function parseLink(written: string): Segment | undefined {
+  const url = URL.parse(written.replace(/^www\./i, "https://www."));
+  if (!url || !["http:", "https:"].includes(url.protocol) || url.username || url.password) return undefined;
+  const path = url.href.slice(url.origin.length).replace(/^\/$/, "");
+  const shortPath = path.length > MAX_PATH_LENGTH ? `${path.slice(0, MAX_PATH_LENGTH)}…` : path;
+  return { kind: "link", text: url.host + shortPath, href: url.href };
+}

@@ -42,7 +42,7 @@ test("a failure marks its ancestors, and sorts its actor first", () => {
 test("another node's failure gets a tree of its own, and events about members get none", () => {
   const failure = createEvent({ node: "node-2", path: "/user/ledger", causeType: "IOException" });
   const memberUp = createEvent({ node: "node-3", path: "akka.tcp://vivim@node-3:4053" });
-  const [own, other, ...rest] = buildTrees("node-1", ["/user/ledger"], [failure, memberUp]);
+  const [other, own, ...rest] = buildTrees("node-1", ["/user/ledger"], [failure, memberUp]);
   equal(own?.lastFailureMs, 0n);
   deepEqual(other?.children.get("user")?.children.get("ledger")?.failures, [failure]);
   deepEqual(rest, []);

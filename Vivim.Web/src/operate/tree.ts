@@ -18,7 +18,7 @@ export type Branch = {
 
 const collator = new Intl.Collator("en", { numeric: true });
 
-/** Returns one tree for each node, the called node first. `events` has the newest first. */
+/** Returns one tree for each node, the most recently failed first. `events` has the newest first. */
 export function buildTrees(ownNode: string, paths: string[], events: NodeEvent[]): Branch[] {
   const roots = new Map<string, Branch>();
 
@@ -45,14 +45,16 @@ export function buildTrees(ownNode: string, paths: string[], events: NodeEvent[]
       branch.lastFailureMs ||= event.atMs;
     }
   }
-  return [...roots.values()];
+  return [...roots.values()].sort(compareFailures);
 }
 
 /** Returns a branch's children: the most recently failed first, and then by name. */
 export function sortChildren(branch: Branch): Branch[] {
-  return [...branch.children.values()].sort(
-    (a, b) => Number(b.lastFailureMs - a.lastFailureMs) || collator.compare(a.name, b.name),
-  );
+  return [...branch.children.values()].sort((a, b) => compareFailures(a, b) || collator.compare(a.name, b.name));
+}
+
+function compareFailures(a: Branch, b: Branch): number {
+  return Number(b.lastFailureMs - a.lastFailureMs);
 }
 
 function getOrCreate(siblings: Map<string, Branch>, name: string, node: string, path: string): Branch {

@@ -69,6 +69,7 @@ function BranchItem({ branch, ownNode, workers }: BranchProps): ReactNode {
         {name}
       </span>
       {hasFailed && <Badge variant="destructive">crashed</Badge>}
+      {hasFailed && worker && <span className="text-xs text-muted-foreground">now</span>}
       {worker && <WorkerBadge worker={worker} />}
       {branch.node === ownNode && !branch.isListed && <Badge variant="secondary">not listed</Badge>}
     </>

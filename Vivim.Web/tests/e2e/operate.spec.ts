@@ -1,0 +1,132 @@
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import type { Locator, Page } from "@playwright/test";
+import {
+  expect,
+  expectAccessible,
+  expectNonExtractable,
+  expectNoOverflow,
+  readCopyable,
+  readStored,
+  test,
+} from "./fixtures.ts";
+import type { TestNode } from "./support/node.ts";
+
+/** Runs the command that the page shows, waits for the dashboard, and returns the browser's code. */
+async function admit(page: Page, node: TestNode, ...options: string[]): Promise<string> {
+  const command = await readCopyable(page, "Command");
+  const code = command.replace("./vivim operator admit ", "");
+  await node.cli("operator", "admit", code, ...options);
+  await expect(page.getByText("Admitted until")).toBeVisible();
+  return code;
+}
+
+function findPanel(page: Page, name: string): Locator {
+  return page.getByRole("region", { name, exact: true });
+}
+
+function findInTree(page: Page, worker: string): Locator {
+  return page.getByRole("listitem", { name: `local/system/sharding/workers/${worker}/${worker}`, exact: true });
+}
+
+test("a read-only admission opens the dashboard without restarts, until it is revoked", async ({ page, node }) => {
+  await page.goto("/operate");
+  await expect(page.getByRole("heading", { name: "Admit this browser" })).toBeVisible();
+  await expectAccessible(page);
+  await expectNonExtractable(await readStored(page, "vivim-operator", "keys"));
+  const code = await admit(page, node, "--read-only");
+
+  await expect(findPanel(page, "Nodes").getByRole("row", { name: "local up" })).toBeVisible();
+  await expect(findPanel(page, "Validators").getByRole("row", { name: "local proposes next" })).toBeVisible();
+  await expect(findPanel(page, "Peers")).toContainText("transport is off");
+  await expect(page.getByRole("img", { name: /^Transactions in the blocks \d+ to \d+/ })).toBeVisible();
+  await expectAccessible(page);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await expectNoOverflow(page);
+
+  await page.getByRole("link", { name: "Workers" }).click();
+  await expect(page.getByRole("row", { name: "gc-local" })).toBeVisible();
+  await expect(page.getByText("Read-only")).toBeVisible();
+  await expect(page.getByRole("button", { name: "Restart" })).toHaveCount(0);
+  await expectNoOverflow(page);
+
+  await node.cli("operator", "revoke", code);
+  await expect(page.getByText("has expired or was revoked")).toBeVisible();
+  await expect(page.getByRole("table")).toHaveCount(0);
+});
+
+test("a restart shows among the events, and a crashed worker in the tree with its cause", async ({ page, node }) => {
+  await page.goto("/operate/workers");
+  await admit(page, node);
+  await expect(page.getByRole("row", { name: /gc-local.* running/ })).toBeVisible();
+  await expectAccessible(page);
+  await page.getByRole("button", { name: "Restart gc-local" }).click();
+  await page.getByRole("alertdialog").getByRole("button", { name: "Restart" }).click();
+  await page.getByRole("link", { name: "Supervision" }).click();
+  const events = findPanel(page, "Events").getByRole("listitem");
+  await expect(events.filter({ hasText: /gc-local.*running → / })).toBeVisible();
+
+  const worker = findInTree(page, "pool-3");
+  await expect(worker).toHaveCount(0);
+  await node.cli("workers", "crash", "pool-3");
+  await expect(worker.getByText("crashed", { exact: true })).toBeInViewport();
+  await expect(worker).toContainText(/crashed on purpose.*ended without a stop/);
+  await page.emulateMedia({ colorScheme: "dark" });
+  await expectAccessible(page);
+});
+
+test("seven tabs share one stream, and another tab takes over when its holder closes", async ({
+  page,
+  context,
+  node,
+}) => {
+  const watchers = new Set<Page>();
+  context.on("request", (request) => {
+    if (request.url().endsWith("Supervision/Watch")) watchers.add(request.frame().page());
+  });
+  await page.goto("/operate/supervision");
+  await admit(page, node);
+  for (let i = 0; i < 6; i++) {
+    const tab = await context.newPage();
+    await tab.goto("/operate/supervision");
+    await expect(findPanel(tab, "Events")).toContainText("member up");
+  }
+  expect(watchers.size).toBe(1);
+
+  await page.close();
+  await node.cli("workers", "crash", "pool-4");
+  for (const tab of context.pages()) {
+    await expect(findInTree(tab, "pool-4")).toContainText("crashed");
+  }
+  expect(watchers.size).toBe(2);
+});
+
+test("a call to a model shows against its key's budget", async ({ page, node }) => {
+  const completion = {
+    id: "1",
+    model: "gpt-4o-mini",
+    created: 1,
+    choices: [{ index: 0, message: { role: "assistant", content: "Hello" }, finish_reason: "stop" }],
+    usage: { prompt_tokens: 20, completion_tokens: 10, total_tokens: 30 },
+  };
+  await using provider = createServer((_, response) => {
+    response.setHeader("content-type", "application/json");
+    response.end(JSON.stringify(completion));
+  });
+  await once(provider.listen(0, "127.0.0.1"), "listening");
+  const { port } = provider.address() as AddressInfo;
+  await writeFile(join(node.folder, "secret"), "not-a-real-secret", { mode: 0o600 });
+  const address = ["--address", `http://127.0.0.1:${port}/v1`, "--allow-private-address"];
+  await node.cli("keys", "add", "openai", "--from-file", "secret", "--budget", "5usd/day", ...address);
+  const answer = await node.cli("ai", "ask", "say hello");
+  const cost = /by the key openai, (0\.0*[1-9]\d*) usd/.exec(answer)?.[1];
+
+  await page.goto("/operate/ai");
+  await admit(page, node);
+  await expect(page.getByRole("listitem", { name: "openai" })).toContainText(`$${cost} of $5.00`);
+  await expect(page.getByRole("row", { name: "Total" })).toContainText(`$${cost}`);
+  await expectAccessible(page);
+});

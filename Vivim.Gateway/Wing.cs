@@ -1,7 +1,7 @@
+using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Agents;
 using Vivim.Chain;
-using Vivim.Gateway.Admissions;
 using Vivim.Gateway.Ai;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;

@@ -70,6 +70,14 @@ watched() {
   if grep -q alertname "$work/alerts"; then return 1; fi
 }
 
+serves_web_app() {
+  local code=M0DK-5683-GY9D-A5GS-9HGG-AF0Z script
+  script=$(curl -fsS --noproxy '*' http://127.0.0.1:8080/ | grep -o -m 1 '/assets/[^"]*\.js')
+  curl -fsS --noproxy '*' -o /dev/null "http://127.0.0.1:8080$script"
+  docker compose exec -T node1 vivim operator admit $code
+  docker compose exec -T node2 vivim operator revoke $code
+}
+
 confined() {
   [ "$(docker compose exec -T node1 id -u)" = 1654 ]
   for place in /app /network; do
@@ -207,6 +215,7 @@ check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
+check "the image has the web app, and the nodes share admissions" serves_web_app
 check "the nodes are confined" confined
 [ -z "$short" ] || finish
 check "a file travels between nodes" file_travels

@@ -37,6 +37,12 @@ get /readyz --fail --retry 180 --retry-delay 1 --retry-all-errors > /dev/null 2>
 for path in /metrics /Metrics /metrics/; do [ "$(get $path -o /dev/null -w '%{http_code}')" = 404 ]; done
 echo "PASS  HTTP over TLS, without the metrics"
 
+get /public --fail -o /dev/null
+head -c 5 /dev/zero | get /vivim.v1.Chain/GetStatus --data-binary @- -o "$work/status" \
+  -H 'Content-Type: application/grpc-web+proto' -H "Origin: https://localhost:$https"
+grep -aq 'grpc-status: 0' "$work/status"
+echo "PASS  the web app and its calls over TLS"
+
 vivim key new alice > /dev/null
 vivim id register --key alice > /dev/null
 [ "$(vivim cluster leader --key "$work/data/keys/operator.key")" = local ]

@@ -1,4 +1,5 @@
 using System.Net;
+using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Errors;

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Net.Http.Headers;
+using Vivim.Protocol;
 
 namespace Vivim.Gateway.Web;
 
@@ -9,6 +10,7 @@ namespace Vivim.Gateway.Web;
 internal sealed class WebFile
 {
     private const string BrotliExtension = ".br";
+    private const int MaxBytes = 16 << 20;
 
     private static readonly FileExtensionContentTypeProvider ContentTypes = new();
 
@@ -25,7 +27,7 @@ internal sealed class WebFile
         var relative = Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/');
         isCompressed = relative.EndsWith(BrotliExtension, StringComparison.Ordinal);
         UrlPath = "/" + (isCompressed ? relative[..^BrotliExtension.Length] : relative);
-        stored = File.ReadAllBytes(file);
+        stored = RegularFile.Read(file, MaxBytes);
         plain = new Lazy<byte[]>(() => isCompressed ? Decompress(stored) : stored);
         contentType = ContentTypeOf(UrlPath);
         tag = new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(stored))}\"", isWeak: true);

@@ -1,11 +1,12 @@
 using Grpc.Core;
+using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Gateway.Admissions;
+namespace Vivim.Gateway.Rpc;
 
 /// <summary>vivim.v1.Admissions. Its .proto file describes each call.</summary>
 internal sealed class AdmissionsService(Offered<AdmissionRegistry> registry, TimeProvider clock, ILogger<AdmissionsService> log)

@@ -1,14 +1,13 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Gateway.Callers;
 using Vivim.Storage.Admissions;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Gateway.Admissions;
+namespace Vivim.Actors.Admissions;
 
 /// <summary>The part of a node that offers the <see cref="AdmissionRegistry"/>.</summary>
-internal sealed class AdmissionsPart : INodePart
+public sealed class AdmissionsPart : INodePart
 {
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("admissions");

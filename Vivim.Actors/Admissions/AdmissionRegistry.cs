@@ -6,18 +6,16 @@ using Vivim.Protocol.Tokens;
 using Vivim.Storage.Admissions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Gateway.Callers;
+namespace Vivim.Actors.Admissions;
 
 /// <summary>The rights of admitted browser keys. Thread-safe.</summary>
 /// <remarks>
 /// Anybody can sign a token, so lookups share one copy of the table, and strangers cause one read a second at most.
 /// A change counts at once at this node, and within that second at the others.
 /// </remarks>
-internal sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) : IDisposable
+public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) : IDisposable
 {
-    /// <summary>How long a copy of the table is used.</summary>
-    public static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
-
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
     private readonly BlockingThreads thread = new("admissions", 1);
@@ -75,6 +73,7 @@ internal sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock
         while (await Allows(key, right, cancellation)) await Task.Delay(CacheLifetime, clock, cancellation);
     }
 
+    /// <inheritdoc/>
     public void Dispose() => thread.Dispose();
 
     private Task<List<V1.Admission>> ReadCached()

@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Gateway.Admissions;
+namespace Vivim.Tests.Gateway.Callers;
 
 /// <summary>What a node lets an admitted key do.</summary>
 [SystemTest(SystemPart.Node)]

@@ -1,11 +1,12 @@
-using Vivim.Gateway.Callers;
+using Vivim.Actors.Admissions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Admissions;
+using Vivim.Tests.Gateway;
 using Vivim.Tests.Protocol;
 
-namespace Vivim.Tests.Gateway.Admissions;
+namespace Vivim.Tests.Actors.Admissions;
 
 public sealed class AdmissionRegistryTests : IDisposable
 {

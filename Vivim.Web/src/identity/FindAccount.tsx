@@ -1,24 +1,28 @@
-import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
+import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
-import { people } from "../node/clients.ts";
+import { Avatar } from "../people/Avatar.tsx";
+import { usePeopleSearch } from "../people/queries.ts";
 import { isDid } from "../protocol/did.ts";
+import { formatName } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Field } from "../ui/field.tsx";
+import { useDebounced } from "../ui/hooks.ts";
 import { Input } from "../ui/input.tsx";
 import { Screen } from "../ui/screen.tsx";
 import { requestApproval } from "./account.ts";
 
+const MAX_RESULTS = 20;
+const DEBOUNCE_MS = 150;
+
 /** Finds the account for which this browser asks to be approved. */
 export function FindAccount(): ReactNode {
   const [typed, setTyped] = useState("");
-  const query = typed.trim();
-  const search = useQuery({
-    queryKey: ["accounts", query],
-    queryFn: ({ signal }) => findAccounts(query, signal),
-    placeholderData: keepPreviousData,
-  });
+  const query = useDebounced(typed.trim(), DEBOUNCE_MS);
+  const search = usePeopleSearch(query && !isDid(query) ? query : undefined, MAX_RESULTS);
+  // An account need not have a profile that the search could find.
+  const accounts = isDid(query) ? [{ did: query, name: "Continue with this DID" }] : search.data;
   const request = useMutation({ mutationFn: requestApproval });
   return (
     <Screen
@@ -30,18 +34,21 @@ export function FindAccount(): ReactNode {
       </Field>
       <div className="h-64 space-y-1 overflow-y-auto">
         <ErrorAlert error={search.error ?? request.error} />
-        {search.data?.map(({ did, name }) => (
+        {accounts?.map(({ did, name }) => (
           <button
             key={did}
             type="button"
             disabled={request.isPending}
-            className="block w-full rounded-xl px-3.5 py-2 text-start -outline-offset-2 hover:bg-muted"
+            className="flex w-full items-center gap-3 rounded-xl p-2 text-start -outline-offset-2 hover:bg-muted"
             onClick={() => request.mutate(did)}
           >
-            <span className="block truncate font-semibold">
-              <bdi>{name}</bdi>
+            <Avatar did={did} />
+            <span className="min-w-0">
+              <span className="block truncate font-semibold">
+                <bdi>{formatName(name)}</bdi>
+              </span>
+              <span className="block truncate text-sm text-muted-foreground">{did}</span>
             </span>
-            <span className="block truncate text-sm text-muted-foreground">{did}</span>
           </button>
         ))}
         <p role="status" className="text-muted-foreground">
@@ -53,12 +60,4 @@ export function FindAccount(): ReactNode {
       </Button>
     </Screen>
   );
-}
-
-async function findAccounts(query: string, signal: AbortSignal): Promise<{ did: string; name: string }[]> {
-  if (!query) return [];
-  // An account need not have a profile.
-  if (isDid(query)) return [{ did: query, name: "Continue with this DID" }];
-  const { profiles } = await people.searchPeople({ query }, { signal });
-  return profiles;
 }

@@ -1,4 +1,4 @@
-// One Watch stream for all tabs. HTTP/1.1 gives a browser six connections to a node, so a stream per tab would hang them.
+// One Watch stream for all tabs. They share six HTTP/1.1 connections, so a stream per tab would hang them.
 import { createStore } from "../device/store.ts";
 import { describeError } from "../node/errors.ts";
 import { backOff } from "../node/retry.ts";

@@ -5,7 +5,7 @@ import type { ListNodesResponse } from "../gen/vivim/v1/cluster_pb.js";
 import type { ListWorkersResponse } from "../gen/vivim/v1/workers_pb.js";
 import { admissions, cluster, workers } from "./clients.ts";
 
-/** Polls while the tab is visible. Components that use the same name share the answer, which goes with the last one. */
+/** Polls while the tab is visible. Components that use the same name share the answer. */
 export function usePoll<T>(
   name: string,
   load: (previous: T | undefined) => Promise<T>,
@@ -17,6 +17,7 @@ export function usePoll<T>(
     refetchInterval: intervalMs,
     refetchOnWindowFocus: true,
     staleTime: intervalMs,
+    // Nothing stays cached once the admission has ended.
     gcTime: 0,
     retry: false,
   });

@@ -1,22 +1,13 @@
 import { Copy } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button } from "./button.tsx";
+import { copyText } from "./clipboard.ts";
 import { cn } from "./cn.ts";
-import { toast } from "./toast.tsx";
 
 type Props = { label: string; value: string; className?: string };
 
 /** A labelled value with a button that copies it. `className` styles the value. */
 export function Copyable({ label, value, className }: Props): ReactNode {
-  async function copy(): Promise<void> {
-    try {
-      await navigator.clipboard.writeText(value);
-      toast("Copied");
-    } catch {
-      toast("The browser denied access to the clipboard. Select the text and copy it.");
-    }
-  }
-
   return (
     <div role="group" aria-label={label} className="grid grid-cols-1 gap-1.5">
       <span className="text-sm font-semibold">{label}</span>
@@ -24,7 +15,7 @@ export function Copyable({ label, value, className }: Props): ReactNode {
         <code translate="no" className={cn("min-w-0 py-1 text-[0.8125rem] wrap-anywhere select-all", className)}>
           {value}
         </code>
-        <Button variant="ghost" size="icon" aria-label={`Copy: ${label}`} onClick={copy}>
+        <Button variant="ghost" size="icon" aria-label={`Copy: ${label}`} onClick={() => copyText(label, value)}>
           <Copy />
         </Button>
       </div>

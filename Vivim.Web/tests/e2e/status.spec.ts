@@ -31,7 +31,7 @@ test("the status page shows the chain advancing, on a phone and in both colour s
 });
 
 test("the status page reports a stopped node, and reconnects", async ({ page, node }) => {
-  await node.stop("SIGTERM");
+  await node.stop();
   await expect(page.locator("#connection")).toHaveText(/^no connection/);
   await node.start();
   await expect(page.locator("#connection")).toHaveText("live");

@@ -21,6 +21,8 @@ export default defineConfig({
     // The content security policy allows no data: URLs.
     assetsInlineLimit: 0,
     cssCodeSplit: false,
+    // In uncompressed kB. The libraries share one file.
+    chunkSizeWarningLimit: 600,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
     rolldownOptions: {

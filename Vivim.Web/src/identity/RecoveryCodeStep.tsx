@@ -55,7 +55,7 @@ export function RecoveryCodeStep({ account, name, onBack }: Props): ReactNode {
   );
 }
 
-/** Saves the file that `vivim id recover --recovery` reads. A data: URL would put the code into the download history. */
+/** Saves the file that `vivim id recover --recovery` reads. A data: URL would show in the download history. */
 function downloadCode(code: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([`${code}\n`], { type: "text/plain" }));

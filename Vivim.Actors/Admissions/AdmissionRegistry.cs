@@ -3,8 +3,8 @@ using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
+using Vivim.Protocol.V1;
 using Vivim.Storage.Admissions;
-using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Actors.Admissions;
 
@@ -20,16 +20,16 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
 
     private readonly BlockingThreads thread = new("admissions", 1);
     private readonly Lock gate = new();
-    private Task<List<V1.Admission>>? cached;
+    private Task<List<Admission>>? cached;
     private long cachedAt;
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Lists the admissions in force, past the cache.</summary>
-    public Task<List<V1.Admission>> List(CancellationToken cancellation) => thread.Run(() => table.List(NowMs), cancellation);
+    public Task<List<Admission>> List(CancellationToken cancellation) => thread.Run(() => table.List(NowMs), cancellation);
 
     /// <summary>Adds or replaces an admission, durably.</summary>
-    public async Task Admit(V1.Admission admission, CancellationToken cancellation)
+    public async Task Admit(Admission admission, CancellationToken cancellation)
     {
         await thread.Run(() => table.Put(admission, NowMs), cancellation);
         Invalidate();
@@ -47,7 +47,7 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
 
     /// <summary>Finds the admission in force for a did:key.</summary>
     /// <exception cref="CallRefusedException">DATABASE_UNAVAILABLE.</exception>
-    public async Task<V1.Admission?> Find(Did key, CancellationToken cancellation)
+    public async Task<Admission?> Find(Did key, CancellationToken cancellation)
     {
         try
         {
@@ -64,11 +64,11 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
 
     /// <summary>Whether a did:key has a right now.</summary>
     /// <exception cref="CallRefusedException">DATABASE_UNAVAILABLE.</exception>
-    public async Task<bool> Allows(Did key, V1.OperatorRight right, CancellationToken cancellation) =>
+    public async Task<bool> Allows(Did key, OperatorRight right, CancellationToken cancellation) =>
         await Find(key, cancellation) is { } admission && admission.Rights.Contains(right);
 
     /// <summary>Completes when a key has lost a right, and fails when the node cannot tell.</summary>
-    public async Task WaitUntilDenied(Did key, V1.OperatorRight right, CancellationToken cancellation)
+    public async Task WaitUntilDenied(Did key, OperatorRight right, CancellationToken cancellation)
     {
         while (await Allows(key, right, cancellation)) await Task.Delay(CacheLifetime, clock, cancellation);
     }
@@ -76,7 +76,7 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
     /// <inheritdoc/>
     public void Dispose() => thread.Dispose();
 
-    private Task<List<V1.Admission>> ReadCached()
+    private Task<List<Admission>> ReadCached()
     {
         lock (gate)
         {

@@ -53,6 +53,7 @@ install_node() {
 
 # The tests start an engine of their own where none answers, if there is the material to make one.
 install_docker() {
+  install_debian curl
   if [ -d ../shared/tools/docker ] && ! timeout 30 docker info > /dev/null 2>&1; then
     install_debian docker.io mmdebstrap iptables iproute2
   fi

@@ -78,7 +78,6 @@ system_release() {
 }
 
 system_compose() {
-  install_debian curl
   install_docker
   step "docker compose" 25 tests/compose.sh --short
 }

@@ -28,7 +28,12 @@ export default defineConfig({
     rolldownOptions: {
       output: {
         // Libraries change less often than the app, so their own file stays cached across releases.
-        codeSplitting: { groups: [{ name: "libraries", test: /node_modules/, tags: ["$initial"] }] },
+        codeSplitting: {
+          groups: [
+            { name: "libraries", test: /node_modules/, tags: ["$initial"] },
+            { name: "app", tags: ["$initial"] },
+          ],
+        },
       },
     },
   },

@@ -1,6 +1,6 @@
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
-import { App } from "./app/App.tsx";
+import { App, preloadOnInput } from "./app/App.tsx";
 import { watchNavigation } from "./app/navigation.ts";
 import { refreshAfter, startRefreshing } from "./app/refresh.ts";
 import { device, loadDevice } from "./device/device.ts";
@@ -36,6 +36,7 @@ async function start(): Promise<void> {
   startRefreshing();
   watchChain();
   watchNavigation();
+  preloadOnInput();
   root.render(
     <QueryClientProvider client={queryClient}>
       <App />

@@ -63,7 +63,7 @@ function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): 
     <Link
       href={href}
       aria-current={isCurrent ? "page" : undefined}
-      aria-label={unread ? `${label}, ${unread} unread` : label}
+
       className={cn(
         "flex h-14 grow items-center gap-4 rounded-full px-3 text-lg -outline-offset-2 max-xl:justify-center sm:h-12 sm:hover:bg-muted",
         isCurrent && "font-bold text-primary",
@@ -72,9 +72,14 @@ function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): 
     >
       <span className="relative">
         <Icon strokeWidth={isCurrent ? 2.5 : 1.8} />
-        {unread && <Badge className="absolute -top-2 left-3 px-1.5 py-px ring-2 ring-background">{unread}</Badge>}
+        {unread && (
+          <Badge aria-hidden className="absolute -top-2 left-3 px-1.5 py-px ring-2 ring-background">
+            {unread}
+          </Badge>
+        )}
       </span>
-      <span className="max-xl:hidden">{label}</span>
+      <span className="max-xl:sr-only">{label}</span>
+      {unread && <span className="sr-only">{unread} unread</span>}
     </Link>
   );
 }
@@ -104,7 +109,7 @@ function ViewerControls({ did }: { did: string }): ReactNode {
 function Invitation(): ReactNode {
   return (
     <div className="bg-background max-sm:pe-3 sm:max-xl:fixed sm:max-xl:inset-x-0 sm:max-xl:bottom-0 sm:max-xl:border-t sm:max-xl:p-2 xl:ps-2">
-      <p className="mb-4 border-t pt-5 text-lg leading-snug font-bold max-xl:hidden">
+      <p className="mb-4 border-t pt-5 text-lg leading-snug font-bold text-balance max-xl:hidden">
         A social network where you hold the key.
       </p>
       <AccountLinks className="mx-auto max-w-sm max-sm:*:px-3.5 xl:flex-col" />

@@ -7,6 +7,7 @@ import { Suggestions } from "../people/Suggestions.tsx";
 import { getSearchHref, SearchBox } from "../search/SearchBox.tsx";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { ListSkeleton } from "../ui/list.tsx";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { NavBar } from "./NavBar.tsx";
 import { focusContent } from "./navigation.ts";
@@ -47,7 +48,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
         )}
         {getViewer() && <AccessNotice />}
         <ErrorBoundary resetKey={path}>
-          <Suspense>{children}</Suspense>
+          <Suspense fallback={<ListSkeleton />}>{children}</Suspense>
         </ErrorBoundary>
       </main>
       <aside className="sticky top-0 flex h-dvh w-92 shrink-0 flex-col gap-4 overflow-y-auto py-3 ps-6 pe-2 max-lg:hidden">

@@ -1,9 +1,11 @@
 import { useMutation } from "@tanstack/react-query";
 import { ImagePlus } from "lucide-react";
-import type { ClipboardEvent, DragEvent, KeyboardEvent, ReactNode } from "react";
+import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
 import { requireSession } from "../device/device.ts";
 import { createStore, useStore } from "../device/store.ts";
+import { subscribe } from "../device/tabs.ts";
 import { describeError } from "../node/errors.ts";
+import { decodeBody } from "../outbox/entry.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { preparePicture } from "../pictures/prepare.ts";
@@ -11,7 +13,9 @@ import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { MAX_ATTACHMENTS } from "../protocol/document.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
+import { toast } from "../ui/toast.tsx";
 import { DraftPictures } from "./DraftPictures.tsx";
 import { type DraftState, storePicture, useDraft } from "./drafts.ts";
 import { LengthCounter } from "./LengthCounter.tsx";
@@ -45,14 +49,23 @@ export function openComposer(target: ComposeTarget): void {
 /** The dialog in which posts are written. The shell mounts it once. */
 export function Composer(): ReactNode {
   const target = useStore(openTarget);
+  useEffect(announceSentPosts, []);
   return (
     target && <ComposeDialog key={getDraftKey(target)} target={target} onClose={() => openTarget.set(undefined)} />
   );
 }
 
+/** The new post may be out of sight, or in no list of this view. */
+function announceSentPosts(): () => void {
+  return subscribe("sent", ({ entry }) => {
+    if (decodeBody(entry).action.case === "post") toast("Your post is published.");
+  });
+}
+
 function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: () => void }): ReactNode {
   const draftKey = getDraftKey(target);
   const { draft, update, discard } = useDraft(draftKey, () => createDraft(target));
+  const [isDiscarding, setDiscarding] = useState(false);
   const attach = useMutation({
     mutationFn: (files: File[]) => addPictures(files, draftKey, update),
     scope: { id: draftKey },
@@ -63,7 +76,7 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
   const text = getFinalText(draft);
   const problem = validateDraft(draft);
   const isEmpty = !text && draft.pictures.length === 0;
-  const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending;
+  const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
     discard();
@@ -103,7 +116,7 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
       <div role="status" className="text-xs text-muted-foreground">
         {attach.isPending && <p>Preparing pictures…</p>}
         {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
-        {target.kind === "edit" && <p>Earlier versions stay readable. New mentions notify nobody.</p>}
+        {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}
       </div>
       {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
       <ErrorAlert error={problem ?? submit.error ?? attach.error} />
@@ -121,7 +134,7 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
             <ImagePlus />
           </PictureInput>
           {!isEmpty && (
-            <Button variant="ghost" size="sm" className="px-2.5" onClick={finish}>
+            <Button variant="ghost" size="sm" className="px-2.5" onClick={() => setDiscarding(true)}>
               Discard
             </Button>
           )}
@@ -131,6 +144,15 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
           {texts.submit}
         </Button>
       </div>
+      {isDiscarding && (
+        <ConfirmDialog
+          title="Discard this draft?"
+          description="To keep it for later, just close the composer."
+          confirmLabel="Discard"
+          onConfirm={async () => finish()}
+          onClose={() => setDiscarding(false)}
+        />
+      )}
     </Dialog>
   );
 }

@@ -4,6 +4,7 @@ import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { type Person, usePeopleSearch } from "../people/queries.ts";
 import { type EditableText, findMentionQuery, insertMention, type MentionQuery } from "../text/mentions.ts";
+import { cn } from "../ui/cn.ts";
 import { useDebounced } from "../ui/hooks.ts";
 
 const MAX_OPTIONS = 5;
@@ -69,7 +70,7 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
   }
 
   return (
-    <div className="relative min-w-0 grow">
+    <div className="relative min-h-24 min-w-0 grow">
       <textarea
         ref={textarea}
         dir="auto"
@@ -84,7 +85,10 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
         onSelect={({ currentTarget }) => closeIfCaretLeft(currentTarget)}
         onBlur={() => setMention(undefined)}
         onKeyDown={handleKeyDown}
-        className="field-sizing-content max-h-[45dvh] min-h-24 w-full resize-none pt-2 text-lg leading-snug outline-none"
+        className={cn(
+          "field-sizing-content block max-h-[45dvh] w-full resize-none py-2 text-lg leading-snug outline-none",
+          !active && "min-h-24",
+        )}
       />
       {active && (
         <ul
@@ -101,10 +105,10 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
               role="option"
               aria-selected={person === active}
               onClick={() => choose(person)}
-              className="flex cursor-pointer items-center gap-2 rounded-lg p-2 hover:bg-muted aria-selected:bg-accent"
+              className="flex cursor-pointer items-center gap-2 rounded-lg px-2 py-1 hover:bg-muted aria-selected:bg-accent"
             >
-              <Avatar did={person.did} className="size-7" />
-              <Name did={person.did} />
+              <Avatar did={person.did} className="size-8" />
+              <Name did={person.did} isStacked />
             </li>
           ))}
         </ul>

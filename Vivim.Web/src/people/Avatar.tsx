@@ -12,7 +12,7 @@ export function getHue(did: string): number {
   return [...did].reduce((hue, character) => (hue * 31 + character.charCodeAt(0)) % 360, 0);
 }
 
-/** A person's picture, or else their initial. It is decoration: a name always stands beside it. */
+/** A person's picture, or else their initials. It is decoration: a name always stands beside it. */
 export function Avatar({ did, className }: Props): ReactNode {
   const { data: profile } = useProfile(did);
   const [brokenCid, setBrokenCid] = useState<string>();
@@ -29,15 +29,22 @@ export function Avatar({ did, className }: Props): ReactNode {
       />
     );
   }
-  const initial = /[\p{L}\p{N}]/u.exec(profile.name)?.[0];
+  const initials = profile.name
+    .match(/(?<!\S)[\p{L}\p{N}]/gu)
+    ?.slice(0, 2)
+    .join("");
+  const hue = getHue(did);
   return (
     <span
       aria-hidden
-      className={cn(classes, "@container flex items-center justify-center text-white select-none")}
-      style={{ backgroundColor: `oklch(0.5 0.11 ${getHue(did)})` }}
+      className={cn(classes, "@container flex items-center justify-center select-none")}
+      style={{
+        color: `oklch(0.32 0.08 ${hue})`,
+        background: `linear-gradient(135deg, oklch(0.9 0.07 ${hue}), oklch(0.78 0.12 ${hue + 40}))`,
+      }}
     >
-      {initial ? (
-        <span className="text-[44cqw] font-semibold uppercase">{initial}</span>
+      {initials ? (
+        <span className="text-[38cqw] font-semibold uppercase">{initials}</span>
       ) : (
         <UserRound className="size-1/2" />
       )}

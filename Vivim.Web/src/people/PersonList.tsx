@@ -25,7 +25,7 @@ function PersonRow({ did, isCompact, renderAction }: RowOptions & { did: string 
     <li className={isCompact ? "py-2" : "border-b px-4 py-3"}>
       <div className="flex flex-wrap items-center justify-end gap-x-3 gap-y-2">
         <AvatarLink did={did} className={isCompact ? "size-9" : undefined} />
-        <div className="flex w-24 grow">
+        <div className="flex w-32 grow">
           <NameLink did={did} isStacked />
         </div>
         {renderAction ? renderAction(person) : <FollowButton person={person} />}

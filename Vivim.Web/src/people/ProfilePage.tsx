@@ -15,7 +15,7 @@ import { Feed } from "../posts/Feed.tsx";
 import { identifierOf } from "../protocol/did.ts";
 import { parseAccount, stateKey } from "../protocol/records.ts";
 import { formatCount } from "../text/format.ts";
-import { formatName, formatPerson, shortDid } from "../text/plain.ts";
+import { formatName, formatPerson } from "../text/plain.ts";
 import { RichText } from "../text/RichText.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -97,12 +97,12 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
           <h2 className="overflow-hidden text-2xl font-extrabold tracking-tight">
             <bdi>{formatName(profile.name)}</bdi>
           </h2>
-          <details className="text-muted-foreground">
-            <summary className="w-fit">
-              {shortDid(did)} {account?.followsViewer && <Badge variant="secondary">Follows you</Badge>}
-            </summary>
-            <code className="text-xs break-all select-all">{did}</code>
-          </details>
+          <p className="text-xs break-all text-muted-foreground select-all">{did}</p>
+          {account?.followsViewer && (
+            <Badge variant="secondary" className="mt-2">
+              Follows you
+            </Badge>
+          )}
         </div>
         <RichText text={profile.about} />
         {profile.isMissing && <Alert>This node has not received the text of this profile yet.</Alert>}

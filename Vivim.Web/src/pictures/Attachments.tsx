@@ -18,7 +18,7 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
       {pictures.length > 0 && (
         <div
           className={cn(
-            "grid aspect-video auto-rows-fr gap-0.5 overflow-hidden rounded-xl border",
+            "grid aspect-video auto-rows-fr gap-0.5 overflow-hidden rounded-xl border in-[blockquote]:max-w-56",
             pictures.length > 1 && "grid-cols-2",
           )}
         >

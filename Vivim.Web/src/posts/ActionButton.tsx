@@ -10,14 +10,15 @@ export function ActionButton({ label, count, className, children, ...props }: Pr
     <button
       type="button"
       title={label}
-      aria-label={count ? `${label} (${count})` : label}
+
       className={cn(
-        "flex h-8 w-fit shrink-0 items-center gap-1.5 rounded-full px-2 text-sm text-muted-foreground tabular-nums",
+        "relative flex h-8 w-fit shrink-0 items-center gap-1.5 rounded-full px-2 text-sm text-muted-foreground tabular-nums",
         "enabled:hover:bg-muted [&_svg]:size-4.5",
         className,
       )}
       {...props}
     >
+      <span className="sr-only">{label}</span>
       {children}
       {count ? formatCount(count) : null}
     </button>

@@ -1,5 +1,4 @@
 // Finds the links and mentions in a text.
-import { find } from "linkifyjs";
 import { MENTION } from "./mentions.ts";
 import { neutralizeBidi } from "./plain.ts";
 
@@ -9,16 +8,23 @@ export type Segment =
 
 const MAX_PATH_LENGTH = 24;
 
+/** An address ends at a space, a quotation mark, an unpaired bracket or full-width punctuation. */
+const ADDRESS = /(?<![\w@.])(?:https?:\/\/|www\.)(?:[^\s<>"“”«»()[\]、。，！？（）「」]|\([^\s()]*\)|\[[^\s[\]]*\])+/gi;
+
+/** Matches an address without the punctuation of the sentence around it. */
+const WITHOUT_PUNCTUATION = /^.*[^.,;:!?'’…*]/;
+
 /** Splits a text into plain runs, web links and mentions. */
 export function splitText(source: string): Segment[] {
   const text = neutralizeBidi(source);
   const segments: Segment[] = [];
   let position = 0;
-  for (const { value, start, end } of find(text, "url")) {
-    const link = parseLink(value);
+  for (const match of text.matchAll(ADDRESS)) {
+    const address = WITHOUT_PUNCTUATION.exec(match[0])?.[0] ?? "";
+    const link = parseLink(address);
     if (!link) continue;
-    segments.push(...splitMentions(text.slice(position, start)), link);
-    position = end;
+    segments.push(...splitMentions(text.slice(position, match.index)), link);
+    position = match.index + address.length;
   }
   return [...segments, ...splitMentions(text.slice(position))];
 }
@@ -34,7 +40,7 @@ function splitMentions(text: string): Segment[] {
 /** Shows the host as the browser will use it: a look-alike in Punycode, and no user name that poses as a host. */
 function parseLink(written: string): Segment | undefined {
   const url = URL.parse(written.replace(/^www\./i, "https://www."));
-  if (!url || !["http:", "https:"].includes(url.protocol) || url.username || url.password) return undefined;
+  if (!url || url.username || url.password) return undefined;
   const path = url.href.slice(url.origin.length).replace(/^\/$/, "");
   const shortPath = path.length > MAX_PATH_LENGTH ? `${path.slice(0, MAX_PATH_LENGTH)}…` : path;
   return { kind: "link", text: url.host + shortPath, href: url.href };

@@ -27,7 +27,7 @@ export function EmptyState({ icon: Icon, title, children, action }: EmptyProps):
 type FallbackProps = { query: { error: unknown; refetch: () => unknown }; rows?: number };
 
 /** Stands in for a query without data: skeleton rows while it loads, and a way to retry once it has failed. */
-export function QueryFallback({ query, rows = 5 }: FallbackProps): ReactNode {
+export function QueryFallback({ query, rows }: FallbackProps): ReactNode {
   if (query.error) {
     const retry = (
       <Button variant="secondary" onClick={() => query.refetch()}>
@@ -42,6 +42,11 @@ export function QueryFallback({ query, rows = 5 }: FallbackProps): ReactNode {
       </div>
     );
   }
+  return <ListSkeleton rows={rows} />;
+}
+
+/** Rows that hold the place of posts or people. */
+export function ListSkeleton({ rows = 5 }: { rows?: number }): ReactNode {
   return (
     <div role="status" aria-label="Loading">
       {Array.from({ length: rows }, (_, row) => (

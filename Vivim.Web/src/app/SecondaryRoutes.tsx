@@ -1,0 +1,48 @@
+import { KeyRound } from "lucide-react";
+import type { ReactNode } from "react";
+import { Redirect, Route, Switch } from "wouter";
+import { getViewer } from "../device/device.ts";
+import { NotificationsPage } from "../notifications/NotificationsPage.tsx";
+import { FollowsPage } from "../people/FollowsPage.tsx";
+import { FriendsPage } from "../people/FriendsPage.tsx";
+import { ProfilePage } from "../people/ProfilePage.tsx";
+import { isDid } from "../protocol/did.ts";
+import { SearchPage } from "../search/SearchPage.tsx";
+import { EmptyState } from "../ui/list.tsx";
+import { NotFoundPage } from "./NotFoundPage.tsx";
+import { Page } from "./Page.tsx";
+import { SettingsPage } from "./SettingsPage.tsx";
+import { AccountLinks } from "./SignInPrompt.tsx";
+
+/** The views that the first feed does not need. They load together, as one file. */
+export default function SecondaryRoutes(): ReactNode {
+  const viewer = getViewer();
+  const requireAccount = (page: ReactNode) => (viewer ? page : <AccountNeededPage />);
+  return (
+    <Switch>
+      <Route path="/search/:tab?">{({ tab }) => <SearchPage tab={tab === "posts" ? "posts" : "people"} />}</Route>
+      <Route path="/profile/:did/:list?">{({ did, list }) => renderProfile(did, list)}</Route>
+      <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
+      <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>
+      <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
+      <Route path="/settings" component={SettingsPage} />
+      <Route component={NotFoundPage} />
+    </Switch>
+  );
+}
+
+function renderProfile(segment: string, list: string | undefined): ReactNode {
+  // Some programs escape the colons of a shared link.
+  const did = segment.replace(/%3a/gi, ":");
+  if (!isDid(did)) return <NotFoundPage />;
+  if (list === "followers" || list === "following") return <FollowsPage did={did} list={list} />;
+  return list ? <NotFoundPage /> : <ProfilePage key={did} did={did} />;
+}
+
+function AccountNeededPage(): ReactNode {
+  return (
+    <Page title="Not signed in">
+      <EmptyState icon={KeyRound} title="You need an account for this page" action={<AccountLinks />} />
+    </Page>
+  );
+}

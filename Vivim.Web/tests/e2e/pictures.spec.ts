@@ -1,0 +1,92 @@
+import { readFileSync } from "node:fs";
+import type { Page } from "@playwright/test";
+import { expect, readDid, test } from "./fixtures.ts";
+import { chooseOption, expectVerified, findButton, findPost, openView, submitText } from "./support/social.ts";
+
+/** 120 × 80 pixels, red on the left. Its EXIF has a camera, a GPS position and a quarter turn clockwise. */
+const PHOTO = {
+  name: "photo.jpg",
+  mimeType: "image/jpeg",
+  buffer: readFileSync(new URL("support/gps-photo.jpg", import.meta.url)),
+};
+
+async function expectStrippedAndUpright(page: Page, url: string): Promise<void> {
+  const stored = await (await page.request.get(url)).body();
+  for (const metadata of ["Exif", "ExampleCam", "WGS-84"]) {
+    expect(PHOTO.buffer.includes(metadata)).toBe(true);
+    expect(stored.includes(metadata)).toBe(false);
+  }
+  const decoded = await page.evaluate(async (address) => {
+    const bitmap = await createImageBitmap(await (await fetch(address)).blob());
+    const context = new OffscreenCanvas(bitmap.width, bitmap.height).getContext("2d");
+    context?.drawImage(bitmap, 0, 0);
+    const [red = 0] = context?.getImageData(75, 5, 1, 1).data ?? [];
+    return { width: bitmap.width, height: bitmap.height, isRedOnTop: red > 200 };
+  }, url);
+  expect(decoded).toEqual({ width: 80, height: 120, isRedOnTop: true });
+}
+
+/** Pastes or drops one small picture for each color. */
+async function transferPictures(page: Page, how: "paste" | "drop", colors: string[]): Promise<void> {
+  await page.getByLabel("Post text").evaluate(
+    async (target, { how, colors }) => {
+      const data = new DataTransfer();
+      for (const color of colors) {
+        const context = new OffscreenCanvas(8, 8).getContext("2d")!;
+        context.fillStyle = color;
+        context.fillRect(0, 0, 8, 8);
+        data.items.add(new File([await context.canvas.convertToBlob()], `${color}.png`, { type: "image/png" }));
+      }
+      const options = { bubbles: true, clipboardData: data, dataTransfer: data };
+      target.dispatchEvent(how === "paste" ? new ClipboardEvent(how, options) : new DragEvent(how, options));
+    },
+    { how, colors },
+  );
+}
+
+test("photos are stored upright and without their GPS position", async ({ join }) => {
+  const page = await join("Pilar");
+  const picker = page.locator("input[type=file]");
+  await findButton(page, "New post").click();
+  await picker.setInputFiles([{ ...PHOTO, name: "broken.jpg", buffer: PHOTO.buffer.subarray(0, 300) }, PHOTO]);
+  await expect(page.getByRole("alert")).toContainText(/broken\.jpg.* is damaged/);
+  await page.getByLabel("Alt text").fill("Red above blue");
+  await page.reload();
+  await findButton(page, "New post").click();
+  await transferPictures(page, "paste", ["green"]);
+  await expect(page.getByLabel("Alt text")).toHaveCount(2);
+  await transferPictures(page, "drop", ["gold", "navy", "pink"]);
+  await expect(page.getByRole("alert")).toHaveText("A post can have at most 4 pictures.");
+
+  const release = Promise.withResolvers<void>();
+  await page.route("**/CompleteUpload", (route) => release.promise.then(() => route.continue()));
+  await submitText(page, "From the tower");
+  await expect(page.getByRole("progressbar")).toHaveAttribute("aria-valuenow", "25");
+  release.resolve();
+  const post = findPost(page, "From the tower");
+  await expectVerified(post);
+  const feed = await page.request.get(`/v1/posts?feed=FEED_KIND_PROFILE&subject=${await readDid(page)}`);
+  const { posts } = (await feed.json()) as { posts: { attachments: { cid: string }[] }[] };
+  await expectStrippedAndUpright(page, `/v1/files/${posts[0]?.attachments[0]?.cid}`);
+
+  await test.step("an edit keeps the pictures that it does not remove", async () => {
+    await chooseOption(post, "Edit post");
+    await findButton(page, "Remove picture 4").click();
+    await findButton(page, "Save").click();
+    await expect(post).toContainText("edited");
+    await page.reload();
+    await expectVerified(post);
+    await expect(post.getByRole("img")).toHaveCount(3);
+    await expect(post.getByAltText("Red above blue")).toHaveJSProperty("naturalHeight", 120);
+  });
+
+  await test.step("a profile picture is stripped too", async () => {
+    await openView(page, "Profile");
+    await findButton(page, "Edit profile").click();
+    await picker.setInputFiles(PHOTO);
+    await expect(page.getByAltText("Preview")).toBeVisible();
+    await findButton(page, "Save").click();
+    const avatar = page.getByRole("region", { name: "About" }).locator("img");
+    await expectStrippedAndUpright(page, await avatar.evaluate((image: HTMLImageElement) => image.src));
+  });
+});

@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isLater } from "../src/node/cursor.ts";
+import { formatAge } from "../src/text/format.ts";
+import {
+  decodeMentions,
+  type EditableText,
+  encodeMentions,
+  findMentionQuery,
+  insertMention,
+  listMentions,
+} from "../src/text/mentions.ts";
+import { excerpt, formatName, neutralizeBidi } from "../src/text/plain.ts";
+import { splitText } from "../src/text/segments.ts";
+
+const ADA = `did:vivim:b${"a".repeat(52)}`;
+const OTHER = `did:vivim:b${"q".repeat(52)}`;
+const EMPTY: EditableText = { text: "", mentions: {} };
+
+function listLinks(text: string): string[] {
+  return splitText(text).flatMap((segment) => (segment.kind === "link" ? [segment.href] : []));
+}
+
+function appendMention(value: EditableText, did: string, name: string): EditableText {
+  const text = `${value.text}@`;
+  const query = findMentionQuery(text, text.length);
+  assert.ok(query);
+  return insertMention({ ...value, text }, query, { did, name }).value;
+}
+
+test("a text splits into runs, mentions and links", () => {
+  assert.deepEqual(splitText(`Hi @${ADA}, see www.example.org.`), [
+    { kind: "text", text: "Hi " },
+    { kind: "mention", did: ADA },
+    { kind: "text", text: ", see " },
+    { kind: "link", text: "www.example.org", href: "https://www.example.org/" },
+    { kind: "text", text: "." },
+  ]);
+});
+
+test("a link keeps its own brackets, and leaves the sentence's punctuation", () => {
+  for (const url of ["https://example.org/Ada_(name)", "https://example.org/?a[]=1&b=2#c", "http://[::1]:8080/a"]) {
+    for (const text of [url, `(${url})`, `${url}?!`, `“${url}”`, `'${url}',`, `[a](${url})`, `見て${url}。次`]) {
+      assert.deepEqual(listLinks(text), [url], text);
+    }
+  }
+});
+
+test("only plain web addresses become links", () => {
+  for (const text of [
+    "javascript:alert(1)",
+    "data:text/html,x",
+    "https://bank.example@evil.example",
+    "README.md",
+    "https://...",
+    "awww.nice",
+  ]) {
+    assert.deepEqual(splitText(text), [{ kind: "text", text }]);
+  }
+});
+
+test("a look-alike host is shown in Punycode", () => {
+  assert.deepEqual(splitText("https://\u0430pple.example"), [
+    { kind: "link", text: "xn--pple-43d.example", href: "https://xn--pple-43d.example/" },
+  ]);
+});
+
+test("a link to a profile mentions nobody", () => {
+  assert.deepEqual(listMentions(`https://example.org/profile/${ADA} @${OTHER} ${OTHER}`), [OTHER]);
+});
+
+test("bidi overrides become visible, and right-to-left text stays as it is", () => {
+  assert.equal(neutralizeBidi("a\u202eb\u2069c"), "a\ufffdb\ufffdc");
+  assert.equal(neutralizeBidi("שלום\u200f!"), "שלום\u200f!");
+});
+
+test("a name is one visible line", () => {
+  assert.equal(formatName(" Ada\u2029 King "), "Ada King");
+  assert.equal(formatName("\u200b\u3164 "), "Unnamed");
+});
+
+test("an excerpt cuts between whole characters", () => {
+  assert.equal(excerpt("🇳🇴🇵🇹🇬🇭", 2), "🇳🇴🇵🇹…");
+  assert.equal(excerpt("ab", 2), "ab");
+});
+
+test("the picker opens for the word at the caret, but not for an email address", () => {
+  assert.deepEqual(findMentionQuery("Hi @Zoë there", 7), { query: "Zoë", start: 3, end: 7 });
+  assert.equal(findMentionQuery("ada@example", 11), undefined);
+  assert.equal(findMentionQuery("@Ada ", 5), undefined);
+});
+
+test("two people of one name stay two mentions", () => {
+  const value = appendMention(appendMention(EMPTY, ADA, "Ada"), OTHER, "Ada");
+  assert.equal(encodeMentions(value), `@${ADA} @${OTHER} `);
+});
+
+test("a name may hold the syntax of a pattern", () => {
+  assert.equal(encodeMentions(appendMention(EMPTY, ADA, "(.*) $& [\\")), `@${ADA} `);
+});
+
+test("a label within a longer word mentions nobody", () => {
+  assert.equal(encodeMentions({ text: "@Adam x@Ada @Ada's", mentions: { "@Ada": ADA } }), `@Adam x@Ada @${ADA}'s`);
+});
+
+test("editing keeps mentions as mentions, and plain text as plain text", () => {
+  const text = `@Ada is not @${ADA} or @${OTHER}`;
+  const editable = decodeMentions(text, (did) => (did === ADA ? "Ada" : undefined));
+  assert.ok(!editable.text.includes(ADA));
+  assert.equal(encodeMentions(editable), text);
+});
+
+test("ages round down, and a clock that is behind shows now", () => {
+  const ages = [-5, 59, 60, 3_599, 3_600, 86_400].map((seconds) => formatAge(0, seconds * 1_000));
+  assert.deepEqual(ages, ["now", "now", "1m", "59m", "1h", "1d"]);
+});
+
+test("cursors compare as numbers", () => {
+  assert.ok(isLater("10:0", "9:12"));
+  assert.ok(isLater("9:12", "9:2"));
+  assert.ok(isLater("1:0", ""));
+  assert.ok(!isLater("9:2", "9:2"));
+});

@@ -1,6 +1,7 @@
 import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import type { Content, Entry } from "../device/database.ts";
 import { type TransactionBody, TransactionBodySchema } from "../gen/vivim/v1/transaction_pb.js";
+import { equal } from "../protocol/encoding.ts";
 
 type BodyInit = Extract<MessageInitShape<typeof TransactionBodySchema>, { $typeName?: undefined }>;
 
@@ -10,6 +11,11 @@ export type Action = NonNullable<BodyInit["action"]>;
 /** Creates an unsigned entry. */
 export function createEntry(summary: string, sender: string, action: Action, content?: Content): Entry {
   return { summary, body: toBinary(TransactionBodySchema, create(TransactionBodySchema, { sender, action })), content };
+}
+
+/** Whether two entries do the same. Files compare by their CIDs. */
+export function isSameAction(a: Entry, b: Entry): boolean {
+  return equal(a.body, b.body) && JSON.stringify(a.content) === JSON.stringify(b.content);
 }
 
 /** Decodes the body of an entry or of a signed transaction. */

@@ -2,21 +2,24 @@
 import { type Content, DURABLE, type Entry, openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { type Action, createEntry } from "./entry.ts";
+import { type Action, createEntry, isSameAction } from "./entry.ts";
 
 /** An entry with its key in the outbox. */
 export type StoredEntry = { id: number; entry: Entry };
 
 const MAX_ENTRIES = 200;
 
-/** Adds an action of the user, and returns once it is on the disk. */
+/** Adds an action of the user, and returns once it is on the disk. A double click adds it only once. */
 export async function enqueue(summary: string, action: Action, content?: Content): Promise<void> {
   const database = await openDatabase();
   if ((await database.count("outbox")) >= MAX_ENTRIES) {
     throw new Error(`The outbox is full: it holds at most ${MAX_ENTRIES} actions.`);
   }
   const { store, done } = database.transaction("outbox", "readwrite", DURABLE);
-  await Promise.all([store.add(createEntry(summary, requireSession().did, action, content)), done]);
+  const entry = createEntry(summary, requireSession().did, action, content);
+  const last = await store.openCursor(null, "prev");
+  if (last && last.value.failure === undefined && isSameAction(last.value, entry)) return;
+  await Promise.all([store.add(entry), done]);
   publish("outboxChanged", null);
 }
 

@@ -2,20 +2,20 @@ import { Check, Plus } from "lucide-react";
 import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
 import { getViewer } from "../device/device.ts";
-import { useEnqueue } from "../outbox/useEnqueue.ts";
+import { enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
+import { toastError } from "../ui/toast.tsx";
 import type { Person } from "./queries.ts";
 import { useIsFollowing } from "./relations.ts";
 
 /** Follows or unfollows a person. */
 export function FollowButton({ person }: { person: Person }): ReactNode {
   const isFollowing = useIsFollowing(person.did);
-  const enqueue = useEnqueue();
 
   function toggle(): void {
     const summary = `${isFollowing ? "Unfollow" : "Follow"} ${formatPerson(person)}`;
-    enqueue(summary, { case: isFollowing ? "unfollow" : "follow", value: { followee: person.did } });
+    enqueue(summary, { case: isFollowing ? "unfollow" : "follow", value: { followee: person.did } }).catch(toastError);
   }
 
   if (person.did === getViewer()) return null;

@@ -4,10 +4,10 @@ import { withAccount } from "../app/SignInPrompt.tsx";
 import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
 import type { Action } from "../outbox/entry.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { useEnqueue } from "../outbox/useEnqueue.ts";
 import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { toastError } from "../ui/toast.tsx";
 import type { Person } from "./queries.ts";
 import { useFriendStatus } from "./relations.ts";
 
@@ -15,7 +15,7 @@ import { useFriendStatus } from "./relations.ts";
 export function FriendButton({ person }: { person: Person }): ReactNode {
   const status = useFriendStatus(person.did);
   const [isEnding, setEnding] = useState(false);
-  const send = useEnqueue();
+  const send = (summary: string, action: Action) => void enqueue(summary, action).catch(toastError);
   const name = formatPerson(person);
   const toAction = (step: FriendshipStep): Action => ({
     case: "changeFriendship",

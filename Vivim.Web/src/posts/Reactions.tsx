@@ -84,5 +84,5 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
 
 /** The chain accepts any short text as a reaction. */
 function Emoji({ emoji }: { emoji: string }): ReactNode {
-  return <bdi className="max-w-12 truncate">{excerpt(emoji, 4)}</bdi>;
+  return <bdi className="max-w-12 truncate [font-variant-emoji:emoji]">{excerpt(emoji, 4)}</bdi>;
 }

@@ -1,4 +1,4 @@
-import { expect, expectNoOverflow, readDid, test } from "./fixtures.ts";
+import { expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
 test("a post is liked, edited, quoted, answered and deleted", async ({ join }) => {
@@ -60,6 +60,10 @@ test("a draft survives closing and reloading, and a refused post keeps its text"
   await submitText(page, `Hello, did:vivim:b${"a".repeat(52)}`);
   await expect(findPost(page, "Hello,")).toContainText("a DID that nobody on this chain has");
   await page.getByRole("link", { name: "1 not sent" }).click();
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await expectAccessible(page);
+  }
   await findButton(page, "Discard").click();
   await findButton(page.getByRole("alertdialog"), "Discard").click();
   await expect(page.getByText("Everything is sent")).toBeVisible();
@@ -87,7 +91,7 @@ test("HTML, javascript: links and bidi marks stay text", async ({ join }) => {
   await expectNoOverflow(page);
 });
 
-test("a post written while the node is down is sent once, despite a lost answer and a second tab", async ({
+test("a post written while the node is down is sent once, despite a double click and a lost answer", async ({
   join,
   node,
 }) => {
@@ -99,7 +103,12 @@ test("a post written while the node is down is sent once, despite a lost answer 
 
   await node.stop();
   await findButton(page, "New post").click();
-  await submitText(page, "During the outage");
+  await page.getByLabel("Post text").fill("During the outage");
+  // Both clicks land before the button is disabled.
+  await findButton(page, "Post").evaluate((button: HTMLElement) => {
+    button.click();
+    button.click();
+  });
   await expect(findPost(page, "During the outage")).toContainText("Waiting to send");
   await expect(findPost(otherTab, "During the outage")).toContainText("Waiting to send");
 

@@ -40,7 +40,7 @@ test("a visitor reads threads and profiles, and Back keeps the scroll position",
   await page.goto("/");
   const post = page.getByRole("article").nth(10);
   await expectVerified(post);
-  await post.scrollIntoViewIfNeeded();
+  await post.evaluate((element) => element.scrollIntoView({ block: "center" }));
   const place = await post.boundingBox();
   await post.getByRole("link", { name: "Open thread" }).first().click();
   await expect(page.getByRole("main", { name: "Thread" })).toBeFocused();

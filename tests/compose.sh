@@ -71,9 +71,13 @@ watched() {
 }
 
 serves_web_app() {
-  local code=M0DK-5683-GY9D-A5GS-9HGG-AF0Z script
+  local code=M0DK-5683-GY9D-A5GS-9HGG-AF0Z script cid
   script=$(curl -fsS --noproxy '*' http://127.0.0.1:8080/ | grep -o -m 1 '/assets/[^"]*\.js')
   curl -fsS --noproxy '*' -o /dev/null "http://127.0.0.1:8080$script"
+  vivim 2 key new painter
+  vivim 2 id register --key painter
+  cid=$(vivim 2 content put LICENSE --key painter --json | cut -d '"' -f 4)
+  curl -fsS --noproxy '*' "http://127.0.0.1:8080/v1/media/$cid" | cmp - LICENSE
   docker compose exec -T node1 vivim operator admit $code
   docker compose exec -T node2 vivim operator revoke $code
 }
@@ -215,7 +219,7 @@ check "up" up
 check "all are healthy" all_healthy
 check "a graph loads, nothing is lost" load
 check "the chain verifies" verify 4
-check "the image has the web app, and the nodes share admissions" serves_web_app
+check "the image has the web app, and the nodes share its files and admissions" serves_web_app
 check "the nodes are confined" confined
 [ -z "$short" ] || finish
 check "a file travels between nodes" file_travels

@@ -44,6 +44,7 @@ internal static class PublicMethods
         "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
         "GET,HEAD /ipfs/{cid}",
         "GET,HEAD /v1/files/{cid}",
+        "GET,HEAD /v1/media/{cid}",
         "OPTIONS /tus",
         // These need a virtual key instead of a token, which OpenAiCall checks before it reads the request.
         "POST /v1/chat/completions",

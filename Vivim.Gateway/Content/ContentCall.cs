@@ -142,6 +142,27 @@ internal sealed class ContentCall(HttpContext http)
         }
     }
 
+    /// <summary>As <see cref="WithFileOf"/>, but every caller also gets the pinned files of this cluster's other nodes.</summary>
+    public async Task WithClusterFile(Cid file, Func<ContentReader, Task> work)
+    {
+        var reader = await Content.OpenFileWith(file, asksOthers: true, Aborted);
+        if (reader?.Tree.Cid != file)
+        {
+            await Pace(Heavy);
+            reader = await Content.OpenPinned(file, Aborted);
+        }
+
+        if (reader is null)
+        {
+            await WithFileOf(file, isRoot: true, work);
+            return;
+        }
+
+        Opened(reader.Tree.Size);
+        await TakeWindow(reader);
+        await work(reader);
+    }
+
     /// <summary>Sets the headers of bytes that never change, and that a browser must neither guess at nor run.</summary>
     public void Describe(string type, string disposition, string tag)
     {

@@ -1,20 +1,29 @@
 using Microsoft.Net.Http.Headers;
+using Vivim.Gateway.Callers;
 using Vivim.Protocol.Content;
 using Vivim.Social.Content.Sources;
 
 namespace Vivim.Gateway.Content;
 
 /// <summary>
-/// Serves <c>GET /v1/files/CID</c>: the plain file, for browsers and players, which must trust the node.
+/// Serves <c>GET /v1/files/CID</c> and <c>/v1/media/CID</c>: the plain file, for browsers and players, which must trust the node.
 /// Only a type that runs nothing is shown inline. Every other file is a download without a type.
 /// </summary>
 internal static class FileEndpoint
 {
-    public static void Map(IEndpointRouteBuilder app) =>
-        app.MapMethods("/v1/files/{cid}", [HttpMethods.Get, HttpMethods.Head], ContentCall.Serve(ContentCall.Light, Serve));
+    public static void Map(IEndpointRouteBuilder app)
+    {
+        string[] methods = [HttpMethods.Get, HttpMethods.Head];
+        app.MapMethods("/v1/files/{cid}", methods, ContentCall.Serve(ContentCall.Light, ServeFile));
+        app.MapMethods("/v1/media/{cid}", methods, ContentCall.Serve(ContentCall.Light, ServeMedia))
+            .WithMetadata(new SameOriginAttribute());
+    }
 
-    private static Task Serve(ContentCall call) =>
-        call.WithFileOf(ContentCall.CidOf((string)call.Http.Request.RouteValues["cid"]!), isRoot: true, reader => Serve(call, reader));
+    private static Task ServeFile(ContentCall call) => call.WithFileOf(CidOf(call), isRoot: true, reader => Serve(call, reader));
+
+    private static Task ServeMedia(ContentCall call) => call.WithClusterFile(CidOf(call), reader => Serve(call, reader));
+
+    private static Cid CidOf(ContentCall call) => ContentCall.CidOf((string)call.Http.Request.RouteValues["cid"]!);
 
     private static async Task Serve(ContentCall call, ContentReader reader)
     {

@@ -17,11 +17,14 @@ public sealed class NodeContent : IDisposable
 {
     private readonly LocalSource local;
     private readonly ContentPeers peers;
+    private readonly ContentStores stores;
+    private readonly ContentSources sources;
 
     internal NodeContent(string name, ContentStores stores, ContentPeers peers)
     {
         (local, this.peers) = (new LocalSource(name, stores), peers);
-        var sources = new ContentSources(local, peers);
+        this.stores = stores;
+        sources = new ContentSources(local, peers);
         Replication = new Replication(stores, sources);
         Pins = new Pins(stores, sources, Replication);
         Uploads = new Uploads(stores, local, Pins);
@@ -53,6 +56,13 @@ public sealed class NodeContent : IDisposable
     /// <returns>Null if this node has no such file.</returns>
     public async Task<ContentReader?> OpenFileWith(Cid block, bool asksOthers, CancellationToken cancellation) =>
         await local.IndexWith(block, cancellation) is { } own ? new ContentReader(own, local, asksOthers ? peers.Sources : []) : null;
+
+    /// <summary>Opens a file at the members that hold it. It asks no outsider, and takes no session and no quota.</summary>
+    /// <returns>Null if nobody in this cluster has pinned the file.</returns>
+    public async Task<ContentReader?> OpenPinned(Cid file, CancellationToken cancellation) =>
+        await stores.Claims(claims => claims.WantedSize(file), cancellation) is null
+            ? null
+            : await sources.Open(file, Reach.Cluster, cancellation);
 
     public void Dispose()
     {

@@ -2,7 +2,7 @@
 # The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
 
 soak_parts=(
-  actors nodes crashes clusters floods properties simulator mutants operations readme compose operators
+  actors nodes crashes clusters floods web properties simulator mutants operations readme compose operators
   faults-{1..3} alerts-{1..4}
 )
 
@@ -12,6 +12,11 @@ run_soak_tests() { run_xunit "$1 soak tests" 29 "Soak=$1&Tier!=system"; }
 soak_actors() { run_soak_tests Actors; }
 
 soak_nodes() { run_soak_tests Nodes; }
+
+soak_web() {
+  install_web || return
+  step "the web app's other tests in Chromium" 29 run_playwright --grep @soak
+}
 
 soak_crashes() {
   install_debian gcc libc6-dev strace python3

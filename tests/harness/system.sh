@@ -44,13 +44,11 @@ system_clients() {
 }
 
 system_web() {
-  install_debian chromium fonts-dejavu-core
-  install_node
   run_system_tests Web
-  prepare "the web app's packages" 10 run_web_npm ci --no-audit --no-fund --loglevel error || return
+  install_web || return
   step "the web app's built files are current" 3 run_web_npm run check
   step "the web app's unit tests" 3 run_web_npm test
-  step "the web app in Chromium" 15 run_playwright
+  step "the web app in Chromium" 15 run_playwright --grep-invert @soak
 }
 
 system_deploy() {
@@ -82,15 +80,26 @@ system_compose() {
   step "docker compose" 25 tests/compose.sh --short
 }
 
+install_web() {
+  install_debian chromium fonts-inter fonts-noto-color-emoji
+  install_node
+  prepare "install the web app's packages" 10 run_web_npm ci --no-audit --no-fund --loglevel error
+}
+
 # run_web_npm ARGUMENT...
 run_web_npm() {
   require tests/interop/node_modules/.bin/node
+  if ! node -e 'process.exit(process.features.typescript ? 0 : 1)'; then
+    echo "SKIPPED: the web app needs Node.js 22.18 or later"
+    exit "$SKIPPED"
+  fi
   npm --prefix Vivim.Web "$@"
 }
 
+# run_playwright OPTION...
 run_playwright() {
   require chromium
-  run_web_npm run e2e
+  run_web_npm run e2e -- "$@"
 }
 
 check_openapi_file() {

@@ -18,7 +18,10 @@ if [ "$(major)" -lt 20 ]; then
   echo "SKIPPED: install Node.js 22 or micromamba"
   exit 77
 fi
+# The PATH may lead to the links below, which `npm ci` deletes.
+node=$(node -p process.execPath)
+npm=$(readlink -f "$(command -v npm)")
 npm ci --no-audit --no-fund --loglevel error
 mkdir -p node_modules/.bin
-ln -sf "$(node -p process.execPath)" node_modules/.bin/node
-ln -sf "$(readlink -f "$(command -v npm)")" node_modules/.bin/npm
+ln -sf "$node" node_modules/.bin/node
+ln -sf "$npm" node_modules/.bin/npm

@@ -30,6 +30,19 @@ public sealed class ReplicaTests
         Assert.Equal(["node1", "node3"], await cluster.Holders());
     }
 
+    [Fact]
+    public async Task A_visitor_gets_a_pinned_file_of_another_member()
+    {
+        using var cluster = new ContentCluster();
+        var cid = Cid.Of(CidCodec.Raw, Small.Bytes);
+        Assert.Null(await cluster[2].Content.OpenPinned(cid, default));
+        await cluster[1].Put(Small);
+
+        var reader = await cluster[2].Content.OpenPinned(cid, default);
+
+        Assert.Equal(Small.Bytes, await reader!.ReadLeaf(0, default));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -67,7 +67,7 @@ test("a newcomer joins and posts by keyboard alone, and a second browser sees th
   await expect(findPost(visitor, "Typed without a mouse")).toContainText("Ines Duarte");
 });
 
-test("an interrupted registration resumes with a key that cannot be exported, and signing out deletes it", async ({
+test("an interrupted registration resumes with a key that cannot be exported, and signing out deletes it @soak", async ({
   page,
 }) => {
   await page.route("**/vivim.v1.Chain/Submit", (route) => route.abort());
@@ -127,7 +127,10 @@ test("the recovery code moves an account to a new browser, and the old browser i
   await expectAccessible(page);
 });
 
-test("a second browser signs in by approval, posts, and loses access when revoked", async ({ join, page: phone }) => {
+test("a second browser signs in by approval, posts, and loses access when revoked @soak", async ({
+  join,
+  page: phone,
+}) => {
   const laptop = await join("Abel Tesfa");
   await phone.goto("/sign-in/approval");
   await phone.getByLabel("Your name or DID").fill("abel");
@@ -158,7 +161,7 @@ test("a second browser signs in by approval, posts, and loses access when revoke
   await expect(phone.getByText("This browser has lost access")).toBeVisible();
 });
 
-test("the command that the page shows approves it for an account of the CLI", async ({ page, node }) => {
+test("the command that the page shows approves it for an account of the CLI @soak", async ({ page, node }) => {
   await node.cli("key", "new", "cleo");
   const { did } = JSON.parse(await node.cli("id", "register", "--key", "cleo", "--json"));
   await page.goto("/sign-in/approval");
@@ -171,7 +174,7 @@ test("the command that the page shows approves it for an account of the CLI", as
   expect(await readDid(page)).toBe(did);
 });
 
-test("without a secure context, the pages that need a key say what to do", async ({ openBrowser, node }) => {
+test("without a secure context, the pages that need a key say what to do @soak", async ({ openBrowser, node }) => {
   const page = await openBrowser({ baseURL: node.url.replace("127.0.0.1", "insecure.test") });
   for (const path of ["/join", "/sign-in", "/operate"]) {
     await page.goto(path);

@@ -32,7 +32,10 @@ function findInTree(page: Page, worker: string): Locator {
   return page.getByRole("listitem", { name: `local/system/sharding/workers/${worker}/${worker}`, exact: true });
 }
 
-test("a read-only admission opens the dashboard without restarts, until it is revoked", async ({ page, node }) => {
+test("a read-only admission opens the dashboard without restarts, until it is revoked @soak", async ({
+  page,
+  node,
+}) => {
   await page.goto("/operate");
   await expect(page.getByRole("heading", { name: "Admit this browser" })).toBeVisible();
   await expectAccessible(page);
@@ -69,16 +72,16 @@ test("a restart shows among the events, and a crashed worker in the tree with it
   const events = findPanel(page, "Events").getByRole("listitem");
   await expect(events.filter({ hasText: /gc-local.*running → / })).toBeVisible();
 
-  const worker = findInTree(page, "pool-3");
+  const worker = findInTree(page, "datasync-local");
   await expect(worker).toHaveCount(0);
-  await node.cli("workers", "crash", "pool-3");
+  await node.cli("workers", "crash", "datasync-local");
   await expect(worker.getByText("crashed", { exact: true })).toBeInViewport();
   await expect(worker).toContainText(/crashed on purpose.*ended without a stop/);
   await page.emulateMedia({ colorScheme: "dark" });
   await expectAccessible(page);
 });
 
-test("seven tabs share one stream, and another tab takes over when its holder closes", async ({
+test("seven tabs share one stream, and another tab takes over when its holder closes @soak", async ({
   page,
   context,
   node,
@@ -104,7 +107,7 @@ test("seven tabs share one stream, and another tab takes over when its holder cl
   expect(watchers.size).toBe(2);
 });
 
-test("a call to a model shows against its key's budget", async ({ page, node }) => {
+test("a call to a model shows against its key's budget @soak", async ({ page, node }) => {
   const completion = {
     id: "1",
     model: "gpt-4o-mini",

@@ -27,7 +27,7 @@ test("following by name fills the home feed, where new posts wait behind a butto
   await expect(findRow(writer, "Dalia")).toBeVisible();
 });
 
-test("a mention chosen by keyboard becomes a link and a notification", async ({ join }) => {
+test("a mention chosen by keyboard becomes a link and a notification @soak", async ({ join }) => {
   const [writer, reader] = await Promise.all([join("Quinn Writer"), join("Quinn Reader")]);
   await findButton(writer, "New post").click();
   await writer.keyboard.type("Lunch, @qui");
@@ -55,7 +55,7 @@ test("a mention chosen by keyboard becomes a link and a notification", async ({ 
   await expect(row).not.toContainText("New");
 });
 
-test("a friend request is declined, repeated, accepted and ended", async ({ join }) => {
+test("a friend request is declined, repeated, accepted and ended @soak", async ({ join }) => {
   const [asker, asked] = await Promise.all([join("Emeka"), join("Freya")]);
   await asker.goto(`/profile/${await readDid(asked)}`);
   await openView(asked, "Friends");
@@ -75,7 +75,7 @@ test("a friend request is declined, repeated, accepted and ended", async ({ join
   await expect(asker.getByText("No friends yet")).toBeVisible();
 });
 
-test("a report reaches the chain, and mutes and blocks can be undone", async ({ join, node }) => {
+test("a report reaches the chain, and mutes and blocks can be undone @soak", async ({ join, node }) => {
   const [writer, reader] = await Promise.all([join("Gustav"), join("Hana")]);
   await publish(writer, "Buy my ladders");
   await openView(reader, "Public");

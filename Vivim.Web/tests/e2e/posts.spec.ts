@@ -1,7 +1,7 @@
 import { expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
-test("a post is liked, edited, quoted, answered and deleted", async ({ join }) => {
+test("a post is liked, edited, quoted, answered and deleted @soak", async ({ join }) => {
   const page = await join("Jolene");
   const original = await publish(page, "Tpyo in the almanac");
 
@@ -44,7 +44,7 @@ test("a post is liked, edited, quoted, answered and deleted", async ({ join }) =
   await expect(findPost(page, "Worth repeating")).toContainText("This post has been deleted.");
 });
 
-test("a draft survives closing and reloading, and a refused post keeps its text", async ({ join }) => {
+test("a draft survives closing and reloading, and a refused post keeps its text @soak", async ({ join }) => {
   const page = await join("Lorcan");
   const tooLong = "é".repeat(4_001);
   await findButton(page, "New post").click();

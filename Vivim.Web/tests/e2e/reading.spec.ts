@@ -26,17 +26,19 @@ async function alterAnswers(page: Page, method: string, alter: (message: Buffer)
   });
 }
 
-test("the feed loads at most 200 kB of compressed files, the verifier included", async ({ page }) => {
+test("the feed loads at most 200 kB of compressed files, the verifier included @soak", async ({ page }) => {
   const responses: Response[] = [];
   page.on("response", (response) => responses.push(response));
   await page.goto("/");
   await expectVerified(page.getByRole("article").first());
   const files = responses.filter((response) => /^\/($|assets\/|icon)/.test(new URL(response.url()).pathname));
   const bodies = await Promise.all(files.map((file) => file.body()));
-  expect(bodies.reduce((sum, body) => sum + brotliCompressSync(body).length, 0)).toBeLessThanOrEqual(200_000);
+  const bytes = bodies.reduce((sum, body) => sum + brotliCompressSync(body).length, 0);
+  console.log(`first load: ${bytes} bytes`);
+  expect(bytes).toBeLessThanOrEqual(200_000);
 });
 
-test("a visitor reads threads and profiles, and Back keeps the scroll position", async ({ page }) => {
+test("a visitor reads threads and profiles, and Back keeps the scroll position @soak", async ({ page }) => {
   await page.goto("/");
   const post = page.getByRole("article").nth(10);
   await expectVerified(post);
@@ -81,7 +83,7 @@ test("a wrong proof is shown as wrong", async ({ page }) => {
   await page.unrouteAll({ behavior: "wait" });
 });
 
-test("seven tabs share one stream, which passes on when its tab closes", async ({ context, node }) => {
+test("seven tabs share one stream, which passes on when its tab closes @soak", async ({ context, node }) => {
   let streams = 0;
   context.on("request", (request) => {
     if (request.url().endsWith("/SubscribeEvents")) streams++;
@@ -102,7 +104,7 @@ test("seven tabs share one stream, which passes on when its tab closes", async (
   expect(streams).toBe(2);
 });
 
-test("reading works without a secure context", async ({ openBrowser, node }) => {
+test("reading works without a secure context @soak", async ({ openBrowser, node }) => {
   const page = await openBrowser({ baseURL: node.url.replace("127.0.0.1", "insecure.test") });
   await page.goto("/");
   await expect(page.getByText("At this address you can only read")).toBeVisible();
@@ -165,7 +167,7 @@ test("every view is accessible, light on a desktop and dark on a phone", async (
 });
 
 // This test deletes the demo's data, so it comes last.
-test("after the node's data is reset, the page offers to reset the browser", async ({ join, node }) => {
+test("after the node's data is reset, the page offers to reset the browser @soak", async ({ join, node }) => {
   const page = await join("Wanda");
   await expect(page.getByText("Nothing here yet")).toBeVisible();
   await node.stop();

@@ -30,7 +30,7 @@ test("the status page shows the chain advancing, on a phone and in both colour s
   await expect(page.locator("body")).not.toHaveCSS("background-color", light);
 });
 
-test("the status page reports a stopped node, and reconnects", async ({ page, node }) => {
+test("the status page reports a stopped node, and reconnects @soak", async ({ page, node }) => {
   await node.stop();
   await expect(page.locator("#connection")).toHaveText(/^no connection/);
   await node.start();

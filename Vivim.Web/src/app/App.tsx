@@ -3,6 +3,7 @@ import { Route, Switch, useLocation } from "wouter";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
 import { connection } from "../node/chain.ts";
+import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
 import { isPostId } from "../posts/queries.ts";
@@ -12,13 +13,13 @@ import { NotFoundPage } from "./NotFoundPage.tsx";
 import { OtherChainScreen } from "./OtherChainScreen.tsx";
 import { Shell } from "./Shell.tsx";
 
-const loadSecondaryRoutes = () => import("./SecondaryRoutes.tsx");
+const loadSecondaryRoutes = () => import("./SecondaryRoutes.tsx").catch(throwLoadError);
 
 // Feeds, the composer and the outbox are not lazy, because they must open while the node is down.
 const SecondaryRoutes = lazy(loadSecondaryRoutes);
-const JoinPage = lazy(() => import("../identity/JoinPage.tsx"));
-const SignInPage = lazy(() => import("../identity/SignInPage.tsx"));
-const OperatePage = lazy(() => import("../operate/OperatePage.tsx"));
+const JoinPage = lazy(() => import("../identity/JoinPage.tsx").catch(throwLoadError));
+const SignInPage = lazy(() => import("../identity/SignInPage.tsx").catch(throwLoadError));
+const OperatePage = lazy(() => import("../operate/OperatePage.tsx").catch(throwLoadError));
 
 /** Fetches the other social views at the user's first input, so that they are there before they are opened. */
 export function preloadOnInput(): void {
@@ -58,7 +59,6 @@ export function App(): ReactNode {
 function SocialRoutes(): ReactNode {
   return (
     <Switch>
-      {" "}
       <Route path="/">{getViewer() ? <HomePage /> : <PublicPage />}</Route>
       <Route path="/public" component={PublicPage} />
       <Route path="/post/:id">{({ id }) => (isPostId(id) ? <ThreadPage key={id} id={id} /> : <NotFoundPage />)}</Route>

@@ -1,12 +1,13 @@
 import { lazy, type ReactNode } from "react";
 import { device, getViewer } from "../device/device.ts";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
+import { throwLoadError } from "../node/errors.ts";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { NodeLinks } from "./NodeLinks.tsx";
 import { Page } from "./Page.tsx";
 
-const AccountSettings = lazy(() => import("../identity/AccountSettings.tsx"));
+const AccountSettings = lazy(() => import("../identity/AccountSettings.tsx").catch(throwLoadError));
 
 /** The user's mutes, blocks and account, and the chain that the browser has pinned. */
 export function SettingsPage(): ReactNode {

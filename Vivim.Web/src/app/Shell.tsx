@@ -12,6 +12,7 @@ import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { NavBar } from "./NavBar.tsx";
 import { focusContent } from "./navigation.ts";
 import { NodeLinks } from "./NodeLinks.tsx";
+import { RulesNotice } from "./RulesNotice.tsx";
 import { SignInPrompt } from "./SignInPrompt.tsx";
 
 /** The three columns around every social view. */
@@ -46,6 +47,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
             .
           </Alert>
         )}
+        <RulesNotice />
         {getViewer() && <AccessNotice />}
         <ErrorBoundary resetKey={path}>
           <Suspense fallback={<ListSkeleton />}>{children}</Suspense>

@@ -1,10 +1,9 @@
 // The three ways in which a browser gets a key for an account: docs/spec/keys.md.
 import { create, toBinary } from "@bufbuild/protobuf";
-import { createClient } from "@connectrpc/connect";
 import { beginSession, device } from "../device/device.ts";
-import { Identity, type KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
+import type { KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
 import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
-import { anonymousTransport } from "../node/clients.ts";
+import { identities } from "../node/clients.ts";
 import { proveKeys } from "../node/facts.ts";
 import { deliver } from "../outbox/delivery.ts";
 import { createEntry } from "../outbox/entry.ts";
@@ -15,8 +14,6 @@ import { type Key, newKey, signConsent } from "../protocol/signing.ts";
 
 /** An account that exists only in memory. */
 export type NewAccount = { did: string; key: Key; recoveryCode: string; registration: RegisterIdentity };
-
-const identities = createClient(Identity, anonymousTransport);
 
 /** Generates an account's keys. It stores and sends nothing, so the user can save the recovery code first. */
 export async function generateAccount(): Promise<NewAccount> {

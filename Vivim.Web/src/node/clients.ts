@@ -5,12 +5,27 @@ import { device } from "../device/device.ts";
 import { Chain } from "../gen/vivim/v1/chain_pb.js";
 import { Content } from "../gen/vivim/v1/content_pb.js";
 import { Graph } from "../gen/vivim/v1/graph_pb.js";
+import { Identity } from "../gen/vivim/v1/identity_pb.js";
 import { People } from "../gen/vivim/v1/people_pb.js";
 import { Social } from "../gen/vivim/v1/social_pb.js";
 import { type Key, signToken } from "../protocol/signing.ts";
+import { fetchAndSyncClock, toNodeTime } from "./clock.ts";
+import { getReason } from "./errors.ts";
 
 const CALL_TIMEOUT_MS = 30_000;
 const TOKEN_LIFETIME_MS = 120_000;
+
+/** A refusal for the token's date has also told the node's time, so a second token is valid. */
+const retryOnClockSkew: Interceptor = (next) => async (request) => {
+  try {
+    return await next(request);
+  } catch (error) {
+    const reason = getReason(error);
+    const isSkewed = reason === "TOKEN_EXPIRED" || reason === "TOKEN_NOT_YET_VALID";
+    if (!isSkewed || request.stream) throw error;
+    return next(request);
+  }
+};
 
 /** Creates a transport whose calls carry a token of the key, if there is one. */
 export function createTransport(getKey: () => Key | undefined | Promise<Key>): Transport {
@@ -19,12 +34,17 @@ export function createTransport(getKey: () => Key | undefined | Promise<Key>): T
     if (key) request.header.set("authorization", `Bearer ${await issueToken(key)}`);
     return next(request);
   };
-  return createGrpcWebTransport({ baseUrl: "/", interceptors: [authorize], defaultTimeoutMs: CALL_TIMEOUT_MS });
+  return createGrpcWebTransport({
+    baseUrl: "/",
+    fetch: fetchAndSyncClock,
+    interceptors: [retryOnClockSkew, authorize],
+    defaultTimeoutMs: CALL_TIMEOUT_MS,
+  });
 }
 
 function issueToken(key: Key): Promise<string> {
   const host = location.hostname.replace(/^\[|]$/g, "");
-  return signToken(key, device.genesis.chainId, host, Date.now(), TOKEN_LIFETIME_MS);
+  return signToken(key, device.genesis.chainId, host, toNodeTime(Date.now()), TOKEN_LIFETIME_MS);
 }
 
 /** For the calls that answer everybody alike. */
@@ -39,5 +59,6 @@ const uploadTransport = createTransport(() => device.session?.key);
 export const chain = createClient(Chain, anonymousTransport);
 export const content = createClient(Content, uploadTransport);
 export const graph = createClient(Graph, anonymousTransport);
+export const identities = createClient(Identity, anonymousTransport);
 export const people = createClient(People, viewerTransport);
 export const social = createClient(Social, viewerTransport);

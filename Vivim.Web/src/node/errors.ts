@@ -45,3 +45,10 @@ export function describeError(error: unknown): string {
 export function describeCode(code: string): string {
   return EXPLANATIONS[code] ?? `The chain refused this action: ${code}.`;
 }
+
+/** Explains a failed `import()`. An upgrade renames the app's files, and a browser may remember the failure. */
+export function throwLoadError(cause: unknown): never {
+  throw new Error("A part of the app did not load. The node may have been upgraded, or be down. Reload the page.", {
+    cause,
+  });
+}

@@ -7,6 +7,7 @@ import type { Basis, Facts } from "../protocol/proof.ts";
 import { parseDevices, parseSigningKey, stateKey } from "../protocol/records.ts";
 import { batchCalls } from "./batch.ts";
 import { anonymousTransport } from "./clients.ts";
+import { throwLoadError } from "./errors.ts";
 import { getMinHeight } from "./height.ts";
 
 /** A proven value, which is null if its key is absent. */
@@ -28,7 +29,7 @@ const readFacts = batchCalls(MAX_KEYS, async (requests: { key: Uint8Array; minHe
 
 /** Verifies a proof file. The curve arithmetic loads on first use, so it does not delay the first feed. */
 export async function verify(proof: Uint8Array): Promise<Facts> {
-  const { verifyProof } = await import("../protocol/proof.ts");
+  const { verifyProof } = await import("../protocol/proof.ts").catch(throwLoadError);
   return verifyProof(device.genesis, proof);
 }
 

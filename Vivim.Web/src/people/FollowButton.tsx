@@ -5,6 +5,7 @@ import { getViewer } from "../device/device.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
+import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { toastError } from "../ui/toast.tsx";
 import type { Person } from "./queries.ts";
 import { useIsFollowing } from "./relations.ts";
@@ -24,7 +25,7 @@ export function FollowButton({ person }: { person: Person }): ReactNode {
       size="sm"
       variant={isFollowing === false ? "default" : "secondary"}
       disabled={isFollowing === undefined}
-      onClick={withAccount(toggle)}
+      onClick={ignoreRepeatClicks(withAccount(toggle))}
     >
       {isFollowing ? <Check /> : <Plus />}
       {isFollowing ? "Following" : "Follow"}

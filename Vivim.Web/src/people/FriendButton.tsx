@@ -6,6 +6,7 @@ import type { Action } from "../outbox/entry.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
+import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { toastError } from "../ui/toast.tsx";
 import type { Person } from "./queries.ts";
@@ -38,12 +39,17 @@ export function FriendButton({ person }: { person: Person }): ReactNode {
 
   return (
     <div className="flex gap-2">
-      <Button size="sm" variant={status === "incoming" ? "default" : "secondary"} disabled={!status} onClick={onClick}>
+      <Button
+        size="sm"
+        variant={status === "incoming" ? "default" : "secondary"}
+        disabled={!status}
+        onClick={ignoreRepeatClicks(onClick)}
+      >
         {status === "friends" && <UserRoundCheck />}
         {label}
       </Button>
       {status === "incoming" && (
-        <Button size="sm" variant="secondary" onClick={decline}>
+        <Button size="sm" variant="secondary" onClick={ignoreRepeatClicks(decline)}>
           Decline
         </Button>
       )}

@@ -2,11 +2,11 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { batchCalls } from "../node/batch.ts";
-import { people } from "../node/clients.ts";
+import { identities, people } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
-import { isDid } from "../protocol/did.ts";
-import { ensure } from "../protocol/encoding.ts";
+import { isDid, parseShortDid } from "../protocol/did.ts";
+import { ensure, toHex } from "../protocol/encoding.ts";
 
 /** Enough to name somebody. */
 export type Person = { did: string; name: string };
@@ -38,12 +38,12 @@ export function cacheProfiles(profiles: PersonProfile[]): void {
   for (const profile of profiles) queryClient.setQueryData(["profile", profile.did], profile);
 }
 
-/** Finds people by name. An empty query lists the newest profiles, and an undefined one asks nothing. */
+/** Finds people by name or DID. An empty query lists the newest profiles, and an undefined one asks nothing. */
 export function usePeopleSearch(query: string | undefined, limit = 50): UseQueryResult<PersonProfile[]> {
   return useQuery({
     queryKey: ["people", query, limit],
     async queryFn({ signal }) {
-      const { profiles } = await people.searchPeople({ query, limit, minHeight: getMinHeight() }, { signal });
+      const profiles = await searchPeople(query ?? "", limit, signal);
       cacheProfiles(profiles);
       return profiles;
     },
@@ -51,4 +51,15 @@ export function usePeopleSearch(query: string | undefined, limit = 50): UseQuery
     placeholderData: query === undefined ? undefined : keepPreviousData,
     staleTime: 0,
   });
+}
+
+async function searchPeople(query: string, limit: number, signal: AbortSignal): Promise<PersonProfile[]> {
+  const minHeight = getMinHeight();
+  const prefix = parseShortDid(query);
+  if (prefix) {
+    const { did } = await identities.completeDid({ prefix: toHex(prefix), minHeight }, { signal });
+    // A long name can look like a short DID, so the search goes on if nobody has it.
+    if (did) return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles;
+  }
+  return (await people.searchPeople({ query, limit, minHeight }, { signal })).profiles;
 }

@@ -8,6 +8,16 @@ import { cn } from "../ui/cn.ts";
 import { Dialog } from "../ui/dialog.tsx";
 import { isPicture, Picture } from "./Picture.tsx";
 
+/** A download needs an extension to open. The author chooses the type, so programs and web pages get none. */
+const EXTENSIONS = new Map([
+  ["application/pdf", ".pdf"],
+  ["application/zip", ".zip"],
+  ["audio/mpeg", ".mp3"],
+  ["text/plain", ".txt"],
+  ["video/mp4", ".mp4"],
+  ["video/webm", ".webm"],
+]);
+
 /** A post's pictures and other files. The grid has a fixed shape, so that loading moves nothing. */
 export function Attachments({ attachments }: { attachments: Attachment[] }): ReactNode {
   const [opened, setOpened] = useState<number>();
@@ -42,7 +52,7 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
         <a
           key={index}
           href={getFileUrl(cid)}
-          download
+          download={`${cid}${EXTENSIONS.get(mediaType) ?? ""}`}
           className="flex items-center gap-3 rounded-xl border p-3 text-sm hover:bg-muted"
         >
           <Download className="size-5 shrink-0" />

@@ -10,7 +10,6 @@ export function ActionButton({ label, count, className, children, ...props }: Pr
     <button
       type="button"
       title={label}
-
       className={cn(
         "relative flex h-8 w-fit shrink-0 items-center gap-1.5 rounded-full px-2 text-sm text-muted-foreground tabular-nums",
         "enabled:hover:bg-muted [&_svg]:size-4.5",

@@ -6,6 +6,7 @@ import { navigate } from "wouter/use-browser-location";
 import type { Content } from "../device/database.ts";
 import { createStore, useStore } from "../device/store.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { toNodeTime } from "../node/clock.ts";
 import { Mention } from "../people/Name.tsx";
 import { Attachments } from "../pictures/Attachments.tsx";
 import { formatAge, formatDateTime } from "../text/format.ts";
@@ -20,7 +21,7 @@ setInterval(() => clock.set(Date.now()), 30_000);
 
 /** A post's age, as the link to its thread. */
 export function PostTime({ post }: { post: FeedPost }): ReactNode {
-  const age = formatAge(Number(post.timeMs), useStore(clock));
+  const age = formatAge(Number(post.timeMs), toNodeTime(useStore(clock)));
   return (
     <Link
       href={`/post/${post.id}`}

@@ -6,6 +6,7 @@ import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { fromHex } from "../protocol/encoding.ts";
 import { excerpt, formatPerson } from "../text/plain.ts";
+import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { cn } from "../ui/cn.ts";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { toastError } from "../ui/toast.tsx";
@@ -60,7 +61,7 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
         count={getCount(LIKE)}
         aria-pressed={ownReaction === LIKE}
         className="aria-pressed:text-like aria-pressed:*:fill-current"
-        onClick={createToggle(LIKE)}
+        onClick={ignoreRepeatClicks(createToggle(LIKE))}
       >
         <Heart />
       </ActionButton>

@@ -26,6 +26,12 @@ export function keyOf(did: string): Uint8Array {
   return key;
 }
 
+/** Parses a short DID, as the app or the CLI shows it, into the first 10 bytes of its identifier. */
+export function parseShortDid(value: string): Uint8Array | undefined {
+  const letters = /^(?:did:vivim:)?b([a-z2-7]{16})$/.exec(value)?.[1];
+  return letters ? base32nopad.decode(letters.toUpperCase()) : undefined;
+}
+
 /** Parses a did:vivim into its 32-byte identifier. */
 export function identifierOf(did: string): Uint8Array {
   ensure(isDid(did), `${did} is not a did:vivim`);

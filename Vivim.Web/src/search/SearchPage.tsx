@@ -47,7 +47,7 @@ function People({ query }: { query: string }): ReactNode {
   );
   return (
     <EmptyState icon={SearchX} title="Nobody found" action={action}>
-      Try the start of a name, or a whole DID.
+      Try the start of a name, or a DID.
     </EmptyState>
   );
 }

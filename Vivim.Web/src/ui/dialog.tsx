@@ -1,23 +1,50 @@
 import { X } from "lucide-react";
 import { Dialog as Radix } from "radix-ui";
-import { type ComponentProps, type ReactNode, useState } from "react";
+import { type ComponentProps, type MouseEvent, type ReactNode, useState } from "react";
 import { Button } from "./button.tsx";
 import { cn } from "./cn.ts";
 
 type Props = ComponentProps<typeof Radix.Content> & { title: string; description?: ReactNode; onClose: () => void };
 
 /** A modal dialog that is open while it is mounted. Closing returns the focus to the control that opened it. */
-export function Dialog({ title, description, onClose, className, children, ...props }: Props): ReactNode {
+export function Dialog({
+  title,
+  description,
+  onClose,
+  onEscapeKeyDown,
+  className,
+  children,
+  ...props
+}: Props): ReactNode {
   const [opener] = useState(findOpener);
+
+  function handleEscape(event: KeyboardEvent): void {
+    // In an input method, Escape cancels only the word that is being composed.
+    if (event.isComposing) event.preventDefault();
+    onEscapeKeyDown?.(event);
+  }
+
+  // Radix would also close on the second half of a double click on the opener.
+  function handleBackdropPress(event: MouseEvent): void {
+    if (event.target !== event.currentTarget) return;
+    event.preventDefault();
+    if (event.button === 0 && event.detail <= 1) onClose();
+  }
+
   return (
     <Radix.Root open onOpenChange={onClose}>
       <Radix.Portal>
-        <Radix.Overlay className="fixed inset-0 z-40 overflow-y-auto bg-black/60 p-2 motion-safe:animate-appear sm:py-[8dvh]">
+        <Radix.Overlay
+          onMouseDown={handleBackdropPress}
+          className="fixed inset-0 z-40 overflow-y-auto bg-black/60 p-2 motion-safe:animate-appear sm:py-[8dvh]"
+        >
           <Radix.Content
             className={cn(
               "relative mx-auto grid max-w-md grid-cols-1 gap-4 rounded-2xl border bg-card p-5 shadow-2xl outline-none",
               className,
             )}
+            onEscapeKeyDown={handleEscape}
+            onPointerDownOutside={(event) => event.preventDefault()}
             onCloseAutoFocus={() => opener?.focus({ preventScroll: true })}
             {...(description ? {} : { "aria-describedby": undefined })}
             {...props}

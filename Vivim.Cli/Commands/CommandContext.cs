@@ -5,6 +5,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands;
@@ -53,11 +54,19 @@ internal sealed class CommandContext : IDisposable
     public SigningKey OpenKey() =>
         KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
 
-    /// <summary>As <see cref="OpenKey"/>, but null if the user has named no key and has no default one.</summary>
-    public SigningKey? OpenKeyIfAny()
+    /// <summary>Reads what anybody may read. The key is null if the user has named none, and has no registered default one.</summary>
+    public async Task<T> ReadPublicAsync<T>(Func<SigningKey?, Task<T>> read)
     {
         var isNamed = Arguments.GetResult(GlobalOptions.Key) is { Implicit: false } || GlobalOptions.KeyOfEnvironment is not null;
-        return isNamed || Keys.Contains(KeyName) ? OpenKey() : null;
+        using var key = isNamed || Keys.Contains(KeyName) ? OpenKey() : null;
+        try
+        {
+            return await read(key);
+        }
+        catch (VivimException e) when (!isNamed && e.Reason == ErrorReason.NotAPerson.Name)
+        {
+            return await read(null);
+        }
     }
 
     /// <summary>

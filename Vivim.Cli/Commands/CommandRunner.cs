@@ -49,9 +49,15 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
         Command command, Func<ParseResult, bool> isPublic, Func<FeedClient, CommandContext, CancellationToken, Task> body) =>
         Run(command, async (context, cancellationToken) =>
         {
-            using var key = isPublic(context.Arguments) ? context.OpenKeyIfAny() : context.OpenKey();
-            await body(key is null ? context.Client.PublicFeeds() : context.Client.Feeds(key), context, cancellationToken);
-            return ExitCodes.Success;
+            if (isPublic(context.Arguments)) return await context.ReadPublicAsync(ReadAsync);
+            using var own = context.OpenKey();
+            return await ReadAsync(own);
+
+            async Task<int> ReadAsync(SigningKey? key)
+            {
+                await body(key is null ? context.Client.PublicFeeds() : context.Client.Feeds(key), context, cancellationToken);
+                return ExitCodes.Success;
+            }
         });
 
     /// <summary>Gives a command its body, and failures their one sentence and exit code.</summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
@@ -61,7 +62,9 @@ internal static class PeopleCommand
     private static async Task<IReadOnlyList<V1.PersonProfile>> SearchAsync(
         CommandContext context, string query, int limit, CancellationToken cancellationToken)
     {
-        using var key = context.OpenKeyIfAny();
-        return await context.Client.People(key).SearchAsync(query, (uint)limit, cancellationToken);
+        var client = context.Client;
+        if (ShortDid.Parse(query) is { } prefix && await client.CompleteDidAsync(prefix, cancellationToken) is { } did)
+            query = did.ToString();
+        return await context.ReadPublicAsync(key => client.People(key).SearchAsync(query, (uint)limit, cancellationToken));
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
@@ -49,20 +50,28 @@ internal static class PersonCommands
         var who = IdentityCommands.Who();
         return vivim.Run(new Command("show", "Show somebody's profile") { who }, async (context, cancellationToken) =>
         {
-            using var key = context.OpenKey();
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var facts = await ProofCommands.LatestFactAsync(context, SocialKey.Profile(did), cancellationToken);
             var revision = facts.ValueOf(SocialKey.Profile(did)) is { } value
                 ? Revision.FromBytes(value.Span)
                 : throw new CommandFailedException("NO_PROFILE", $"{did} has no profile");
-            var document = await context.Client.Content(key).ReadDocumentAsync(revision, did, cancellationToken)
+            var text = await context.ReadPublicAsync(key => ReadProfileTextAsync(context.Client, key, did, revision, cancellationToken))
                 ?? throw new CommandFailedException("CONTENT_UNKNOWN", $"this cluster lacks the profile's text, {revision.Files.Document}");
-            var (lines, picture) = (document.Text.Split('\n'), revision.Files.Attachments is [var first, ..] ? $"{first}" : null);
+            var (lines, picture) = (text.Split('\n'), revision.Files.Attachments is [var first, ..] ? $"{first}" : null);
             context.Terminal.Show(
                 new { did = $"{did}", name = lines[0], about = string.Join('\n', lines[1..]), picture },
                 ("name", lines[0]), ("did", did), ("about", lines.Length > 1 ? lines[1..] : null), ("picture", picture));
             return ExitCodes.Success;
         });
+    }
+
+    /// <summary>Downloading the proven document needs a key. Without one, the text is the node's claim.</summary>
+    private static async Task<string?> ReadProfileTextAsync(
+        VivimClient client, SigningKey? key, Did person, Revision revision, CancellationToken cancellationToken)
+    {
+        if (key is not null) return (await client.Content(key).ReadDocumentAsync(revision, person, cancellationToken))?.Text;
+        var profiles = await client.People().GetProfilesAsync([person], cancellationToken);
+        return profiles is [{ IsMissing: false } profile] ? $"{profile.Name}\n{profile.About}".TrimEnd() : null;
     }
 
     private static Command Step(CommandRunner vivim, V1.FriendshipStep step, string description)

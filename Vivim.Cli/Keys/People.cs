@@ -29,7 +29,7 @@ public sealed class People(KeyStore keys)
     /// <summary>As <see cref="Find"/>, but it asks the node for the rest of a <see cref="ShortDid"/>.</summary>
     public async Task<Did> FindAsync(string who, VivimClient client, CancellationToken cancellationToken)
     {
-        if (ShortDid.Parse(who) is not { } prefix) return Find(who);
+        if (keys.Contains(who) || ShortDid.Parse(who) is not { } prefix) return Find(who);
         return await client.CompleteDidAsync(prefix, cancellationToken)
             ?? throw new CommandFailedException("NOT_REGISTERED", $"no DID on this chain begins with {who}");
     }

@@ -8,7 +8,8 @@ namespace Vivim.Cli.Keys;
 /// </summary>
 internal static class ShortDid
 {
-    private const string Prefix = "did:vivim:b";
+    private const string Scheme = "did:vivim:";
+    private const string Prefix = Scheme + "b";
     private const int Letters = 16;
 
     /// <summary>Names a person in a list. Somebody without a name keeps the whole DID.</summary>
@@ -19,6 +20,8 @@ internal static class ShortDid
     /// <summary>Returns the first bytes of the identifier, or null if the text is no short DID.</summary>
     public static byte[]? Parse(string text)
     {
+        // The web app leaves the scheme out.
+        if (!text.StartsWith(Scheme, StringComparison.Ordinal)) text = Scheme + text;
         if (text.Length != Prefix.Length + Letters || !text.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         var letters = text[Prefix.Length..];
         return letters.All(c => c is (>= 'a' and <= 'z') or (>= '2' and <= '7')) ? Base32.FileCoin.Decode(letters) : null;

@@ -127,6 +127,11 @@ public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
         await RunAsync("feed", "KEY_NOT_FOUND");
 
         var mara = Each(await JsonAsync("people mara lind"), "people", "did").Single();
+        await RunAsync("key new default");
+        var asOnThePage = mara["did:vivim:".Length..][..17];
+        Assert.Equal([mara], Each(await JsonAsync($"search {asOnThePage}"), "people", "did"));
+        Assert.Equal("Mara Lindqvist", (await JsonAsync($"profile show {asOnThePage}")).GetProperty("name").GetString());
+
         await RunAsync("profile set Bob --key bob");
         await RunAsync($"follow {ShortDid.Label(mara, "Mara").Split(' ')[0]} --key bob");
         await RunAsync("follow did:vivim:baaaaaaaaaaaaaaaa --key bob", "NOT_REGISTERED");

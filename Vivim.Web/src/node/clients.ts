@@ -42,6 +42,11 @@ export function createTransport(getKey: () => Key | undefined | Promise<Key>): T
   });
 }
 
+/** Returns the headers that name the signed-in person in a plain request. */
+export async function getViewerHeaders(): Promise<HeadersInit> {
+  return device.session?.isConfirmed ? { authorization: `Bearer ${await issueToken(device.session.key)}` } : {};
+}
+
 function issueToken(key: Key): Promise<string> {
   const host = location.hostname.replace(/^\[|]$/g, "");
   return signToken(key, device.genesis.chainId, host, toNodeTime(Date.now()), TOKEN_LIFETIME_MS);

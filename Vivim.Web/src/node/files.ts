@@ -2,6 +2,7 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { cidOf } from "../protocol/cid.ts";
 import { ensure } from "../protocol/encoding.ts";
+import { getViewerHeaders } from "./clients.ts";
 
 const DOWNLOAD_TIMEOUT_MS = 120_000;
 const PARALLEL_DOWNLOADS = 3;
@@ -11,7 +12,7 @@ let downloads = 0;
 
 /** The address at which the node serves a file. */
 export function getFileUrl(cid: string): string {
-  return `/v1/files/${encodeURIComponent(cid)}`;
+  return `/v1/media/${encodeURIComponent(cid)}`;
 }
 
 /** Downloads a file. Throws Invalid if its bytes have another CID. */
@@ -33,7 +34,9 @@ export function download(cid: string, maxBytes: number, signal: AbortSignal): Pr
 
 async function fetchFile(cid: string, maxBytes: number, cancel: AbortSignal, cache: RequestCache): Promise<Blob> {
   const signal = AbortSignal.any([cancel, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
-  const response = await fetch(getFileUrl(cid), { signal, cache }).catch(throwUnavailable);
+  // Only a token makes the node ask other operators for the file.
+  const headers = await getViewerHeaders();
+  const response = await fetch(getFileUrl(cid), { signal, cache, headers }).catch(throwUnavailable);
   if (RETRYABLE_STATUSES.includes(response.status) && !(await response.text()).includes("CONTENT_UNAVAILABLE")) {
     throwUnavailable(`HTTP ${response.status}`);
   }

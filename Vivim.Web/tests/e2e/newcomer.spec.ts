@@ -22,7 +22,7 @@ for (const minutes of [3, -3]) {
   });
 }
 
-test("a short DID finds a person, and a double click follows once", { tag: "@soak" }, async ({ join }) => {
+test("a short DID finds a person, and a double click follows once @soak", async ({ join }) => {
   const did = await readDid(await join("Shoko"));
   const page = await join("Dario");
   const row = findRow(page, "Shoko");
@@ -38,7 +38,7 @@ test("a short DID finds a person, and a double click follows once", { tag: "@soa
   await expect(findRow(page, "Dario")).toBeVisible();
 });
 
-test("the composer outlasts a double click and an input method's Escape", { tag: "@soak" }, async ({ join }) => {
+test("the composer outlasts a double click and an input method's Escape @soak", async ({ join }) => {
   const page = await join("山田");
   const text = page.getByLabel("Post text");
   await doubleClick(findButton(page, "New post"), text);
@@ -54,7 +54,7 @@ test("the composer outlasts a double click and an input method's Escape", { tag:
   await expect(text).toBeHidden();
 });
 
-test("a view whose file is gone after an upgrade asks for a reload", { tag: "@soak" }, async ({ page }) => {
+test("a view whose file is gone after an upgrade asks for a reload @soak", async ({ page }) => {
   await page.route("**/assets/SecondaryRoutes-*", (route) => route.fulfill({ status: 404 }));
   await page.goto("/");
   await openView(page, "Search");

@@ -151,7 +151,8 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
         var ann = Client.As(key);
         await ann.RegisterAsync();
         string[] noReads = ["Submit", "GetGenesis", "ListPreferences", "SetPreference"];
-        ServiceDescriptor[] services = [V1.Chain.Descriptor, V1.Identity.Descriptor, V1.Graph.Descriptor, V1.Social.Descriptor];
+        ServiceDescriptor[] services =
+            [V1.Chain.Descriptor, V1.Identity.Descriptor, V1.Graph.Descriptor, V1.Social.Descriptor, V1.People.Descriptor];
         var bytes = Marshallers.Create(static (byte[] sent) => sent, static received => received);
         var methods = services.SelectMany(service => service.Methods);
         foreach (var method in methods.Where(one => !one.IsServerStreaming && !noReads.Contains(one.Name)))
@@ -169,7 +170,7 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
             object? value = field.Name switch
             {
                 "did" or "follower" or "followee" or "dids" or "others" => $"{ann.Did}",
-                "id" => $"{ann.Did.Identifier}",
+                "id" or "ids" => $"{ann.Did.Identifier}",
                 "prefix" => new string('0', 20),
                 "signer" => ByteString.CopyFrom(key.PublicKey.Bytes),
                 "keys" => ByteString.CopyFrom(Vivim.Protocol.State.SocialKey.Post(default)),

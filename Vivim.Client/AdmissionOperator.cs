@@ -39,7 +39,8 @@ public sealed class AdmissionOperator
 
     /// <summary>Lists the admissions in force, the next to expire first.</summary>
     public async Task<IReadOnlyList<V1.Admission>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await calls.CallAsync(o => admissions.ListAdmissionsAsync(new(), o), cancellationToken)).Admissions;
+        (await calls.CallAsync(o => admissions.ListAdmissionsAsync(new(), o), cancellationToken)
+            .ConfigureAwait(false)).Admissions;
 
     /// <summary>Ends an admission.</summary>
     /// <exception cref="VivimException">ADMISSION_UNKNOWN.</exception>

@@ -45,7 +45,7 @@ public sealed class Backoff
         var wait = next * jitter;
         next = next * 2 < Longest ? next * 2 : Longest;
         if (least > wait) wait = least.Value < Longest ? least.Value : Longest;
-        await Task.Delay(wait, time, cancellationToken);
+        await Task.Delay(wait, time, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }

@@ -33,13 +33,13 @@ public sealed partial class ClusterOperator
     private async IAsyncEnumerable<T> StreamAsync<T>(
         Func<CallOptions, AsyncServerStreamingCall<T>> open, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var headers = await calls.HeadersAsync(cancellationToken);
+        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
         using var call = open(new CallOptions(headers, cancellationToken: cancellationToken));
         while (true)
         {
             try
             {
-                if (!await call.ResponseStream.MoveNext(cancellationToken)) yield break;
+                if (!await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false)) yield break;
             }
             catch (RpcException e) when (cancellationToken.IsCancellationRequested)
             {

@@ -57,26 +57,32 @@ public sealed class ContentClient
     {
         var before = VersionOf(file);
         var create = new V1.CreateUploadSessionRequest { Size = (ulong)before.Length, Key = key, Reason = reason };
-        var session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken);
+        var session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken)
+            .ConfigureAwait(false);
         if (!resume && (session.Cid.Length > 0 || session.Parts.Any(bits => bits != 0)))
         {
-            await AbortUploadAsync(session.SessionId, cancellationToken);
-            session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken);
+            await AbortUploadAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
+            session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         var start = new byte[MediaType.HeaderBytes];
         file.Position = 0;
-        var begun = await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+        var begun = await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken)
+            .ConfigureAwait(false);
         // A file may also have more bytes than its length says, as in /proc.
-        if (await SendAsync(file, before.Length, session, progress, cancellationToken) is not var (tree, sent)
-            || await file.ReadAsync(new byte[1], cancellationToken) > 0 || VersionOf(file) != before)
+        var outcome = await SendAsync(file, before.Length, session, progress, cancellationToken).ConfigureAwait(false);
+        if (outcome is not var (tree, sent)
+            || await file.ReadAsync(new byte[1], cancellationToken).ConfigureAwait(false) > 0
+            || VersionOf(file) != before)
         {
-            await AbortUploadAsync(session.SessionId, cancellationToken);
+            await AbortUploadAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
             throw new VivimException(FileChanged, "the file has changed during its upload, so nothing is stored: upload a copy of it");
         }
 
         var named = new V1.UploadSessionRequest { SessionId = session.SessionId };
-        var stored = await calls.CallAsync(o => content.CompleteUploadAsync(named, o), cancellationToken);
+        var stored = await calls.CallAsync(o => content.CompleteUploadAsync(named, o), cancellationToken)
+            .ConfigureAwait(false);
         return stored.Cid == tree.Cid.ToString()
             ? new Uploaded(new ContentFile(tree.Cid, tree.Size, MediaType.Of(start.AsSpan(0, begun))), sent)
             : throw new VivimException(
@@ -85,7 +91,8 @@ public sealed class ContentClient
 
     /// <summary>Lists the caller's unfinished uploads at this node. Each counts against the quota until it expires.</summary>
     public async Task<IReadOnlyList<V1.UploadSession>> ListUploadsAsync(CancellationToken cancellationToken = default) =>
-        (await calls.CallAsync(o => content.ListUploadSessionsAsync(new(), o), cancellationToken)).Sessions;
+        (await calls.CallAsync(o => content.ListUploadSessionsAsync(new(), o), cancellationToken)
+            .ConfigureAwait(false)).Sessions;
 
     /// <summary>Deletes an unfinished upload, and frees its share of the quota.</summary>
     public Task AbortUploadAsync(string sessionId, CancellationToken cancellationToken = default) =>
@@ -98,20 +105,21 @@ public sealed class ContentClient
     public async Task<Downloaded> GetAsync(
         Cid cid, Stream target, TransferProgress? progress = null, CancellationToken cancellationToken = default)
     {
-        var session = await OpenAsync(cid, cancellationToken);
+        var session = await OpenAsync(cid, cancellationToken).ConfigureAwait(false);
         try
         {
             var tree = Checked(() => FileTree.Verify(cid, (long)session.Size, session.Nodes.Select(node => node.ToByteArray())));
-            var download = await LeafTarget.OpenAsync(tree, target, progress, cancellationToken);
+            var download = await LeafTarget.OpenAsync(tree, target, progress, cancellationToken).ConfigureAwait(false);
             var lacking = download.MissingBytes;
-            while (!await TryReceiveAsync(session.SessionId, download, cancellationToken))
-                session = await OpenAsync(cid, cancellationToken);
+            while (!await TryReceiveAsync(session.SessionId, download, cancellationToken).ConfigureAwait(false))
+                session = await OpenAsync(cid, cancellationToken).ConfigureAwait(false);
             target.SetLength(tree.Size);
-            return new Downloaded(tree.Size, lacking, await EndAsync(session.SessionId, cancellationToken));
+            var refused = await EndAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
+            return new Downloaded(tree.Size, lacking, refused);
         }
         catch (VivimException e) when (!e.OutcomeUnknown)
         {
-            await EndAsync(session.SessionId, cancellationToken);
+            await EndAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
             throw;
         }
     }
@@ -124,7 +132,7 @@ public sealed class ContentClient
         try
         {
             using var bytes = new MemoryStream();
-            await GetAsync(revision.Files.Document, bytes, cancellationToken: cancellationToken);
+            await GetAsync(revision.Files.Document, bytes, cancellationToken: cancellationToken).ConfigureAwait(false);
             return revision.Open(bytes.ToArray(), author);
         }
         catch (Exception e) when (e is MalformedException || (e as VivimException)?.Reason == ErrorReason.ContentUnknown.Name)
@@ -140,10 +148,11 @@ public sealed class ContentClient
     public async Task<(byte[] Bytes, V1.ContentVerification Proof)> ProveLeafAsync(
         Cid cid, int leaf, V1.ContentEncoding encoding = default, CancellationToken cancellationToken = default)
     {
-        var session = await OpenAsync(cid, cancellationToken);
+        var session = await OpenAsync(cid, cancellationToken).ConfigureAwait(false);
         var request = new V1.ProveLeafRequest { SessionId = session.SessionId, Leaf = (uint)leaf, Encoding = encoding };
-        var proof = await calls.CallAsync(o => content.ProveLeafAsync(request, o), cancellationToken);
-        await EndAsync(session.SessionId, cancellationToken);
+        var proof = await calls.CallAsync(o => content.ProveLeafAsync(request, o), cancellationToken)
+            .ConfigureAwait(false);
+        await EndAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
         return Checked(() => LeafProof.Verify(cid, proof)) is [var proven] && proven.Leaf == leaf
             ? (proven.Bytes, proof)
             : throw Wrong($"the proof is not for leaf {leaf}");
@@ -159,7 +168,8 @@ public sealed class ContentClient
     public async Task<bool> UnpinAsync(Cid cid, Did? owner = null, CancellationToken cancellationToken = default)
     {
         var request = new V1.RemovePinRequest { Cid = cid.ToString(), Owner = owner?.ToString() ?? "" };
-        return (await calls.CallAsync(o => content.RemovePinAsync(request, o), cancellationToken)).Removed;
+        return (await calls.CallAsync(o => content.RemovePinAsync(request, o), cancellationToken)
+            .ConfigureAwait(false)).Removed;
     }
 
     /// <summary>Lists one page of the caller's pins. An operator may list the pins of all owners.</summary>
@@ -183,8 +193,9 @@ public sealed class ContentClient
         try
         {
             var writing = stream.WriteAsync(request, CancellationToken.None);
-            if (await Task.WhenAny(writing, answers) != writing) throw new InvalidOperationException("the call has ended");
-            await writing;
+            if (await Task.WhenAny(writing, answers).ConfigureAwait(false) != writing)
+                throw new InvalidOperationException("the call has ended");
+            await writing.ConfigureAwait(false);
         }
         catch (IOException e)
         {
@@ -204,7 +215,8 @@ public sealed class ContentClient
         try
         {
             var request = new V1.VerifyDownloadRequest { SessionId = session };
-            return (await calls.CallAsync(o => content.VerifyDownloadAsync(request, o), cancellationToken)).Refused;
+            return (await calls.CallAsync(o => content.VerifyDownloadAsync(request, o), cancellationToken)
+                .ConfigureAwait(false)).Refused;
         }
         catch (VivimException)
         {
@@ -221,7 +233,8 @@ public sealed class ContentClient
         var leaves = new List<Hash256>();
         var missing = Bitmap.Missing(session.Parts, Part.Count(size)).ToHashSet();
         var sent = missing.Sum(part => (long)Part.Size(size, part));
-        using var call = content.UploadChunks(await calls.HeadersAsync(cancellationToken), cancellationToken: cancellationToken);
+        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
+        using var call = content.UploadChunks(headers, cancellationToken: cancellationToken);
         var receipts = CountReceiptsAsync();
         try
         {
@@ -230,25 +243,28 @@ public sealed class ContentClient
             for (var leaf = 0; leaf < UnixFs.LeafCount(size); leaf++)
             {
                 var bytes = buffer.AsMemory(0, UnixFs.LeafSize(size, leaf));
-                if (await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken) < bytes.Length) break;
+                var read = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken)
+                    .ConfigureAwait(false);
+                if (read < bytes.Length) break;
                 leaves.Add(Hash256.Of(bytes.Span));
                 foreach (var part in Enumerable.Range(leaf * Part.PerLeaf, Part.PerLeaf).Where(missing.Contains))
                 {
                     var data = bytes.Slice(part % Part.PerLeaf * Part.Bytes, Part.Size(size, part));
-                    await SendPartAsync(call.RequestStream, session.SessionId, part, data, receipts);
+                    await SendPartAsync(call.RequestStream, session.SessionId, part, data, receipts)
+                        .ConfigureAwait(false);
                 }
             }
 
-            await call.RequestStream.CompleteAsync();
+            await call.RequestStream.CompleteAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException or ObjectDisposedException)
         {
             // The call has ended. Its response stream tells why.
-            await receipts;
+            await receipts.ConfigureAwait(false);
             throw Wrong("the upload's stream has ended early");
         }
 
-        await receipts;
+        await receipts.ConfigureAwait(false);
         return leaves.Count < UnixFs.LeafCount(size) ? null : (new FileTree(size, leaves), sent);
 
         async Task CountReceiptsAsync()
@@ -257,7 +273,9 @@ public sealed class ContentClient
             using var ended = call;
             var done = size - sent;
             progress?.Invoke(done, size);
-            for (var left = missing.Count; await NextAsync(call.ResponseStream, cancellationToken); left--)
+            for (var left = missing.Count;
+                await NextAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+                left--)
             {
                 if (left == 0) throw Wrong("it sends more receipts than it has received parts");
                 progress?.Invoke(done = Math.Min(size, done + call.ResponseStream.Current.Length), size);
@@ -269,7 +287,8 @@ public sealed class ContentClient
     private async Task<bool> TryReceiveAsync(string session, LeafTarget target, CancellationToken cancellationToken)
     {
         var (request, before) = (new V1.DownloadChunksRequest { SessionId = session, Leaves = target.Present }, target.MissingBytes);
-        using var call = content.DownloadChunks(request, await calls.HeadersAsync(cancellationToken), cancellationToken: cancellationToken);
+        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
+        using var call = content.DownloadChunks(request, headers, cancellationToken: cancellationToken);
         try
         {
             foreach (var leaf in target.Missing)
@@ -278,12 +297,14 @@ public sealed class ContentClient
                 for (var at = 0; at == 0 || at < bytes.Length; at += Part.Bytes)
                 {
                     var part = bytes[at..Math.Min(bytes.Length, at + Part.Bytes)];
-                    if (!await NextAsync(call.ResponseStream, cancellationToken) || call.ResponseStream.Current.Data.Length != part.Length)
+                    var hasPart = await NextAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+                    if (!hasPart || call.ResponseStream.Current.Data.Length != part.Length)
                         throw Wrong($"leaf {leaf} does not have its size");
                     call.ResponseStream.Current.Data.Memory.CopyTo(part);
                 }
 
-                if (!await target.TryWriteAsync(leaf, cancellationToken)) throw Wrong($"leaf {leaf} does not have its hash");
+                if (!await target.TryWriteAsync(leaf, cancellationToken).ConfigureAwait(false))
+                    throw Wrong($"leaf {leaf} does not have its hash");
             }
 
             return true;
@@ -298,7 +319,8 @@ public sealed class ContentClient
     {
         try
         {
-            return await stream.MoveNext(cancellationToken).WaitAsync(ResumableStream.StallLimit, time, cancellationToken);
+            return await stream.MoveNext(cancellationToken).WaitAsync(ResumableStream.StallLimit, time, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

@@ -37,7 +37,8 @@ public sealed class FeedClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var request = new V1.FeedEventsRequest { Feed = feed, Subject = subject, From = $"{from}", Watch = watch };
-        await foreach (var item in ResumableStream.ReadAsync(OpenAsync, watch, calls.Node, time, cancellationToken))
+        var stream = ResumableStream.ReadAsync(OpenAsync, watch, calls.Node, time, cancellationToken);
+        await foreach (var item in stream.ConfigureAwait(false))
         {
             if (item.Post is null) from = EventCursor.Parse(item.Progress);
             else if (EventCursor.Parse(item.Post.Cursor) is var cursor && cursor >= from)
@@ -48,7 +49,10 @@ public sealed class FeedClient
         }
 
         async ValueTask<AsyncServerStreamingCall<V1.FeedEvent>> OpenAsync(CancellationToken token) =>
-            social.FeedEvents(new(request) { From = $"{from}" }, await calls.HeadersAsync(token), cancellationToken: token);
+            social.FeedEvents(
+                new(request) { From = $"{from}" },
+                await calls.HeadersAsync(token).ConfigureAwait(false),
+                cancellationToken: token);
     }
 
     /// <summary>Says why the person does or does not see a post at this node.</summary>
@@ -64,7 +68,8 @@ public sealed class FeedClient
 
     /// <summary>The person's preferences at this node's cluster.</summary>
     public async Task<IReadOnlyList<V1.Preference>> PreferencesAsync(CancellationToken cancellationToken = default) =>
-        (await calls.CallAsync(o => social.ListPreferencesAsync(new(), o), cancellationToken)).Preferences;
+        (await calls.CallAsync(o => social.ListPreferencesAsync(new(), o), cancellationToken)
+            .ConfigureAwait(false)).Preferences;
 
     /// <summary>
     /// Sets a preference at this node's cluster, or removes it if the value is empty. social.proto lists names and values.

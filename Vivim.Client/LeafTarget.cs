@@ -26,7 +26,7 @@ internal sealed class LeafTarget(FileTree tree, Stream target, TransferProgress?
         for (var leaf = 0; leaf < tree.Leaves.Count && UnixFs.LeafOffset(leaf) + tree.LeafSize(leaf) <= target.Length; leaf++)
         {
             target.Position = UnixFs.LeafOffset(leaf);
-            await target.ReadExactlyAsync(opened.BufferFor(leaf), cancellationToken);
+            await target.ReadExactlyAsync(opened.BufferFor(leaf), cancellationToken).ConfigureAwait(false);
             if (tree.Matches(leaf, opened.BufferFor(leaf).Span)) opened.Count(leaf);
         }
 
@@ -42,7 +42,7 @@ internal sealed class LeafTarget(FileTree tree, Stream target, TransferProgress?
     {
         if (!tree.Matches(leaf, BufferFor(leaf).Span)) return false;
         target.Position = UnixFs.LeafOffset(leaf);
-        await target.WriteAsync(BufferFor(leaf), cancellationToken);
+        await target.WriteAsync(BufferFor(leaf), cancellationToken).ConfigureAwait(false);
         Count(leaf);
         return true;
     }

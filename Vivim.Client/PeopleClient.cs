@@ -27,7 +27,8 @@ public sealed class PeopleClient
             Dids = { persons.Select(person => person.ToString()) },
             MinHeight = calls.MinHeight,
         };
-        return (await calls.CallAsync(o => people.BatchGetProfilesAsync(request, o), cancellationToken)).Profiles;
+        return (await calls.CallAsync(o => people.BatchGetProfilesAsync(request, o), cancellationToken)
+            .ConfigureAwait(false)).Profiles;
     }
 
     /// <summary>Finds persons by the beginnings of the words of their names.</summary>
@@ -37,7 +38,8 @@ public sealed class PeopleClient
         string query, uint limit = 0, CancellationToken cancellationToken = default)
     {
         var request = new V1.SearchPeopleRequest { Query = query, Limit = limit, MinHeight = calls.MinHeight };
-        return (await calls.CallAsync(o => people.SearchPeopleAsync(request, o), cancellationToken)).Profiles;
+        return (await calls.CallAsync(o => people.SearchPeopleAsync(request, o), cancellationToken)
+            .ConfigureAwait(false)).Profiles;
     }
 
     /// <summary>Lists one page of a person's friends or open requests, newest first.</summary>

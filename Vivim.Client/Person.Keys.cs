@@ -17,8 +17,12 @@ public sealed partial class Person
     /// <inheritdoc cref="ReplaceKeysAsync" path="/param"/>
     /// <exception cref="VivimException">The node refused the transaction with a reason such as SIGNER_NOT_AUTHORIZED.</exception>
     public async Task<V1.TransactionReceipt> RotateAsync(
-        SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default) =>
-        await ReplaceKeysAsync((await HistoryAsync(cancellationToken)).Latest, signingKey, rotationKeys, cancellationToken);
+        SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default)
+    {
+        var history = await HistoryAsync(cancellationToken).ConfigureAwait(false);
+        return await ReplaceKeysAsync(history.Latest, signingKey, rotationKeys, cancellationToken)
+            .ConfigureAwait(false);
+    }
 
     /// <summary>
     /// As a rotation key, undoes all that weaker keys did in the last 72 hours, gives the identity new keys, and waits for the receipt.
@@ -29,10 +33,11 @@ public sealed partial class Person
     public async Task<V1.TransactionReceipt> UndoAsync(
         SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default)
     {
-        var history = await HistoryAsync(cancellationToken);
+        var history = await HistoryAsync(cancellationToken).ConfigureAwait(false);
         var oldest = history.UndoableBy(key.PublicKey).FirstOrDefault()
             ?? throw new VivimException("NOTHING_TO_UNDO", $"no weaker key has changed the keys of {Did} in the last 72 hours");
-        return await ReplaceKeysAsync(history.PreviousOf(oldest), signingKey, rotationKeys, cancellationToken);
+        return await ReplaceKeysAsync(history.PreviousOf(oldest), signingKey, rotationKeys, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>
@@ -45,7 +50,7 @@ public sealed partial class Person
     public async Task<V1.TransactionReceipt> ReplaceKeysAsync(
         KeyLogEntry previous, SigningKey signingKey, IEnumerable<PublicKey> rotationKeys, CancellationToken cancellationToken = default)
     {
-        var chainId = (await client.GetStatusAsync(cancellationToken)).ChainId;
+        var chainId = (await client.GetStatusAsync(cancellationToken).ConfigureAwait(false)).ChainId;
         var operation = new V1.KeyOperation
         {
             Identity = Did.ToString(),
@@ -55,7 +60,8 @@ public sealed partial class Person
             RotationKeys = { rotationKeys.Select(TextOf) },
             Consent = ByteString.CopyFrom(KeyConsent.Sign(signingKey, Did, chainId).Bytes),
         };
-        return await ExecuteNextAsync(KeyDid, new() { KeyOperation = operation }, cancellationToken);
+        return await ExecuteNextAsync(KeyDid, new() { KeyOperation = operation }, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>As the signing key, lets a device act for the identity, and waits for the receipt.</summary>
@@ -79,6 +85,6 @@ public sealed partial class Person
             Did, new() { SetEndpoints = new() { Endpoints = { endpoints.Select(endpoint => endpoint.ToMessage()) } } }, cancellationToken);
 
     private async Task<KeyHistory> HistoryAsync(CancellationToken cancellationToken) =>
-        await client.GetKeyHistoryAsync(Did, genesis: null, cancellationToken)
+        await client.GetKeyHistoryAsync(Did, genesis: null, cancellationToken).ConfigureAwait(false)
         ?? throw new VivimException(ErrorReason.SenderUnknown.Name, $"{Did} is not registered: register first");
 }

@@ -24,7 +24,8 @@ public sealed partial class Person
         Stream file, string alt = "", bool isForProfile = false, CancellationToken cancellationToken = default)
     {
         var reason = isForProfile ? "profile" : PostFiles.PinReason;
-        var stored = (await client.Content(key).PutAsync(file, reason: reason, cancellationToken: cancellationToken)).File;
+        var stored = (await client.Content(key).PutAsync(file, reason: reason, cancellationToken: cancellationToken)
+            .ConfigureAwait(false)).File;
         return new Attachment(stored.Cid, new Caption(stored.MediaType, alt));
     }
 
@@ -120,7 +121,7 @@ public sealed partial class Person
         Cid? document = null;
         try
         {
-            return await ExecuteAsync(Did, UploadAsync, cancellationToken);
+            return await ExecuteAsync(Did, UploadAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (VivimException e) when (document is { } unused && NeverPublished.Contains(e.Reason))
         {
@@ -133,7 +134,7 @@ public sealed partial class Person
         async Task<V1.TransactionBody> UploadAsync(ulong nonce)
         {
             using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
-            var cid = (await AttachAsync(bytes, cancellationToken: cancellationToken)).Cid;
+            var cid = (await AttachAsync(bytes, cancellationToken: cancellationToken).ConfigureAwait(false)).Cid;
             document = cid;
             return bodyOf(new PostFiles(cid, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
         }

@@ -25,9 +25,10 @@ public sealed partial class Person
     /// <param name="action">A body with only its action set.</param>
     public async Task<V1.SimulateResponse> SimulateAsync(V1.TransactionBody action, CancellationToken cancellationToken = default)
     {
-        var status = await client.GetStatusAsync(cancellationToken);
-        var nonce = (await client.GetNonceAsync(Did, cancellationToken)).NextFreeNonce;
-        return await client.SimulateAsync(Complete(action, Did, nonce, status), key.PublicKey, cancellationToken);
+        var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        var nonce = (await client.GetNonceAsync(Did, cancellationToken).ConfigureAwait(false)).NextFreeNonce;
+        return await client.SimulateAsync(Complete(action, Did, nonce, status), key.PublicKey, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>
@@ -41,8 +42,8 @@ public sealed partial class Person
     public async Task<IReadOnlyList<Transaction>> PrepareAsync(
         IEnumerable<V1.TransactionBody> actions, CancellationToken cancellationToken = default)
     {
-        var status = await client.GetStatusAsync(cancellationToken);
-        var first = (await client.GetNonceAsync(Did, cancellationToken)).NextFreeNonce;
+        var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        var first = (await client.GetNonceAsync(Did, cancellationToken).ConfigureAwait(false)).NextFreeNonce;
         return [.. actions.Select((action, index) => Decode(Sign(Complete(action, Did, first + (ulong)index, status))))];
 
         static Transaction Decode(TransactionEnvelope envelope) => Transaction.TryDecode(envelope, out var transaction, out var refusal)
@@ -60,7 +61,8 @@ public sealed partial class Person
     private async Task<V1.TransactionReceipt> ExecuteAsync(
         Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
     {
-        var receipt = await client.AwaitReceiptAsync(await SubmitAsync(sender, actionFor, cancellationToken), cancellationToken);
+        var id = await SubmitAsync(sender, actionFor, cancellationToken).ConfigureAwait(false);
+        var receipt = await client.AwaitReceiptAsync(id, cancellationToken).ConfigureAwait(false);
         return receipt.Code == Succeeded ? receipt : throw new VivimException(receipt.Code, WhyFailed(receipt));
     }
 
@@ -68,18 +70,20 @@ public sealed partial class Person
     private async Task<Hash256> SubmitAsync(
         Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
     {
-        await nonceInUse.Writer.WriteAsync(true, cancellationToken);
+        await nonceInUse.Writer.WriteAsync(true, cancellationToken).ConfigureAwait(false);
         try
         {
             // A pending transaction from elsewhere may be this very action, from a run that lost its answer. The node then refuses.
-            var (nonces, own) = (await client.AwaitNoncesAsync(sender, cancellationToken), afterOwn.GetValueOrDefault(sender));
+            var nonces = await client.AwaitNoncesAsync(sender, cancellationToken).ConfigureAwait(false);
+            var own = afterOwn.GetValueOrDefault(sender);
             var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, own));
-            var action = await actionFor(nonce);
+            var action = await actionFor(nonce).ConfigureAwait(false);
             // A busy device must not keep its own removal out, and a repeated removal does no harm.
             if (action.RemoveDevice is not null) nonce = nonces.NextFreeNonce;
-            var body = Complete(action, sender, nonce, await client.GetStatusAsync(cancellationToken));
+            var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+            var body = Complete(action, sender, nonce, status);
             var envelope = Sign(body);
-            await client.SubmitAsync(envelope, cancellationToken);
+            await client.SubmitAsync(envelope, cancellationToken).ConfigureAwait(false);
             afterOwn[sender] = Math.Max(own, nonce + 1);
             return envelope.IdOn(body.ChainId);
         }

@@ -145,7 +145,7 @@ public sealed partial class Person
         {
             try
             {
-                var receipt = await ExecuteAsync(KeyDid, PayAsync, cancellationToken);
+                var receipt = await ExecuteAsync(KeyDid, PayAsync, cancellationToken).ConfigureAwait(false);
                 Did = Did.OfRegistration(registration.ToByteArray());
                 return receipt;
             }
@@ -159,7 +159,8 @@ public sealed partial class Person
         {
             while (true)
             {
-                if (await TryPayAsync(registration, nonce, cancellationToken) is { } body) return body;
+                if (await TryPayAsync(registration, nonce, cancellationToken).ConfigureAwait(false) is { } body)
+                    return body;
             }
         }
     }
@@ -167,10 +168,12 @@ public sealed partial class Person
     /// <returns>Null if the search found no proof of work within one time slice.</returns>
     private async Task<V1.TransactionBody?> TryPayAsync(V1.RegisterIdentity registration, ulong nonce, CancellationToken cancellationToken)
     {
-        var status = await client.GetStatusAsync(cancellationToken);
+        var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
         if (status.WorkBits == 0) return new() { RegisterIdentity = registration };
         var paid = new V1.PaidRegistration { Registration = registration };
-        if (nonce == 0 && (await client.GetAccountAsync(KeyDid, cancellationToken)).InvitedBy.Length > 0)
+        var isInvited = nonce == 0
+            && (await client.GetAccountAsync(KeyDid, cancellationToken).ConfigureAwait(false)).InvitedBy.Length > 0;
+        if (isInvited)
             return new() { PaidRegistration = paid };
         if (status.WorkBits > MaxWorkBits)
         {
@@ -183,7 +186,8 @@ public sealed partial class Person
         slice.CancelAfter(WorkSlice);
         var first = new RegistrationWork(anchor, (ulong)Random.Shared.NextInt64());
         var did = Did.OfRegistration(registration.ToByteArray());
-        if (await Task.Run(() => first.CountOn(did, nonce, status.WorkBits, slice.Token), cancellationToken) is not { } work) return null;
+        var search = Task.Run(() => first.CountOn(did, nonce, status.WorkBits, slice.Token), cancellationToken);
+        if (await search.ConfigureAwait(false) is not { } work) return null;
         (paid.Anchor, paid.Counter) = (ByteString.CopyFrom(anchor.Bytes), work.Counter);
         return new() { PaidRegistration = paid };
     }

@@ -27,7 +27,7 @@ internal static class ResumableStream
         var backoff = new Backoff(time);
         while (true)
         {
-            using var call = await open(cancellationToken);
+            using var call = await open(cancellationToken).ConfigureAwait(false);
             var failure = new VivimException(
                 VivimException.Unreachable, $"the node at {node.OriginalString} ends the stream again and again; look at its log");
             while (true)
@@ -36,7 +36,8 @@ internal static class ResumableStream
                 try
                 {
                     var next = call.ResponseStream.MoveNext(cancellationToken);
-                    more = await (endless ? next : next.WaitAsync(StallLimit, time, cancellationToken));
+                    more = await (endless ? next : next.WaitAsync(StallLimit, time, cancellationToken))
+                        .ConfigureAwait(false);
                 }
                 catch (TimeoutException)
                 {
@@ -59,7 +60,7 @@ internal static class ResumableStream
                 yield return call.ResponseStream.Current;
             }
 
-            if (!await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) throw failure;
+            if (!await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false)) throw failure;
         }
     }
 

@@ -44,20 +44,21 @@ public sealed class SubmitPipeline : IDisposable
         {
             while (!IsFinished())
             {
-                await foreach (var submission in StreamOnceAsync(cancellationToken)) yield return submission;
+                await foreach (var submission in StreamOnceAsync(cancellationToken).ConfigureAwait(false))
+                    yield return submission;
                 if (IsFinished()) break;
-                if (await backoff.TryWaitAsync(cancellationToken, retryAfter)) continue;
+                if (await backoff.TryWaitAsync(cancellationToken, retryAfter).ConfigureAwait(false)) continue;
                 var message = $"the node at {node.OriginalString} has answered no transaction for too long; look at its log";
                 throw new VivimException(VivimException.Unreachable, message);
             }
         }
         finally
         {
-            await stop.CancelAsync();
+            await stop.CancelAsync().ConfigureAwait(false);
             await pump.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await pump;
+        await pump.ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -73,10 +74,10 @@ public sealed class SubmitPipeline : IDisposable
     {
         try
         {
-            await foreach (var transaction in transactions.WithCancellation(cancellationToken))
+            await foreach (var transaction in transactions.WithCancellation(cancellationToken).ConfigureAwait(false))
             {
-                await places.WaitAsync(cancellationToken);
-                await input.Writer.WriteAsync(transaction, cancellationToken);
+                await places.WaitAsync(cancellationToken).ConfigureAwait(false);
+                await input.Writer.WriteAsync(transaction, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -93,7 +94,7 @@ public sealed class SubmitPipeline : IDisposable
         var sending = SendAsync(call.RequestStream, stop.Token);
         try
         {
-            while (await AnsweredAsync(call.ResponseStream, cancellationToken) is { } submission)
+            while (await AnsweredAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false) is { } submission)
             {
                 backoff.Progress();
                 yield return submission;
@@ -101,7 +102,7 @@ public sealed class SubmitPipeline : IDisposable
         }
         finally
         {
-            await stop.CancelAsync();
+            await stop.CancelAsync().ConfigureAwait(false);
             await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -110,8 +111,8 @@ public sealed class SubmitPipeline : IDisposable
     {
         TransactionEnvelope[] resent;
         lock (gate) resent = [.. unanswered];
-        foreach (var transaction in resent) await WriteAsync(transaction);
-        while (await input.Reader.WaitToReadAsync(cancellationToken))
+        foreach (var transaction in resent) await WriteAsync(transaction).ConfigureAwait(false);
+        while (await input.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
         {
             TransactionEnvelope? transaction;
             lock (gate)
@@ -120,10 +121,10 @@ public sealed class SubmitPipeline : IDisposable
                 unanswered.Enqueue(transaction);
             }
 
-            await WriteAsync(transaction);
+            await WriteAsync(transaction).ConfigureAwait(false);
         }
 
-        await requests.CompleteAsync();
+        await requests.CompleteAsync().ConfigureAwait(false);
 
         // If the node ends the call during a write, HttpClient may wait for ever for HTTP/2 credit, and ignore the token.
         Task WriteAsync(TransactionEnvelope transaction) =>
@@ -136,7 +137,7 @@ public sealed class SubmitPipeline : IDisposable
         retryAfter = null;
         try
         {
-            if (!await responses.MoveNext(cancellationToken)) return null;
+            if (!await responses.MoveNext(cancellationToken).ConfigureAwait(false)) return null;
         }
         catch (RpcException e) when (cancellationToken.IsCancellationRequested)
         {

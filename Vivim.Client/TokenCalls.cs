@@ -27,13 +27,15 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
 
     public async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
     {
-        var headers = await HeadersAsync(cancellationToken);
-        return await client.CallAsync(o => call(o.WithHeaders(headers)), cancellationToken);
+        var headers = await HeadersAsync(cancellationToken).ConfigureAwait(false);
+        return await client.CallAsync(o => call(o.WithHeaders(headers)), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The metadata of a call.</summary>
     public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) =>
-        key is null ? [] : new() { { "authorization", $"Bearer {await TokenAsync(key, cancellationToken)}" } };
+        key is null
+            ? []
+            : new() { { "authorization", $"Bearer {await TokenAsync(key, cancellationToken).ConfigureAwait(false)}" } };
 
     private async Task<string> TokenAsync(SigningKey signer, CancellationToken cancellationToken)
     {
@@ -41,7 +43,7 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
         var current = token;
         if (current is null || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
-            var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken);
+            var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
             token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), signer, now, Lifetime);
         }
 
@@ -56,7 +58,7 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
     {
         try
         {
-            return (await client.GetStatusAsync(cancellationToken)).ChainId;
+            return (await client.GetStatusAsync(cancellationToken).ConfigureAwait(false)).ChainId;
         }
         catch (VivimException e) when (e.Metadata.ChainId is { } chainId)
         {

@@ -16,7 +16,8 @@ public sealed partial class VivimClient
         IEnumerable<byte[]> keys, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var request = new V1.ReadFactsRequest { Keys = { keys.Select(ByteString.CopyFrom) }, MinHeight = MinHeight };
-        var answer = await CallAsync(o => new V1.Social.SocialClient(channel).ReadFactsAsync(request, o), cancellationToken);
+        var answer = await CallAsync(o => new V1.Social.SocialClient(channel).ReadFactsAsync(request, o), cancellationToken)
+            .ConfigureAwait(false);
         return Verify(answer.Proof, genesis, request.MinHeight);
     }
 
@@ -27,19 +28,21 @@ public sealed partial class VivimClient
     public async Task<ProvenFacts> ProvePostAsync(
         Hash256 id, GenesisFile genesis, ContentClient content, CancellationToken cancellationToken = default)
     {
-        var facts = await ProveFactsAsync([SocialKey.Post(id)], genesis, cancellationToken);
+        var facts = await ProveFactsAsync([SocialKey.Post(id)], genesis, cancellationToken).ConfigureAwait(false);
         // The author may edit between two questions, but only 99 times.
         for (var known = 0u; facts.PostOf(id) is { } seen && seen.Edits > known; known = seen.Edits)
         {
             var earlier = Enumerable.Range(0, (int)seen.Edits).Select(number => SocialKey.Revision(id, (uint)number));
-            facts = await ProveFactsAsync([SocialKey.Post(id), .. earlier], genesis, cancellationToken);
+            facts = await ProveFactsAsync([SocialKey.Post(id), .. earlier], genesis, cancellationToken)
+                .ConfigureAwait(false);
         }
 
         if (facts.PostOf(id) is not { IsDeleted: false } post) return facts;
         var entries = facts.File.Entries.ToList();
         for (var number = 0u; number <= post.Edits; number++)
         {
-            if (await content.ReadDocumentAsync(facts.RevisionOf(id, number), post.Author, cancellationToken) is { } document)
+            var reading = content.ReadDocumentAsync(facts.RevisionOf(id, number), post.Author, cancellationToken);
+            if (await reading.ConfigureAwait(false) is { } document)
                 entries.Add(new ProofEntry.Said(id, number, document.ToBytes()));
         }
 
@@ -53,7 +56,8 @@ public sealed partial class VivimClient
     public async Task<ProvenFacts> ProveAnchoredAsync(
         Hash256 anchor, IReadOnlyList<Hash256> items, int index, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var file = (await ProveFactsAsync([SocialKey.Anchor(anchor)], genesis, cancellationToken)).File;
+        var file = (await ProveFactsAsync([SocialKey.Anchor(anchor)], genesis, cancellationToken)
+            .ConfigureAwait(false)).File;
         var path = MerkleTree.InclusionProof([.. items.Select(item => MerkleTree.LeafHash(item.Bytes))], index);
         return (file with { Entries = [.. file.Entries, new ProofEntry.Anchored(anchor, items[index], (uint)index, path)] })
             .Verify(genesis);

@@ -20,7 +20,7 @@ public sealed partial class VivimClient
     public async Task<Person> AsAsync(SigningKey key, Did? did = null, CancellationToken cancellationToken = default)
     {
         var own = Did.OfKey(key.PublicKey);
-        var found = await GetIdentityAsync(did ?? own, cancellationToken);
+        var found = await GetIdentityAsync(did ?? own, cancellationToken).ConfigureAwait(false);
         if (!found.Found) throw new VivimException(ErrorReason.SenderUnknown.Name, $"{did ?? own} is not registered: register first");
         var lastHeight = found.Devices.FirstOrDefault(device => device.Key == own.ToString())?.LastHeight ?? 0;
         return new Person(this, key, did ?? Did.Parse(found.Did), lastHeight);
@@ -34,7 +34,7 @@ public sealed partial class VivimClient
     public async Task<Did?> CompleteDidAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken = default)
     {
         var request = new V1.CompleteDidRequest { Prefix = Convert.ToHexStringLower(prefix.Span), MinHeight = MinHeight };
-        var answer = await CallAsync(o => identity.CompleteDidAsync(request, o), cancellationToken);
+        var answer = await CallAsync(o => identity.CompleteDidAsync(request, o), cancellationToken).ConfigureAwait(false);
         return Did.TryParse(answer.Did, out var did) && did.Identifier.Bytes.StartsWith(prefix.Span) ? did : null;
     }
 
@@ -56,7 +56,8 @@ public sealed partial class VivimClient
                 Prove = genesis is not null,
                 MinHeight = MinHeight,
             };
-            var page = await CallAsync(o => identity.ListKeyOperationsAsync(request, o), cancellationToken);
+            var page = await CallAsync(o => identity.ListKeyOperationsAsync(request, o), cancellationToken)
+                .ConfigureAwait(false);
             var proven = genesis is null ? null : Verify(page.Proof, genesis, request.MinHeight);
             foreach (var listed in page.Operations)
             {

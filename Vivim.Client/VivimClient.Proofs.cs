@@ -57,12 +57,12 @@ public sealed partial class VivimClient
     /// </summary>
     public async Task<V1.GetStatusResponse> AwaitCertifiedAsync(CancellationToken cancellationToken = default)
     {
-        var status = await GetStatusAsync(cancellationToken);
+        var status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var height = status.Height;
         while (status.CertifiedHeight < height && status.CertifiedStateRoot != status.StateRoot)
         {
-            await Task.Delay(CertificationPoll, time, cancellationToken);
-            status = await GetStatusAsync(cancellationToken);
+            await Task.Delay(CertificationPoll, time, cancellationToken).ConfigureAwait(false);
+            status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return status;
@@ -74,7 +74,7 @@ public sealed partial class VivimClient
         Did follower, Did followee, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var request = new V1.GetEdgeRequest { Follower = $"{follower}", Followee = $"{followee}", Prove = true, MinHeight = MinHeight };
-        var answer = await CallAsync(o => graph.GetEdgeAsync(request, o), cancellationToken);
+        var answer = await CallAsync(o => graph.GetEdgeAsync(request, o), cancellationToken).ConfigureAwait(false);
         var state = Verify(answer.Proof, genesis, request.MinHeight);
         EventCursor? since = state.ValueOf(StateKey.Edge(follower, followee)) is { } value ? EdgeRecord.FromBytes(value.Span).Since : null;
         return new ProvenEdge(follower, followee, since, state.Height, answer.Proof.Memory);
@@ -85,7 +85,7 @@ public sealed partial class VivimClient
     public async Task<ProvenAccount> ProveAccountAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var request = new V1.GetAccountRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
-        var answer = await CallAsync(o => identity.GetAccountAsync(request, o), cancellationToken);
+        var answer = await CallAsync(o => identity.GetAccountAsync(request, o), cancellationToken).ConfigureAwait(false);
         var state = Verify(answer.Proof, genesis, request.MinHeight);
         return new ProvenAccount(did, Account(state, did), state.Height, answer.Proof.Memory);
     }
@@ -95,7 +95,7 @@ public sealed partial class VivimClient
     public async Task<ProvenIdentity> ProveIdentityAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var (key, request) = (StateKey.Identity(did), new V1.GetIdentityRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight });
-        var answer = await CallAsync(o => identity.GetIdentityAsync(request, o), cancellationToken);
+        var answer = await CallAsync(o => identity.GetIdentityAsync(request, o), cancellationToken).ConfigureAwait(false);
         var state = Verify(answer.Proof, genesis, request.MinHeight);
         if (state.ValueOf(key) is not { } record) return new ProvenIdentity(did, null, [], [], state.Height, answer.Proof.Memory);
         var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
@@ -108,9 +108,10 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid.</exception>
     public async Task<ProvenReceipt> ProveReceiptAsync(Hash256 id, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        await AwaitReceiptAsync(id, cancellationToken);
+        await AwaitReceiptAsync(id, cancellationToken).ConfigureAwait(false);
         var request = new V1.GetTransactionRequest { Id = $"{id}", Prove = true, Wait = true };
-        var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken);
+        var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken)
+            .ConfigureAwait(false);
         return new ProvenReceipt(Verify(answer.Proof, genesis, minHeight: 0).ReceiptOf(id), answer.Proof.Memory);
     }
 
@@ -121,7 +122,8 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis);
+        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis)
+            .ConfigureAwait(false);
         var total = Account(state, did).Followers;
         return followers.Count == total
             ? new ProvenNeighbors(did, [.. followers], state.Height)
@@ -130,7 +132,8 @@ public sealed partial class VivimClient
         async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
         {
             var request = new V1.ListFollowersRequest { Did = $"{did}", PageToken = token, Prove = true, MinHeight = height };
-            var page = await CallAsync(o => graph.ListFollowersAsync(request, o), cancellationToken);
+            var page = await CallAsync(o => graph.ListFollowersAsync(request, o), cancellationToken)
+                .ConfigureAwait(false);
             return (page.Followers, page.NextPageToken, page.Proof);
         }
     }
@@ -141,18 +144,20 @@ public sealed partial class VivimClient
     {
         for (var attempt = 1; ; attempt++)
         {
-            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis);
+            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis)
+                .ConfigureAwait(false);
             var total = Account(state, did).Following;
             if (followees.Count == total) return new ProvenNeighbors(did, [.. followees], state.Height);
             if (attempt == FollowingAttempts)
                 throw new ProofException($"the node proves {followees.Count} followees, but there are {total}");
-            await AwaitCertifiedAsync(cancellationToken);
+            await AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
         }
 
         async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
         {
             var request = new V1.ListFollowingRequest { Did = $"{did}", PageToken = token, Prove = true, MinHeight = height };
-            var page = await CallAsync(o => graph.ListFollowingAsync(request, o), cancellationToken);
+            var page = await CallAsync(o => graph.ListFollowingAsync(request, o), cancellationToken)
+                .ConfigureAwait(false);
             return (page.Following, page.NextPageToken, page.Proof);
         }
     }
@@ -177,7 +182,7 @@ public sealed partial class VivimClient
         var (persons, token, height) = (new HashSet<Did>(), "", MinHeight);
         for (var wasted = 0; wasted < MaxWastedPages;)
         {
-            var (listed, next, proof) = await read(token, height);
+            var (listed, next, proof) = await read(token, height).ConfigureAwait(false);
             var (state, before) = (Verify(proof, genesis, height), persons.Count);
             var hasMoved = token.Length > 0 && state.Height != height;
             (token, height) = (hasMoved ? "" : next, state.Height);

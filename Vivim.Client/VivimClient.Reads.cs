@@ -19,8 +19,11 @@ public sealed partial class VivimClient
     /// Gets the node's genesis, which is only as trustworthy as the node. Compare its hash with one from another source, or keep the file.
     /// </summary>
     /// <exception cref="InvalidDataException">The node sent an invalid genesis.</exception>
-    public async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken = default) =>
-        GenesisFile.FromJson((await CallAsync(o => chain.GetGenesisAsync(new(), o), cancellationToken)).Genesis.Span);
+    public async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken = default)
+    {
+        var answer = await CallAsync(o => chain.GetGenesisAsync(new(), o), cancellationToken).ConfigureAwait(false);
+        return GenesisFile.FromJson(answer.Genesis.Span);
+    }
 
     /// <summary>Gets a block with its certificate and receipts.</summary>
     /// <param name="height">The block's height, or 0 for the latest block.</param>
@@ -45,7 +48,8 @@ public sealed partial class VivimClient
     /// <summary>Gets the W3C DID document of a did:vivim. Protobuf's <c>JsonFormatter</c> writes it as JSON-LD.</summary>
     /// <exception cref="VivimException">DID_UNKNOWN.</exception>
     public async Task<V1.DidDocument> ResolveAsync(Did did, CancellationToken cancellationToken = default) =>
-        (await CallAsync(o => identity.ResolveDidAsync(new() { Did = $"{did}", MinHeight = MinHeight }, o), cancellationToken)).DidDocument;
+        (await CallAsync(o => identity.ResolveDidAsync(new() { Did = $"{did}", MinHeight = MinHeight }, o), cancellationToken)
+            .ConfigureAwait(false)).DidDocument;
 
     /// <summary>Gets a DID's nonce, quota and follow counts. A DID that has sent nothing has an empty account.</summary>
     public Task<V1.GetAccountResponse> GetAccountAsync(Did did, CancellationToken cancellationToken = default) =>
@@ -110,7 +114,7 @@ public sealed partial class VivimClient
         var token = "";
         do
         {
-            (var neighbors, token) = open(await read(token, cancellationToken));
+            (var neighbors, token) = open(await read(token, cancellationToken).ConfigureAwait(false));
             foreach (var neighbor in neighbors) yield return neighbor;
         }
         while (token.Length > 0);

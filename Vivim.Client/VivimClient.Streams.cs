@@ -17,12 +17,12 @@ public sealed partial class VivimClient
     public async IAsyncEnumerable<V1.GetBlockResponse> BlocksAsync(
         ulong from, bool watch = false, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await GetStatusAsync(cancellationToken);
+        await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
             ct => ValueTask.FromResult(chain.StreamBlocks(new() { FromHeight = next, Watch = watch }, cancellationToken: ct)),
             watch, Node, time, cancellationToken);
-        await foreach (var block in stream)
+        await foreach (var block in stream.ConfigureAwait(false))
         {
             if (block.Height < next) continue;
             if (block.Height > next) throw new VivimException("BLOCK_MISSING", $"the node sent block {block.Height} where {next} was due");
@@ -61,12 +61,12 @@ public sealed partial class VivimClient
         request.Authors.AddRange(TextsOf(authors));
         request.Subjects.AddRange(TextsOf(subjects));
         request.Types_.AddRange(types ?? []);
-        await GetStatusAsync(cancellationToken);
+        await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var waitingSince = time.GetTimestamp();
         var stream = ResumableStream.ReadAsync(
             ct => ValueTask.FromResult(chain.SubscribeEvents(new(request) { From = $"{from}" }, cancellationToken: ct)),
             watch, Node, time, cancellationToken);
-        await foreach (var item in stream)
+        await foreach (var item in stream.ConfigureAwait(false))
         {
             // A node could keep sending progress markers forever.
             if (!watch && time.GetElapsedTime(waitingSince) >= ResumableStream.StallLimit) throw ResumableStream.Stalled(Node);

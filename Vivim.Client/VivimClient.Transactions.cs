@@ -58,7 +58,8 @@ public sealed partial class VivimClient
         IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var pipeline = new SubmitPipeline(ct => chain.SubmitMany(cancellationToken: ct), Node, new Backoff(time));
-        await foreach (var submission in pipeline.RunAsync(transactions, cancellationToken)) yield return submission;
+        await foreach (var submission in pipeline.RunAsync(transactions, cancellationToken).ConfigureAwait(false))
+            yield return submission;
     }
 
     /// <summary>Waits until an acknowledged transaction is in a block. The receipt's code says whether its action succeeded.</summary>
@@ -71,7 +72,8 @@ public sealed partial class VivimClient
         var request = new V1.GetTransactionRequest { Id = id.ToString(), Wait = true };
         while (true)
         {
-            var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken);
+            var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken)
+                .ConfigureAwait(false);
             if (answer.State == V1.TransactionState.Committed)
             {
                 RequireHeight(answer.Receipt.Height);
@@ -86,7 +88,7 @@ public sealed partial class VivimClient
                     new(answer.Dropped) { Message = $"the pool has dropped transaction {id}: {answer.Dropped.Message}" });
             if (answer.State == V1.TransactionState.Unknown)
                 throw new VivimException("UNKNOWN", $"the node does not know transaction {id}; submit it first");
-            await Task.Delay(LeastPause, time, cancellationToken);
+            await Task.Delay(LeastPause, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -104,19 +106,22 @@ public sealed partial class VivimClient
     public async Task<IReadOnlyList<V1.TransactionReceipt>> CommitAsync(
         IReadOnlyList<Transaction> transactions, CancellationToken cancellationToken = default)
     {
-        foreach (var transaction in transactions) await SubmitWhenPossibleAsync(transaction, cancellationToken);
+        foreach (var transaction in transactions)
+            await SubmitWhenPossibleAsync(transaction, cancellationToken).ConfigureAwait(false);
         var receipts = new List<V1.TransactionReceipt>();
         while (receipts.Count < transactions.Count)
         {
             try
             {
-                receipts.Add(await AwaitReceiptAsync(transactions[receipts.Count].Id, cancellationToken));
+                receipts.Add(await AwaitReceiptAsync(transactions[receipts.Count].Id, cancellationToken)
+                    .ConfigureAwait(false));
             }
             catch (VivimException e) when (!e.IsTransient && (e.RetryAfter is not null || e.Reason == ErrorReason.NonceGap.Name))
             {
                 // A pool drops a sender's transactions from the last one on.
-                await Task.Delay(e.RetryAfter ?? LeastPause, time, cancellationToken);
-                foreach (var dropped in transactions.Skip(receipts.Count)) await SubmitWhenPossibleAsync(dropped, cancellationToken);
+                await Task.Delay(e.RetryAfter ?? LeastPause, time, cancellationToken).ConfigureAwait(false);
+                foreach (var dropped in transactions.Skip(receipts.Count))
+                    await SubmitWhenPossibleAsync(dropped, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -131,11 +136,11 @@ public sealed partial class VivimClient
         {
             try
             {
-                return await GetNonceAsync(sender, cancellationToken);
+                return await GetNonceAsync(sender, cancellationToken).ConfigureAwait(false);
             }
             catch (VivimException e) when (e.Reason == ErrorReason.PoolSilent.Name || e.Reason == ErrorReason.NodeBehind.Name)
             {
-                if (!await backoff.TryWaitAsync(cancellationToken)) throw;
+                if (!await backoff.TryWaitAsync(cancellationToken).ConfigureAwait(false)) throw;
             }
         }
     }
@@ -147,12 +152,12 @@ public sealed partial class VivimClient
         {
             try
             {
-                await SubmitAsync(transaction.Envelope, cancellationToken);
+                await SubmitAsync(transaction.Envelope, cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (VivimException e) when (e is { IsTransient: false, RetryAfter: { } delay })
             {
-                await Task.Delay(delay, time, cancellationToken);
+                await Task.Delay(delay, time, cancellationToken).ConfigureAwait(false);
             }
         }
     }

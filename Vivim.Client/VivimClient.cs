@@ -161,7 +161,7 @@ public sealed partial class VivimClient : IDisposable
             {
                 using var pending =
                     call(new CallOptions(deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken));
-                return await pending;
+                return await pending.ResponseAsync.ConfigureAwait(false);
             }
             catch (RpcException e) when (cancellationToken.IsCancellationRequested)
             {
@@ -171,10 +171,11 @@ public sealed partial class VivimClient : IDisposable
             {
                 var failure = VivimException.From(e, Node);
                 if (!failure.IsTransient) throw failure;
-                if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter)) continue;
+                if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false)) continue;
                 // On an idle chain, the block that certifies MinHeight can take longer than one call may wait.
                 var isDue = failure.IsNoRoom || (failure.Reason == ErrorReason.NotYetCertified.Name && MinHeight > 0);
-                if (!isDue || attempt >= RoomRetries || !await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter))
+                if (!isDue || attempt >= RoomRetries) throw failure;
+                if (!await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false))
                     throw failure;
             }
         }
@@ -186,7 +187,7 @@ public sealed partial class VivimClient : IDisposable
         try
         {
             socket.Bind(new IPEndPoint(source, 0));
-            await socket.ConnectAsync(node, cancellationToken);
+            await socket.ConnectAsync(node, cancellationToken).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -31,7 +31,8 @@ export function ApprovalRequest({ error }: { error: unknown }): ReactNode {
           <Copyable label="Device request" value={request.data} className="break-all" />
           <details className="open:space-y-3">
             <summary className="text-sm font-medium text-muted-foreground">Approve from the command line</summary>
-            <Copyable label="Command" value={`./vivim device approve browser ${request.data} ${ALLOW_OPTIONS}`} />
+            <Copyable label="Command" value={`vivim device approve browser ${request.data} ${ALLOW_OPTIONS}`} />
+            <p className="text-sm text-muted-foreground">In a checkout, write ./vivim.</p>
           </details>
         </>
       )}

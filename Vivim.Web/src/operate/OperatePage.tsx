@@ -34,7 +34,8 @@ function AdmissionGate(): ReactNode {
       {data && (
         <>
           <p>Run this command where the operator’s key is, usually on the node’s machine.</p>
-          <Copyable label="Command" value={`./vivim operator admit ${data.code}`} className="text-xs" />
+          <Copyable label="Command" value={`vivim operator admit ${data.code}`} className="text-xs" />
+          <p className="text-sm text-muted-foreground">In a checkout, write ./vivim.</p>
           <p className="text-sm text-muted-foreground">
             Add <code>--for 1h</code> to choose how long the rights last, or{" "}
             <code className="whitespace-nowrap">--read-only</code> to forbid restarts. The code is the fingerprint of a

@@ -18,7 +18,7 @@ import type { TestNode } from "./support/node.ts";
 /** Runs the command that the page shows, waits for the dashboard, and returns the browser's code. */
 async function admit(page: Page, node: TestNode, ...options: string[]): Promise<string> {
   const command = await readCopyable(page, "Command");
-  const code = command.replace("./vivim operator admit ", "");
+  const code = command.replace("vivim operator admit ", "");
   await node.cli("operator", "admit", code, ...options);
   await expect(page.getByText("Admitted until")).toBeVisible();
   return code;

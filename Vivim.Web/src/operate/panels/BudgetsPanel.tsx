@@ -31,7 +31,7 @@ export function BudgetsPanel(): ReactNode {
       {(keys) =>
         keys.length === 0 ? (
           <PanelNote>
-            The cluster has no API key. Add one with <code>./vivim keys add</code>.
+            The cluster has no API key. Add one with <code>vivim keys add</code>.
           </PanelNote>
         ) : (
           <ul className="grid grid-cols-1 gap-3 lg:grid-cols-2">

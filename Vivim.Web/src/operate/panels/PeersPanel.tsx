@@ -48,7 +48,7 @@ function PeerList({ list }: { list: ListPeersResponse }): ReactNode {
       )}
       {list.nextPageToken && (
         <PanelNote>
-          These are the first {list.peers.length}. <code>./vivim peers list</code> shows more.
+          These are the first {list.peers.length}. <code>vivim peers list</code> shows more.
         </PanelNote>
       )}
       {list.ownAddresses.map((address) => (

@@ -16,10 +16,13 @@ COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/
 COPY Vivim.Cli/Vivim.Cli.csproj Vivim.Cli/
-RUN dotnet restore Vivim.Gateway && dotnet restore Vivim.Cli
+# true adds the host for pbm, which has no authentication. See docker-compose.pbm.yml.
+ARG PETABRIDGE_CMD=false
+RUN dotnet restore Vivim.Gateway -p:VivimPetabridgeCmd=$PETABRIDGE_CMD && dotnet restore Vivim.Cli
 COPY . .
 # Analyzers judge the source where it is written and tested; here they would only take time.
 RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:RunAnalyzers=false \
+    -p:VivimPetabridgeCmd=$PETABRIDGE_CMD \
  && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
 # Only the node's own program can read its settings, so `vivim config` goes there.
 RUN mkdir /data /network \

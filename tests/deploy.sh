@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy.sh GATEWAY.dll CLI.dll
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
+# Compose also renders the override for Petabridge.Cmd.
 set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
@@ -14,6 +15,16 @@ trap 'echo "FAIL  line $LINENO"; tail -n 20 "$work"/*.log' ERR
 complaints=$(systemd-analyze verify deploy/vivim.service 2>&1)
 [ -z "$(grep vivim <<< "$complaints")" ] || { echo "$complaints"; false; }
 echo "PASS  systemd accepts the unit"
+
+# Rendering needs no engine. The port of pbm has no authentication, so no address but loopback may publish it.
+compose=(docker compose)
+"${compose[@]}" version > /dev/null 2>&1 || compose=(docker-compose)
+if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
+  "${compose[@]}" -f docker-compose.yml -f docker-compose.pbm.yml config --format json | python3 tests/pbm_override.py
+  echo "PASS  the pbm override builds the host, and publishes it only on 127.0.0.1"
+else
+  echo "SKIPPED: the pbm override needs Docker Compose 2 or later"
+fi
 
 read -r http grpc https grpcs < <(python3 -c '
 import socket

@@ -25,6 +25,7 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.PreviousUnknown or RefusalReason.KeyTooWeak or RefusalReason.TooManyKeyOperations or RefusalReason.KeyInUse =>
             "another key operation came first: read the identity's key operations, and decide again",
         RefusalReason.UndoTooLate => "the undo window closed while the transaction waited",
-        _ => "the pool was full, and its sender held the most places: send the same bytes again after the next block",
+        _ => "the pool was full, and its sender held the most places, or a later transaction took its nonce: "
+            + "send the same bytes again after the next block",
     });
 }

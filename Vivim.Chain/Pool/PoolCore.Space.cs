@@ -40,6 +40,8 @@ public sealed partial class PoolCore
         }
 
         // Of two with one nonce the newer was taken when the older was gone; the journal may not say yet that it was.
+        // It never says so of an expiry, which a lagging or restored chain has yet to reach.
+        // POOL_FULL makes a client send the same bytes again. NONCE_CONFLICT would make it sign again, and act twice.
         var older = senders.GetValueOrDefault(transaction.Sender)?.Find(transaction.Nonce);
         if (older is not null) surplus.Add(Drop(older, RefusalReason.PoolFull));
         Insert(transaction, account, origin: "");

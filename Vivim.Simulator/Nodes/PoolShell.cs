@@ -39,7 +39,11 @@ internal sealed class PoolShell
         }
 
         core.SkipTo(node.PoolFile.Last);
-        RequireRoom(core.EndRecovery());
+        var dropped = core.EndRecovery();
+        // On a restored chain an expired transaction looks alive, and must give way again to the one that took its nonce.
+        RequireRoom([.. dropped.Where(drop => drop.ExpiryHeight > world.Oracle.Height)]);
+        // These drops need no entry of their own, because every replay of the journal finds them again.
+        core.MarkDropped(dropped, node.PoolFile.Last);
     }
 
     /// <summary>Takes a transaction.</summary>

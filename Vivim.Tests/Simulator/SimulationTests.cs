@@ -54,6 +54,16 @@ public sealed class SimulationTests
         }
     }
 
+    /// <summary>A transaction expires, another takes its nonce, and the node's chain goes back to before the expiry.</summary>
+    [Fact]
+    public void A_chain_restored_to_before_an_expiry_loses_no_transaction()
+    {
+        const ulong seed = 7_712_249;
+        var shrunk = FaultPlan.Parse("n4,h1,t2225,b1,Partition@1038+589:2:13,RestoredBackup@2147+78:0:6");
+        Assert.Null(new Simulation(seed, shrunk).Run().Violation);
+        Assert.Null(new Simulation(seed, PlanMaker.Draw(seed, 4, Heights, true)).Run().Violation);
+    }
+
     [Fact]
     public void Too_many_liars_fork_the_chain_and_are_named()
     {

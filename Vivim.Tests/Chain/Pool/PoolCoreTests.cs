@@ -102,6 +102,23 @@ public sealed class PoolCoreTests
         Assert.Equal((25, 25), core.Places);
     }
 
+    /// <summary>The second transaction was admitted after height 7, and the chain is back at its start.</summary>
+    [Fact]
+    public void A_pool_on_a_restored_chain_keeps_the_later_of_two_transactions_with_one_nonce()
+    {
+        var tip = new PoolTip(TestChain.TermsAt(1, new()), 100, TestValidator.SetOf(1));
+        var core = new PoolCore(PoolModel.ChainId, PoolModel.Limits, tip);
+        var expired = PoolModel.TransactionOf(0, 0, expiry: 7, 0);
+        var successor = PoolModel.TransactionOf(0, 0, expiry: 20, 0);
+        core.Recover(expired, AccountRecord.Empty, 1);
+        core.Recover(successor, AccountRecord.Empty, 2);
+        core.MarkDropped(core.EndRecovery(), 3);
+
+        Assert.Same(successor.Envelope, Assert.Single(core.Reap(10, long.MaxValue)));
+        Assert.Contains("took its nonce", core.Find(expired.Id).Dropped?.Message, StringComparison.Ordinal);
+        Assert.Equal(1, core.SettledUpTo);
+    }
+
     /// <summary>It was acknowledged once: if the process ends now, whoever asks must still hear that it was dropped.</summary>
     [Fact]
     public void The_journal_keeps_that_a_transaction_was_dropped_until_it_says_that_it_waits_again()

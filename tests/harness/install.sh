@@ -26,12 +26,15 @@ run_apt() {
 }
 
 # install_conda PROGRAM=VERSION...: puts conda-forge's builds on the PATH. Without micromamba, the PATH's own are used.
+# PACKAGE=VERSION:PROGRAM names a program that is not called like its package.
 install_conda() {
   local package program prefix
   command -v micromamba > /dev/null || return 0
   for package; do
-    program=${package%=*}
-    prefix=$tool_cache/$program-${package#*=}
+    program=${package#*:}
+    program=${program%=*}
+    package=${package%:*}
+    prefix=$tool_cache/${package/=/-}
     if [ ! -x "$prefix/bin/$program" ]; then
       prepare "install $program" 10 \
         micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "$package"

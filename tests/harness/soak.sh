@@ -3,7 +3,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods web properties simulator mutants operations readme compose operators
-  faults-{1..3} alerts-{1..4}
+  kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak_tests PART: runs the tests marked [SoakTest(SoakPart.PART)], except those that the system tier runs.
@@ -60,6 +60,12 @@ soak_compose() {
 soak_operators() {
   install_docker
   step "two operators under compose" 29 tests/two-operators.sh
+}
+
+soak_kubernetes() {
+  install_debian postgresql iproute2 bubblewrap openssl python3
+  install_conda etcd=3.4.16 kubernetes-client=1.34.3:kubectl kubernetes-server=1.34.3:kube-{apiserver,controller-manager}
+  step "the Kubernetes manifests" 25 tests/kubernetes/run.sh artifacts/bin/Vivim.{Gateway,Cli}/release
 }
 
 soak_faults() {

@@ -16,10 +16,10 @@ using Vivim.Agents.Providers;
 using Vivim.Agents.Secrets;
 using Vivim.Agents.Settings;
 using Vivim.Agents.Stores;
+using Vivim.Agents.Tables;
 using Vivim.Agents.Tools;
 using Vivim.Agents.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Storage.Ai;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents;

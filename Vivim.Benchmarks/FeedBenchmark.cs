@@ -12,8 +12,8 @@ using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Social.Tables;
 using Vivim.Storage.Content;
-using Vivim.Storage.Feeds;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Benchmarks;

@@ -10,7 +10,7 @@ using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Projections;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Benchmarks;

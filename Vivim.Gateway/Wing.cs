@@ -2,10 +2,12 @@ using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Agents;
 using Vivim.Chain;
+using Vivim.Gateway.Admissions;
 using Vivim.Gateway.Ai;
+using Vivim.Gateway.Chain;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
-using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Peers;
 using Vivim.Social;
 using Vivim.Transport;
 

@@ -14,8 +14,8 @@ using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
 using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
+using Vivim.Social.Tables;
 using Vivim.Storage.Content;
-using Vivim.Storage.Feeds;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Social;

@@ -4,7 +4,6 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
-using Vivim.Storage.Admissions;
 
 namespace Vivim.Actors.Admissions;
 

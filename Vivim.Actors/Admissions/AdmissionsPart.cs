@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Storage.Admissions;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Actors.Admissions;

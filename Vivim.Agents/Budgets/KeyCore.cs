@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Stores;
+using Vivim.Agents.Tables;
 using Vivim.Protocol.Errors;
-using Vivim.Storage.Ai;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Budgets;

@@ -5,8 +5,8 @@ using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;
 using Vivim.Agents.Secrets;
 using Vivim.Agents.Stores;
+using Vivim.Agents.Tables;
 using Vivim.Protocol.Errors;
-using Vivim.Storage.Ai;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Keys;

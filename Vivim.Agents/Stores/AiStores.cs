@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Dispatch;
-using Vivim.Storage.Ai;
+using Vivim.Agents.Tables;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Stores;

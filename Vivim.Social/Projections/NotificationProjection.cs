@@ -1,5 +1,5 @@
 using Vivim.Protocol.State;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Projections;
 

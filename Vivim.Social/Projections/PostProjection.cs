@@ -1,6 +1,6 @@
 using Vivim.Protocol.State;
 using Vivim.Social.Content;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Projections;
 

@@ -1,7 +1,7 @@
 using Vivim.Actors.Workers;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Projections;
 

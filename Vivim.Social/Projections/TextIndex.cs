@@ -4,7 +4,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sources;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Projections;
 

@@ -39,7 +39,7 @@ public static class DataDamage
     };
 
     /// <summary>Keeps no report of a file, because its owner replaces it when a read fails.</summary>
-    internal static void Tolerate(string file) => Replaceable[WithoutLinks(file)] = true;
+    public static void Tolerate(string file) => Replaceable[WithoutLinks(file)] = true;
 
     /// <summary>Keeps a report, and tells others where it is the first of its file.</summary>
     /// <returns>To be thrown.</returns>

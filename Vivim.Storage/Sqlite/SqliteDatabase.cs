@@ -87,7 +87,8 @@ public static class SqliteDatabase
         connection.Execute($"PRAGMA user_version = {version.ExecuteScalar()};");
     }
 
-    internal static void Execute(this SqliteConnection connection, string sql)
+    /// <summary>Runs statements that have no parameters.</summary>
+    public static void Execute(this SqliteConnection connection, string sql)
     {
         using var command = connection.CreateCommand();
         command.CommandText = sql;
@@ -95,7 +96,7 @@ public static class SqliteDatabase
     }
 
     /// <summary>A prepared statement with its parameters in order: <c>$0</c>, <c>$1</c>, …</summary>
-    internal static SqliteCommand Statement(this SqliteConnection connection, string sql, int parameters)
+    public static SqliteCommand Statement(this SqliteConnection connection, string sql, int parameters)
     {
         var command = connection.CreateCommand();
         command.CommandText = sql;
@@ -104,7 +105,8 @@ public static class SqliteDatabase
         return command;
     }
 
-    internal static SqliteCommand With(this SqliteCommand command, params ReadOnlySpan<object> values)
+    /// <summary>Sets the parameters of a <see cref="Statement"/>.</summary>
+    public static SqliteCommand With(this SqliteCommand command, params ReadOnlySpan<object> values)
     {
         for (var i = 0; i < values.Length; i++) command.Parameters[i].Value = values[i];
         return command;

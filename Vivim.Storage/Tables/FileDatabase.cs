@@ -23,7 +23,7 @@ public abstract class FileDatabase(string path, string schema) : SqlDatabase
     }
 
     /// <summary>The one connection already admits one caller at a time.</summary>
-    internal override void Exclude(Sql transaction, string name)
+    public override void Exclude(Sql transaction, string name)
     {
     }
 }

@@ -37,6 +37,7 @@ public sealed class SharedDatabase : SqlDatabase
         return work(connection);
     }
 
-    internal override void Exclude(Sql transaction, string name) =>
+    /// <inheritdoc/>
+    public override void Exclude(Sql transaction, string name) =>
         transaction.Execute("SELECT pg_advisory_xact_lock(hashtext('claim'), hashtext(@p0))", name);
 }

@@ -8,14 +8,14 @@ public abstract class SqlDatabase : IDisposable
     public abstract void Dispose();
 
     /// <summary>Reads rows. Parameters are named <c>@p0</c>, <c>@p1</c> and so on.</summary>
-    internal List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) =>
+    public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) =>
         Use(connection => new Sql(connection, null).Query(text, read, values));
 
-    /// <returns>The number of changed rows.</returns>
-    internal int Execute(string text, params object[] values) => Use(connection => new Sql(connection, null).Execute(text, values));
+    /// <summary>Runs a statement, and returns the number of changed rows.</summary>
+    public int Execute(string text, params object[] values) => Use(connection => new Sql(connection, null).Execute(text, values));
 
     /// <summary>Commits all of the work durably, or none of it if it throws.</summary>
-    internal void Transact(Action<Sql> work) => Use(connection =>
+    public void Transact(Action<Sql> work) => Use(connection =>
     {
         using var transaction = connection.BeginTransaction();
         work(new Sql(connection, transaction));
@@ -26,17 +26,18 @@ public abstract class SqlDatabase : IDisposable
     internal abstract T Use<T>(Func<DbConnection, T> work);
 
     /// <summary>Removes the copies of deleted rows that the database still keeps, as far as a client can.</summary>
-    internal virtual void Purge()
+    public virtual void Purge()
     {
     }
 
     /// <summary>Makes other transactions that exclude the same name wait until this one ends.</summary>
-    internal abstract void Exclude(Sql transaction, string name);
+    public abstract void Exclude(Sql transaction, string name);
 }
 
 /// <summary>Runs statements on one connection.</summary>
-internal sealed class Sql(DbConnection connection, DbTransaction? transaction)
+public sealed class Sql(DbConnection connection, DbTransaction? transaction)
 {
+    /// <inheritdoc cref="SqlDatabase.Query"/>
     public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values)
     {
         using var command = Command(text, values);
@@ -46,8 +47,10 @@ internal sealed class Sql(DbConnection connection, DbTransaction? transaction)
         return found;
     }
 
+    /// <summary>Reads the first column of the first row.</summary>
     public long Number(string text, params object[] values) => Query(text, row => row.GetInt64(0), values)[0];
 
+    /// <inheritdoc cref="SqlDatabase.Execute"/>
     public int Execute(string text, params object[] values)
     {
         using var command = Command(text, values);

@@ -2,7 +2,6 @@ using Vivim.Actors.Admissions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
-using Vivim.Storage.Admissions;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Protocol;
 

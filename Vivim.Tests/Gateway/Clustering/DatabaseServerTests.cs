@@ -1,11 +1,11 @@
 using Npgsql;
+using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Tables;
 using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
-using Vivim.Storage.Admissions;
-using Vivim.Storage.Ai;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;

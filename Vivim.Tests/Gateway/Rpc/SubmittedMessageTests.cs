@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Chain;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;

@@ -2,7 +2,7 @@ using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Tests.Social.Feeds;
 

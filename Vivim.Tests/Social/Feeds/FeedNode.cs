@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
-using Vivim.Storage.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Tests.Social.Feeds;
 

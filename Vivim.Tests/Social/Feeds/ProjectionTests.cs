@@ -4,8 +4,8 @@ using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Tables;
 using Vivim.Storage.Content;
-using Vivim.Storage.Feeds;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 

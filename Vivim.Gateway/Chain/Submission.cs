@@ -1,0 +1,107 @@
+using Akka;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Grpc.Core;
+using Vivim.Chain.Pool;
+using Vivim.Chain.Queries;
+using Vivim.Gateway.Rpc;
+using Vivim.Gateway.Telemetry;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Gateway.Chain;
+
+/// <summary>The transactions of one call, and their outcomes as messages, in order.</summary>
+/// <param name="origin">The address that they come from.</param>
+internal sealed class Submission(IChain chain, string origin)
+{
+    /// <summary>Batches of one stream under way at once; the client is read no faster.</summary>
+    private const int BatchesUnderWay = 8;
+
+    // Taken in the call itself: what a stream does runs elsewhere.
+    private readonly string trace = Correlation.TraceParent;
+
+    private static readonly TimeSpan GroupingDelay = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Submits one.</summary>
+    /// <exception cref="CallRefusedException">It is refused, or its outcome is unknown.</exception>
+    public async Task<SubmitResponse> Submit(SignedTransaction? message, CancellationToken cancellation)
+    {
+        var response = (await SubmitBatch([SubmittedMessage.Of(message)], cancellation))[0];
+        if (response.ResultCase == SubmitManyResponse.ResultOneofCase.Accepted) return response.Accepted;
+        var refused = response.Refused;
+        throw ErrorReason.All[refused.Reason].Because(
+            refused.Message, ErrorMetadata.FromMap(refused.Metadata), TimeSpan.FromMilliseconds(refused.RetryDelayMs));
+    }
+
+    /// <summary>Submits a stream with back-pressure.</summary>
+    public async Task SubmitMany(
+        IAsyncStreamReader<SubmitRequest> requests,
+        IServerStreamWriter<SubmitManyResponse> responses,
+        IMaterializer streams,
+        ServerCallContext context)
+    {
+        var cancellation = context.CancellationToken;
+        await Source.From(() => SubmittedMessage.Read(requests, context.TakeBytes, cancellation))
+            .GroupedWithin(Submissions.MaxBatch, GroupingDelay)
+            .SelectAsync(BatchesUnderWay, async group =>
+            {
+                IReadOnlyList<SubmittedMessage> batch = [.. group];
+                return (Messages: batch, Responses: await WhileThere(() => SubmitBatch(batch, cancellation), [], cancellation));
+            })
+            .SelectAsync(1, batch => WhileThere(() => Answer(batch.Messages, batch.Responses), NotUsed.Instance, cancellation))
+            .RunWith(Sink.Ignore<NotUsed>(), streams);
+
+        async Task<NotUsed> Answer(IReadOnlyList<SubmittedMessage> messages, IReadOnlyList<SubmitManyResponse> answers)
+        {
+            foreach (var (message, answer) in messages.Zip(answers))
+            {
+                using (message.Held) await responses.WriteAsync(answer, cancellation);
+            }
+
+            return NotUsed.Instance;
+        }
+    }
+
+    /// <summary>
+    /// Runs a stream stage and ignores its failure if the caller has disconnected. Akka.Streams logs every stage failure as an error, but a
+    /// disconnect is not an error.
+    /// </summary>
+    private static async Task<T> WhileThere<T>(Func<Task<T>> part, T otherwise, CancellationToken gone)
+    {
+        try
+        {
+            return await part();
+        }
+        catch (Exception) when (gone.IsCancellationRequested)
+        {
+            return otherwise;
+        }
+    }
+
+    private async Task<IReadOnlyList<SubmitManyResponse>> SubmitBatch(
+        IReadOnlyList<SubmittedMessage> messages, CancellationToken cancellation)
+    {
+        var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
+        var outcomes = await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
+        var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
+        var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
+        var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));
+        return [.. messages.Select(message => message.Refusal is { } early ? Refuse(early, "") : answers.Dequeue())];
+    }
+
+    private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome, Dictionary<ulong, long> times)
+    {
+        const string unknown = "the pool did not answer in time, the transaction may or may not be taken: send the same bytes again";
+        var id = (outcome?.TransactionId ?? envelope.IdOn(chain.Genesis.ChainId)).ToString();
+        if (outcome is null) return new() { Refused = ErrorReason.OutcomeUnknown.Because(unknown).ToMessage(id) };
+        if (outcome.Refusal is { } refusal) return Refuse(refusal, id);
+        var accepted = new SubmitResponse { TransactionId = id, State = TransactionState.Pending, Pending = outcome.Pending?.ToMessage() };
+        if (outcome.Receipt is { } receipt)
+            (accepted.State, accepted.Receipt) = (TransactionState.Committed, receipt.ToMessage(times[receipt.Height]));
+        return new() { Accepted = accepted };
+    }
+
+    private SubmitManyResponse Refuse(Refusal refusal, string id) => new() { Refused = chain.Submissions.Explain(refusal).ToMessage(id) };
+}

@@ -1,0 +1,185 @@
+using System.Text.Json;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Social.Tables;
+
+/// <summary>Reads feeds, counts and notifications for one reader. All use the same two conditions, so they hide the same things.</summary>
+internal sealed class FeedReader
+{
+    /// <summary>A count looks at no more rows.</summary>
+    public const int MaxCount = 1_000;
+
+    private const int MaxReactions = 8, MaxLabels = 16;
+
+    /// <summary>
+    /// A home page looks at so many of the newest posts for each followed person. That costs about as much as one look by author.
+    /// </summary>
+    private const int NearPostsPerFollowee = 8;
+
+    // The first four parameters of every statement are JSON arrays.
+    private const string Muted = "(SELECT value FROM json_each($0))", Blocked = "(SELECT value FROM json_each($1))";
+    private const string Labelers = "(SELECT value FROM json_each($2))", Passed = "(SELECT value FROM json_each($3))";
+
+    private static readonly string PostIsSeen =
+        $"{IsSeen("p.author")} AND p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked} AND {HasNoLabel("p.id")}";
+
+    private static readonly string NearHome = $"""
+        (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $5 AND cursor < $6
+          ORDER BY cursor DESC LIMIT (SELECT {NearPostsPerFollowee} * count(*) FROM follow WHERE follower = $4)) p
+        WHERE NOT p.is_deleted AND (p.author = $4 OR EXISTS (SELECT 1 FROM follow WHERE follower = $4 AND followee = p.author))
+        """;
+
+    private static readonly string ViewStatement = $"""
+        SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
+          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = $5)
+        FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
+        WHERE own.cursor = $4
+        """;
+
+    private static readonly string ReactionStatement = $"""
+        SELECT emoji, count(*) FROM (SELECT * FROM reaction WHERE post = $4 LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
+        GROUP BY emoji ORDER BY 2 DESC, 1 LIMIT {MaxReactions}
+        """;
+
+    private readonly FeedConnection feeds;
+    private readonly object[] filter;
+    private readonly long readerId;
+
+    public FeedReader(FeedConnection feeds, FeedFilter hidden)
+    {
+        this.feeds = feeds;
+        readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
+        filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), NamesOf(hidden.Labelers), JsonSerializer.Serialize(hidden.Passed)];
+    }
+
+    /// <summary>The posts of a feed that the reader sees.</summary>
+    public List<PostView> Posts(Feed feed, FeedRange range) => (feed.Kind switch
+    {
+        FeedKind.Home => Home(feeds.Find(feed.Subject), range),
+        FeedKind.Profile => Select("post p WHERE p.author = $4 AND NOT p.is_deleted", feeds.Find(feed.Subject), range),
+        FeedKind.Thread => Select("post p WHERE p.thread = $4", feeds.Find(feed.Subject), range),
+        FeedKind.Search =>
+            Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $4", feed.Match, range, "search.rowid"),
+        _ => Select("post p WHERE NOT p.is_deleted", 0, range),
+    }).ConvertAll(ViewOf);
+
+    /// <summary>Finds a post that the reader sees, or the marker of a deleted one.</summary>
+    public PostView? FindPost(Hash256 id) =>
+        Query($"SELECT p.cursor FROM post p WHERE p.id = $4 AND {PostIsSeen}", row => row.GetInt64(0), feeds.Find(id))
+            .ConvertAll(ViewOf).SingleOrDefault();
+
+    /// <summary>Finds persons by an FTS5 query for their names: first those whom the reader follows, then the shortest names.</summary>
+    public List<Did> FindPeople(string match, int limit) => Query(
+        $"""
+        SELECT hash FROM name_search CROSS JOIN profile p ON p.cursor = name_search.rowid CROSS JOIN name ON id = p.person
+        WHERE name_search MATCH $4 AND {IsSeen("p.person")}
+        ORDER BY EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.person) DESC, length(words), p.height, hash
+        LIMIT $6
+        """,
+        row => PersonOf(row[0]),
+        match, readerId, limit);
+
+    /// <summary>Lists the persons with the newest profiles that the node can show.</summary>
+    public List<Did> ListNewestPeople(int limit) => Query(
+        $"""
+        SELECT hash FROM profile p CROSS JOIN document USING (cursor) CROSS JOIN name ON id = p.person
+        WHERE {IsSeen("p.person")} ORDER BY p.height DESC, hash LIMIT $4
+        """,
+        row => PersonOf(row[0]),
+        limit);
+
+    /// <summary>A post of the projection, whether the reader would see it or not.</summary>
+    public PostView ViewOf(PostRecord post) => ViewOf(FeedConnection.NumberOf(post.Created));
+
+    /// <summary>
+    /// A few of the labels on a post or its author that have no effect, because the operator does not follow their labelers.
+    /// </summary>
+    public List<FoundLabel> IgnoredLabels(Hash256 id, Did author) => Labels(feeds.Find(id), feeds.Find(author.Identifier), "NOT IN");
+
+    /// <summary>A person's notifications, newest first.</summary>
+    /// <param name="silenced">The kinds to leave out.</param>
+    public List<NotificationView> Notifications(Did person, FeedRange range, IEnumerable<NotificationKind> silenced) => Query(
+        $"""
+        SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor), (SELECT hash FROM name WHERE id = n.post)
+        FROM notification n INDEXED BY notification_by_cursor
+        WHERE n.recipient = $4 AND n.cursor < $5 AND n.kind NOT IN (SELECT value FROM json_each($7)) AND {IsSeen("n.actor")}
+          AND (n.post = 0 OR EXISTS (SELECT 1 FROM post p WHERE p.id = n.post AND NOT p.is_deleted AND {PostIsSeen}))
+        ORDER BY n.cursor DESC LIMIT $6
+        """,
+        row => new NotificationView(
+            FeedConnection.CursorOf(row.GetInt64(0)), (NotificationKind)row.GetInt32(1), PersonOf(row[2]),
+            row[3] is byte[] post ? new Hash256(post) : null),
+        feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced));
+
+    private static string IsSeen(string person) => $"{person} NOT IN {Muted} AND {HasNoLabel(person)}";
+
+    private static string HasNoLabel(string target) =>
+        $"NOT EXISTS (SELECT 1 FROM label l WHERE l.target = {target} AND l.labeler IN {Labelers} AND l.value NOT IN {Passed})";
+
+    private static string CountOf(string column) =>
+        $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
+        + $"WHERE NOT p.is_deleted AND {PostIsSeen})";
+
+    private static Did PersonOf(object hash) => new(DidMethod.Vivim, new Hash256((byte[])hash));
+
+    /// <summary>
+    /// A reader who follows many fills a page from the newest posts alone. Only otherwise does this look at each followed person's posts.
+    /// </summary>
+    private List<long> Home(long reader, FeedRange range)
+    {
+        const string byAuthor =
+            "post p WHERE NOT p.is_deleted AND p.author IN (SELECT followee FROM follow WHERE follower = $4 UNION ALL SELECT $4)";
+        if (range.IsOldestFirst) return Select(byAuthor, reader, range);
+        var near = Select(NearHome, reader, range);
+        return near.Count == range.Limit ? near : Select(byAuthor, reader, range);
+    }
+
+    /// <param name="source">Tables and conditions, with the post as <c>p</c> and the subject as <c>$4</c>.</param>
+    private List<long> Select(string source, object subject, FeedRange range, string cursor = "p.cursor") => Query(
+        $"SELECT p.cursor FROM {source} AND {cursor} >= $5 AND {cursor} < $6 AND {PostIsSeen} "
+        + $"ORDER BY {cursor} {(range.IsOldestFirst ? "ASC" : "DESC")} LIMIT $7",
+        row => row.GetInt64(0),
+        subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit);
+
+    private PostView ViewOf(long cursor)
+    {
+        var (id, author, hasReactions, view) = Query(
+            ViewStatement,
+            row => (row.GetInt64(0), row.GetInt64(1), row.GetBoolean(8), new PostView(
+                new Hash256((byte[])row[2]), PostRecord.FromBytes((byte[])row[3]),
+                row[4] is byte[] bytes ? Document.FromBytes(bytes) : null,
+                row[5] as string)
+            {
+                Replies = row.GetInt32(6),
+                Quotes = row.GetInt32(7),
+                OwnReaction = row[9] as string,
+            }),
+            cursor, readerId)[0];
+        return view with
+        {
+            Reactions = hasReactions && !view.Record.IsDeleted
+                ? Query(ReactionStatement, row => (row.GetString(0), row.GetInt32(1)), id)
+                : [],
+            Labels = filter[2] is "[]" ? [] : Labels(id, author, "IN"),
+        };
+    }
+
+    private List<FoundLabel> Labels(long post, long author, string among) => Query(
+        "SELECT (SELECT hash FROM name WHERE id = labeler), target = $5, record FROM label "
+        + $"WHERE target IN ($4, $5) AND labeler {among} {Labelers} LIMIT {MaxLabels}",
+        row => new FoundLabel(PersonOf(row[0]), row.GetBoolean(1), LabelRecord.FromBytes((byte[])row[2])),
+        post, author);
+
+    private string NamesOf(IReadOnlyCollection<Did> persons) => persons.Count == 0 ? "[]" : feeds.Query(
+        "SELECT json_group_array(id) FROM name WHERE hash IN (SELECT unhex(value) FROM json_each($0))",
+        row => row.GetString(0),
+        JsonSerializer.Serialize(persons.Select(person => $"{person.Identifier}")))[0];
+
+    private List<T> Query<T>(string sql, Func<Microsoft.Data.Sqlite.SqliteDataReader, T> read, params object[] values) =>
+        feeds.Query(sql, read, [.. filter, .. values]);
+}

@@ -1,0 +1,112 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Social.Tables;
+
+/// <summary>The other person of a friendship or of an open request.</summary>
+internal sealed record Friend(Did Person, EventCursor Since);
+
+/// <summary>The projection of profiles and friendships. Applying a fact again changes nothing.</summary>
+internal static class PeopleTables
+{
+    /// <summary>A profile's cursor is only its key in <see cref="TextTables"/>. A friendship has a row per side.</summary>
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS profile (
+          cursor INTEGER PRIMARY KEY, person INTEGER NOT NULL UNIQUE, height INTEGER NOT NULL, record BLOB NOT NULL);
+        CREATE INDEX IF NOT EXISTS profile_by_height ON profile (height);
+        CREATE TABLE IF NOT EXISTS friendship (
+          person INTEGER, other INTEGER, state INTEGER NOT NULL, cursor INTEGER NOT NULL, PRIMARY KEY (person, other))
+          WITHOUT ROWID;
+        CREATE INDEX IF NOT EXISTS friendship_by_cursor ON friendship (person, state, cursor);
+        """;
+
+    /// <summary>Whether the tables have started from a copy of the state. In an earlier release's file they have not.</summary>
+    public static bool AreFilled(FeedConnection feeds) =>
+        feeds.Query("SELECT user_version FROM pragma_user_version", row => row.GetInt64(0))[0] >= 1;
+
+    /// <summary>Records that the tables need no backfill.</summary>
+    public static void MarkFilled(FeedConnection feeds) => feeds.Execute("PRAGMA user_version = 1");
+
+    /// <summary>Empties the tables before a copy of the whole state, which also fills them.</summary>
+    public static void Clear(FeedConnection feeds)
+    {
+        feeds.Execute("DELETE FROM profile");
+        feeds.Execute("DELETE FROM friendship");
+        MarkFilled(feeds);
+    }
+
+    /// <summary>Applies a profile or a friendship, and ignores other facts.</summary>
+    public static void Apply(FeedConnection feeds, SocialFact fact)
+    {
+        switch (fact)
+        {
+            case SocialFact.Profile profile:
+                PutProfile(feeds, profile);
+                break;
+            case SocialFact.Friendship friendship:
+                PutSide(feeds, friendship.One, friendship.Other, friendship.Record);
+                PutSide(feeds, friendship.Other, friendship.One, friendship.Record);
+                break;
+        }
+    }
+
+    /// <summary>Reads a profile. An unknown person has an empty one.</summary>
+    public static ProfileView ReadProfile(FeedConnection feeds, Did person)
+    {
+        var found = feeds.Query(
+            """
+            SELECT record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL
+            FROM profile LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
+            WHERE person = (SELECT id FROM name WHERE hash = $0)
+            """,
+            row => new ProfileView(
+                person,
+                Revision.FromBytes((byte[])row[0]),
+                row[1] is byte[] bytes ? Document.FromBytes(bytes) : null,
+                IsPending: row.GetBoolean(2)),
+            person.Identifier.ToArray());
+        return found.SingleOrDefault() ?? new ProfileView(person, null, null, IsPending: false);
+    }
+
+    /// <summary>Lists a person's friendships of one state, newest first.</summary>
+    public static List<Friend> ListFriends(FeedConnection feeds, Did person, FriendState state, FeedRange range) =>
+        feeds.Query(
+            """
+            SELECT hash, cursor FROM friendship CROSS JOIN name ON id = other
+            WHERE person = $0 AND state = $1 AND cursor < $2 ORDER BY cursor DESC LIMIT $3
+            """,
+            row => new Friend(
+                new Did(DidMethod.Vivim, new Hash256((byte[])row[0])), FeedConnection.CursorOf(row.GetInt64(1))),
+            feeds.Find(person.Identifier), (int)state, FeedConnection.NumberOf(range.Before), range.Limit);
+
+    private static void PutProfile(FeedConnection feeds, SocialFact.Profile profile)
+    {
+        var person = feeds.Name(profile.Person);
+        var record = profile.Record.ToBytes();
+        if (feeds.Query("SELECT 1 FROM profile WHERE person = $0 AND record = $1", _ => 1, person, record).Count > 0) return;
+
+        var key = TextTables.FirstProfileKey + person;
+        TextTables.Replace(feeds, key, isWanted: true);
+        feeds.Execute("REPLACE INTO profile VALUES ($0, $1, $2, $3)", key, person, (long)profile.Record.Height, record);
+    }
+
+    private static void PutSide(FeedConnection feeds, Did person, Did other, FriendshipRecord? record)
+    {
+        if (record is null)
+        {
+            feeds.Execute("DELETE FROM friendship WHERE person = $0 AND other = $1", feeds.Name(person), feeds.Name(other));
+            return;
+        }
+
+        var request = record.Requester == person ? FriendState.Outgoing : FriendState.Incoming;
+        var state = record.IsAccepted ? FriendState.Friends : request;
+        feeds.Execute(
+            "REPLACE INTO friendship VALUES ($0, $1, $2, $3)",
+            feeds.Name(person), feeds.Name(other), (int)state, FeedConnection.NumberOf(record.Since));
+    }
+}

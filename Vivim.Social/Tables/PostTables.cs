@@ -1,0 +1,121 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+
+namespace Vivim.Social.Tables;
+
+/// <summary>A deleted post, with the files of all its revisions that no other post of its author uses.</summary>
+internal sealed record DeletedPost(long Row, Did Author, IReadOnlyList<Cid> Files);
+
+/// <summary>
+/// The projection from which feeds are read: posts, follows, reactions and labels. Applying a fact again changes nothing.
+/// </summary>
+internal static class PostTables
+{
+    /// <summary>A post without a parent or a quote has 0 there. A file's user is the author, or 0 once the post is deleted.</summary>
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS post (
+          cursor INTEGER PRIMARY KEY, id INTEGER NOT NULL UNIQUE, author INTEGER NOT NULL, thread INTEGER NOT NULL, parent INTEGER NOT NULL,
+          parent_author INTEGER NOT NULL, quote INTEGER NOT NULL, quote_author INTEGER NOT NULL, is_deleted INTEGER NOT NULL,
+          record BLOB NOT NULL);
+        CREATE INDEX IF NOT EXISTS post_by_author ON post (author);
+        CREATE INDEX IF NOT EXISTS post_by_thread ON post (thread);
+        CREATE INDEX IF NOT EXISTS post_by_parent ON post (parent) WHERE parent > 0;
+        CREATE INDEX IF NOT EXISTS post_by_quote ON post (quote) WHERE quote > 0;
+        CREATE TABLE IF NOT EXISTS post_file (post INTEGER, cid BLOB, user INTEGER NOT NULL, PRIMARY KEY (post, cid)) WITHOUT ROWID;
+        CREATE INDEX IF NOT EXISTS post_by_file ON post_file (cid, user);
+        CREATE TABLE IF NOT EXISTS unreleased (post INTEGER PRIMARY KEY);
+        CREATE TABLE IF NOT EXISTS follow (follower INTEGER, followee INTEGER, PRIMARY KEY (follower, followee)) WITHOUT ROWID;
+        CREATE TABLE IF NOT EXISTS reaction (post INTEGER, person INTEGER, emoji TEXT NOT NULL, PRIMARY KEY (post, person)) WITHOUT ROWID;
+        CREATE TABLE IF NOT EXISTS label (
+          target INTEGER, labeler INTEGER, slot INTEGER, value TEXT NOT NULL, record BLOB NOT NULL, PRIMARY KEY (target, labeler, slot))
+          WITHOUT ROWID;
+        """;
+
+    /// <summary>Empties the projection, and the texts of its posts.</summary>
+    public static void Clear(FeedConnection feeds)
+    {
+        foreach (var table in (string[])["post", "post_file", "unreleased", "follow", "reaction", "label"])
+            feeds.Execute($"DELETE FROM {table}");
+        TextTables.Clear(feeds);
+    }
+
+    public static void Apply(FeedConnection feeds, SocialFact fact) => _ = fact switch
+    {
+        SocialFact.Post post => Put(feeds, post.Id, post.Record),
+        SocialFact.OldRevision { Record.Files: var files } old => Use(feeds, old.PostId, [files.Document, .. files.Attachments]),
+        SocialFact.Edge edge => feeds.Execute(
+            edge.Since is null ? "DELETE FROM follow WHERE follower = $0 AND followee = $1" : "REPLACE INTO follow VALUES ($0, $1)",
+            feeds.Name(edge.Follower),
+            feeds.Name(edge.Followee)),
+        SocialFact.Reaction reaction => feeds.Execute(
+            reaction.Record is null ? "DELETE FROM reaction WHERE post = $0 AND person = $1" : "REPLACE INTO reaction VALUES ($0, $1, $2)",
+            feeds.Name(reaction.PostId),
+            feeds.Name(reaction.Person),
+            reaction.Record?.Emoji ?? ""),
+        SocialFact.Label label => feeds.Execute(
+            label.Record is null
+                ? "DELETE FROM label WHERE target = $0 AND labeler = $1 AND slot = $2"
+                : "REPLACE INTO label VALUES ($0, $1, $2, $3, $4)",
+            feeds.Name(label.Target),
+            feeds.Name(label.Labeler),
+            unchecked((long)label.Slot),
+            label.Record?.Value ?? "",
+            label.Record?.ToBytes() ?? []),
+        _ => 0,
+    };
+
+    /// <summary>A post, or null if the projection does not have it.</summary>
+    public static PostRecord? Find(FeedConnection feeds, in Hash256 id) =>
+        feeds.Query("SELECT record FROM post WHERE id = $0", row => PostRecord.FromBytes((byte[])row[0]), feeds.Find(id)).SingleOrDefault();
+
+    /// <summary>Some of the persons that a person follows, ascending by their identifiers.</summary>
+    /// <param name="after">Exclusive, or null to begin with the first.</param>
+    public static List<Did> Followees(FeedConnection feeds, in Did follower, Did? after, int limit) => feeds.Query(
+        "SELECT hash FROM follow CROSS JOIN name ON id = followee WHERE follower = $0 AND hash > $1 ORDER BY hash LIMIT $2",
+        row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
+        feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit);
+
+    /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
+    public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
+        "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",
+        row => (Id: row.GetInt64(0), Author: row.GetInt64(1), Post: PostRecord.FromBytes((byte[])row[2])),
+        limit).ConvertAll(
+            one => new DeletedPost(one.Id, one.Post.Author, [one.Post.Latest.Files.Document, .. Unused(feeds, one.Id, one.Author)]));
+
+    /// <summary>Records that the files of a deleted post are unpinned.</summary>
+    public static void MarkReleased(FeedConnection feeds, DeletedPost post) =>
+        feeds.Execute("DELETE FROM unreleased WHERE post = $0", post.Row);
+
+    private static List<Cid> Unused(FeedConnection feeds, long post, long author) => feeds.Query(
+        "SELECT cid FROM post_file own WHERE post = $0 AND NOT EXISTS (SELECT 1 FROM post_file WHERE cid = own.cid AND user = $1)",
+        row => Cid.FromBytes((byte[])row[0]),
+        post,
+        author);
+
+    private static int Put(FeedConnection feeds, in Hash256 id, PostRecord post)
+    {
+        var (cursor, name, record) = (FeedConnection.NumberOf(post.Created), feeds.Name(id), post.ToBytes());
+        if (feeds.Query("SELECT 1 FROM post WHERE cursor = $0 AND record = $1", _ => 1, cursor, record).Count > 0) return 0;
+        TextTables.Replace(feeds, cursor, isWanted: !post.IsDeleted);
+        feeds.Execute(
+            "REPLACE INTO post VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9)",
+            cursor, name, feeds.Name(post.Author), NameOf(post.Thread ?? id),
+            NameOf(post.ReplyTo?.Id), NameOf(post.ReplyTo?.Author.Identifier), NameOf(post.Quote?.Id),
+            NameOf(post.Quote?.Author.Identifier),
+            post.IsDeleted, record);
+        if (post.IsDeleted)
+        {
+            feeds.Execute("UPDATE post_file SET user = 0 WHERE post = $0", name);
+            feeds.Execute("INSERT OR IGNORE INTO unreleased VALUES ($0)", name);
+        }
+
+        return Use(feeds, id, post.Latest.Files.Attachments);
+
+        long NameOf(Hash256? hash) => hash is { } present ? feeds.Name(present) : 0;
+    }
+
+    private static int Use(FeedConnection feeds, Hash256 post, IEnumerable<Cid> files) => files.Sum(file => feeds.Execute(
+        "REPLACE INTO post_file SELECT id, $1, iif(is_deleted, 0, author) FROM post WHERE id = $0", feeds.Name(post), file.ToBytes()));
+}

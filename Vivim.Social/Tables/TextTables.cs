@@ -1,0 +1,122 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Social.Tables;
+
+/// <summary>A post or a profile whose document this node does not have yet.</summary>
+/// <param name="Key">The row of the text. For a post, it is the number of its cursor.</param>
+/// <param name="Record">The state value that names the document.</param>
+/// <param name="Attempts">How often the node has looked for it.</param>
+internal sealed record MissingText(long Key, Did Author, Revision Revision, byte[] Record, int Attempts)
+{
+    /// <summary>Whether the text is a profile's.</summary>
+    public bool IsProfile => Key >= TextTables.FirstProfileKey;
+}
+
+/// <summary>The documents of posts and profiles, their full-text indexes, and the queue of documents to fetch.</summary>
+internal static class TextTables
+{
+    /// <summary>Above the number of every cursor. So profiles count as newest, and a rebuild fetches names first.</summary>
+    internal const long FirstProfileKey = 3L << 61;
+
+    /// <summary>Marks count as letters, or Thai and Hindi words would fall apart.</summary>
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS document (cursor INTEGER PRIMARY KEY, bytes BLOB NOT NULL);
+        CREATE TABLE IF NOT EXISTS missing (
+          cursor INTEGER PRIMARY KEY, due_at_ms INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0, problem TEXT);
+        CREATE INDEX IF NOT EXISTS missing_by_due ON missing (due_at_ms);
+        CREATE VIRTUAL TABLE IF NOT EXISTS search USING fts5(words, columnsize = 0, tokenize = "unicode61 categories 'L* N* M*'");
+        INSERT INTO search (search, rank) VALUES ('secure-delete', 1);
+        CREATE VIRTUAL TABLE IF NOT EXISTS name_search USING fts5(
+          words, tokenize = "unicode61 remove_diacritics 2 categories 'L* N* M*'");
+        INSERT INTO name_search (name_search, rank) VALUES ('secure-delete', 1);
+        """;
+
+    private const string IsUnchanged =
+        "cursor = $0 AND $1 = coalesce((SELECT record FROM post WHERE cursor = $0), (SELECT record FROM profile WHERE cursor = $0))";
+
+    private const string Missing = """
+        SELECT missing.cursor, coalesce(post.record, profile.record), attempts, name.hash
+        FROM missing LEFT JOIN post USING (cursor) LEFT JOIN profile USING (cursor) LEFT JOIN name ON name.id = profile.person
+        """;
+
+    /// <summary>The documents that the node has not looked for yet, newest first.</summary>
+    public static List<MissingText> Fresh(FeedConnection feeds, int limit) =>
+        feeds.Query($"{Missing} WHERE due_at_ms = 0 ORDER BY missing.cursor DESC LIMIT $0", Read, limit);
+
+    /// <summary>The documents to look for again now, the most overdue first.</summary>
+    public static List<MissingText> Overdue(FeedConnection feeds, long nowMs, int limit) =>
+        feeds.Query($"{Missing} WHERE due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT $1", Read, nowMs, limit);
+
+    /// <summary>Stores and indexes a document, unless it was replaced or deleted since it was due.</summary>
+    /// <param name="words">The text to index, with a space between its tokens.</param>
+    public static void Store(FeedConnection feeds, MissingText text, byte[] document, string words)
+    {
+        if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return;
+        feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
+        feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
+    }
+
+    /// <summary>Records why a document is still missing, and when to look again.</summary>
+    /// <param name="problem">Null if readers should go on waiting for the document.</param>
+    public static void Postpone(FeedConnection feeds, MissingText text, string? problem, long dueAtMs) => feeds.Execute(
+        $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
+        text.Key, text.Record, (object?)problem ?? DBNull.Value, dueAtMs);
+
+    /// <summary>Throws all documents away, and queues them to be fetched again.</summary>
+    public static int Requeue(FeedConnection feeds)
+    {
+        Clear(feeds);
+        return feeds.Execute(
+            "INSERT INTO missing (cursor) SELECT cursor FROM post WHERE NOT is_deleted UNION ALL SELECT cursor FROM profile");
+    }
+
+    /// <summary>The number of documents that the node has not looked for yet.</summary>
+    public static long Waiting(FeedConnection feeds) =>
+        feeds.Query("SELECT count(*) FROM missing WHERE due_at_ms = 0", row => row.GetInt64(0))[0];
+
+    /// <summary>Whether the node has looked for every document.</summary>
+    public static bool IsCurrent(FeedConnection feeds) =>
+        feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 LIMIT 1", _ => 1).Count == 0;
+
+    /// <summary>Whether the node has looked for the document of every profile.</summary>
+    public static bool AreProfilesCurrent(FeedConnection feeds) =>
+        feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 AND cursor >= $0 LIMIT 1", _ => 1, FirstProfileKey).Count == 0;
+
+    /// <summary>Whether the document of the post with this cursor is about to come.</summary>
+    public static bool IsPending(FeedConnection feeds, EventCursor post) =>
+        feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND problem IS NULL", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
+
+    internal static void Clear(FeedConnection feeds)
+    {
+        // Dropping the index is much faster than erasing each of its entries.
+        feeds.Execute("DROP TABLE search");
+        feeds.Execute("DROP TABLE name_search");
+        SqliteDatabase.Execute(feeds.Connection, $"{Schema} DELETE FROM document; DELETE FROM missing;");
+    }
+
+    /// <summary>Removes a text, and queues its new document if it has one.</summary>
+    internal static void Replace(FeedConnection feeds, long cursor, bool isWanted)
+    {
+        if (feeds.Execute("DELETE FROM document WHERE cursor = $0", cursor) > 0)
+            feeds.Execute($"DELETE FROM {IndexOf(cursor)} WHERE rowid = $0", cursor);
+        feeds.Execute(isWanted ? "REPLACE INTO missing (cursor) VALUES ($0)" : "DELETE FROM missing WHERE cursor = $0", cursor);
+    }
+
+    private static string IndexOf(long key) => key >= FirstProfileKey ? "name_search" : "search";
+
+    private static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row)
+    {
+        var key = row.GetInt64(0);
+        var record = (byte[])row[1];
+        var attempts = row.GetInt32(2);
+        if (row[3] is byte[] person)
+            return new MissingText(key, new Did(DidMethod.Vivim, new Hash256(person)), Revision.FromBytes(record), record, attempts);
+
+        var post = PostRecord.FromBytes(record);
+        return new MissingText(key, post.Author, post.Latest, record, attempts);
+    }
+}

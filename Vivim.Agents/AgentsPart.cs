@@ -37,6 +37,8 @@ public sealed class AgentsPart : INodePart
     {
         Serializer = (typeof(KeySerializer), KeySerializer.All),
         Regions = [KeyActor.Region],
+        Files = [AiData.File, AiData.Export.File],
+        SharedSchemas = [AiData.SharedSchema],
     };
 
     /// <inheritdoc/>
@@ -50,7 +52,13 @@ public sealed class AgentsPart : INodePart
 
         yield return NodeStage.Stores;
         var stores = OpenStores(node);
-        var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : Path.Combine(node.Folder.FullPath, KeyWitness.FileName));
+        var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
+        node.Backup.Include(AiData.Export, stores.ReportDatabase);
+        node.Backup.LeaveOut("the master key, without which the providers' API keys stay sealed");
+        node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
+
+        yield return NodeStage.Sync;
+        RestoredKeys.Import(node, stores.Database, witness, log);
 
         yield return NodeStage.Entities;
         await ClusterSharding.Get(node.System).StartAsync(
@@ -83,11 +91,11 @@ public sealed class AgentsPart : INodePart
     {
         if (node.Database is DatabaseSettings.PostgreSql shared)
         {
-            var database = node.Own(new SharedDatabase(shared.ConnectionString, AiFile.Schema));
+            var database = node.Own(new SharedDatabase(shared.ConnectionString, AiData.SharedSchema));
             return node.Own(new AiStores(database, database));
         }
 
-        var path = Path.Combine(node.Folder.FullPath, AiFile.FileName);
+        var path = node.Folder.PathOf(AiData.File);
         node.Databases.Add(path);
         return node.Own(new AiStores(node.Own(new AiFile(path)), node.Own(new AiFile(path))));
     }

@@ -8,8 +8,10 @@ using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
+using Vivim.Chain.Stores;
 using Vivim.Chain.Workers;
 using Vivim.Protocol.Peers;
+using Vivim.Storage.Postgres;
 
 namespace Vivim.Chain;
 
@@ -23,6 +25,8 @@ public sealed class ChainPart : INodePart
     {
         Serializer = (typeof(ChainSerializer), ChainSerializer.Forms),
         Journals = ChainStores.Journals,
+        Files = [ChainFiles.Blocks, ChainFiles.State, ChainFiles.Signer, .. ChainFiles.Journals],
+        SharedSchemas = [PostgresSignerStore.Schema],
         Regions = ChainEntities.Regions,
         // What may block does so on threads of its own.
         ActorSettings = $$"""
@@ -82,7 +86,7 @@ public sealed class ChainPart : INodePart
     private static NodeBackups? BackupsOf(PartContext node, ChainSettings settings, ChainStores stores, ChainActors actors)
     {
         if (settings.Backup is not { } backup) return null;
-        var source = BackupSource.Of(settings.Network, node.Database, node.Folder);
+        var source = BackupSource.Of(settings.Network, node);
         return new NodeBackups(backup, source, node.Cluster.NodeName, stores.Network, actors.Ledger, node.Clock);
     }
 }

@@ -27,7 +27,11 @@ namespace Vivim.Social;
 public sealed class SocialPart : INodePart
 {
     /// <inheritdoc/>
-    public PartDeclaration Declaration { get; } = new("social");
+    public PartDeclaration Declaration { get; } = new("social")
+    {
+        Files = [SocialData.Content, SocialData.Feeds, SocialData.Export.File],
+        SharedSchemas = [ContentDatabase.SharedSchema],
+    };
 
     /// <inheritdoc/>
     public void CheckSettings(SettingsReader settings) => _ = (ContentSettings.From(settings), FeedSettings.From(settings));
@@ -44,6 +48,7 @@ public sealed class SocialPart : INodePart
         SqlDatabase claims = node.Database is DatabaseSettings.PostgreSql shared
             ? node.Own(new SharedDatabase(shared.ConnectionString, ContentDatabase.SharedSchema))
             : database;
+        SocialData.PlanBackup(node.Backup, folder, claims);
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
         await stores.AdoptClaims(cancellation);
@@ -55,6 +60,9 @@ public sealed class SocialPart : INodePart
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.ListenAndHold(peers.Receive);
         await content.Uploads.DeleteUnfinishedJoins(cancellation);
+
+        yield return NodeStage.Sync;
+        node.ImportRestored(SocialData.Export, claims);
 
         yield return NodeStage.Workers;
         node.Offers.Add(content);
@@ -70,7 +78,7 @@ public sealed class SocialPart : INodePart
     private static void StartFeeds(PartContext node, ContentStores stores, IPostContent content)
     {
         var (settings, chain, clock) = (FeedSettings.From(node.Settings), node.Offers.Require<IChain>(), node.Clock);
-        var (path, log) = (Path.Combine(node.Folder.FullPath, FeedDatabase.FileName), node.Loggers.CreateLogger<FeedDatabase>());
+        var (path, log) = (node.Folder.PathOf(SocialData.Feeds), node.Loggers.CreateLogger<FeedDatabase>());
         var store = node.Own(new FeedStore(new FeedDatabase(
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
         var facts = new ChainFacts(chain, "feeds");
@@ -88,7 +96,7 @@ public sealed class SocialPart : INodePart
     {
         folder.Create();
         if (!File.Exists(folder.Database) && Directory.EnumerateFiles(folder.Files).Any())
-            throw new StartException($"{folder.Database} is missing, although the node has files: {FileRemedy.Of(folder.Database)}");
+            throw new StartException($"{folder.Database} is missing, although the node has files: {SocialData.Content.Remedy}");
         return new ContentDatabase(folder.Database);
     }
 

@@ -36,6 +36,7 @@ public sealed class TransportPart : INodePart
         var (settings, log) = (PeerSettings.From(node.Settings), node.Loggers.CreateLogger<TransportPart>());
 
         yield return NodeStage.Stores;
+        node.Backup.LeaveOut("the file peers and the folder banned-peers, which you can copy");
         var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
         List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers()];
         if (settings.Listen.Count == 0 && configured.Count == 0)

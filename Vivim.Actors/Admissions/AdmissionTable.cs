@@ -1,15 +1,10 @@
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Actors.Admissions;
-
-/// <summary>A lone node's file of admissions. No backup holds it, because a restore would revive revoked rights.</summary>
-public sealed class AdmissionFile(string path) : FileDatabase(path, AdmissionTable.Schema)
-{
-    /// <summary>The file's name in the data folder.</summary>
-    public const string FileName = "admissions.db";
-}
 
 /// <summary>The browser keys that a cluster's operators have admitted.</summary>
 public sealed class AdmissionTable(SqlDatabase database)
@@ -18,11 +13,14 @@ public sealed class AdmissionTable(SqlDatabase database)
     public const int MaxCount = 1_000;
 
     /// <summary>The table, for SQLite and PostgreSQL. Rights are the numbers of OperatorRight, between commas.</summary>
-    public const string Schema = """
+    public static readonly Schema Schema = new(new Migration(1, """
         CREATE TABLE IF NOT EXISTS admission (
           code TEXT PRIMARY KEY, name TEXT NOT NULL, rights TEXT NOT NULL, expires_at_ms BIGINT NOT NULL,
           admitted_by TEXT NOT NULL);
-        """;
+        """));
+
+    /// <summary>The table in a cluster.</summary>
+    public static readonly SharedSchema SharedSchema = new("admission", Schema);
 
     /// <summary>Lists the admissions that have not expired, the next to expire first.</summary>
     public List<Admission> List(long nowMs) => database.Query(

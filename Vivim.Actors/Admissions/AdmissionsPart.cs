@@ -9,7 +9,11 @@ namespace Vivim.Actors.Admissions;
 public sealed class AdmissionsPart : INodePart
 {
     /// <inheritdoc/>
-    public PartDeclaration Declaration { get; } = new("admissions");
+    public PartDeclaration Declaration { get; } = new("admissions")
+    {
+        Files = [AdmissionFile.Declaration],
+        SharedSchemas = [AdmissionTable.SharedSchema],
+    };
 
     /// <summary>The part has no settings.</summary>
     public void CheckSettings(SettingsReader settings)
@@ -22,14 +26,15 @@ public sealed class AdmissionsPart : INodePart
         yield return NodeStage.Stores;
         var table = new AdmissionTable(node.Own(OpenDatabase(node)));
         node.Offers.Add(node.Own(new AdmissionRegistry(table, node.Clock)));
+        node.Backup.LeaveOut("the admissions of operators' browsers, which could revive revoked rights");
     }
 
     private static SqlDatabase OpenDatabase(PartContext node)
     {
         if (node.Database is DatabaseSettings.PostgreSql shared)
-            return new SharedDatabase(shared.ConnectionString, AdmissionTable.Schema);
+            return new SharedDatabase(shared.ConnectionString, AdmissionTable.SharedSchema);
 
-        var path = Path.Combine(node.Folder.FullPath, AdmissionFile.FileName);
+        var path = node.Folder.PathOf(AdmissionFile.Declaration);
         node.Databases.Add(path);
         return new AdmissionFile(path);
     }

@@ -1,5 +1,5 @@
-using Vivim.Ledger.Storage;
 using Vivim.Storage.Backups;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Actors.Parts;
@@ -7,16 +7,10 @@ namespace Vivim.Actors.Parts;
 /// <summary>The folder that holds all of a node's own data. It is locked while the node runs.</summary>
 public sealed class NodeFolder : IDisposable
 {
-    /// <summary>The file with the signer rows of a node on its own.</summary>
-    public const string SignerName = "signer.db";
-
     private const string LockName = "LOCK";
 
     /// <summary>All permissions of a file's owner.</summary>
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
-    private static readonly string[] OwnFiles =
-        [LockName, "chain.db*", "state.db*", "signer.db*", "journal-*.db*", "content.db*", "ai.db*", "admissions.db*"];
 
     private readonly string path;
     private readonly FileStream heldLock;
@@ -33,38 +27,20 @@ public sealed class NodeFolder : IDisposable
     /// <summary>The lock file, held while the node runs.</summary>
     public string Lock => Path.Combine(path, LockName);
 
-    public string ChainDatabase => Path.Combine(path, "chain.db");
-
-    public string StateDatabase => Path.Combine(path, "state.db");
-
-    /// <summary>Snapshots of the state that the node offers.</summary>
-    public string Snapshots => Path.Combine(path, "snapshots");
-
-    /// <summary>Chunks of a snapshot that the node is downloading.</summary>
-    public string Staging => Path.Combine(path, "state-sync");
-
-    public string SignerDatabase => Path.Combine(path, SignerName);
-
     /// <summary>Whether this folder was restored from a backup.</summary>
     public bool IsRestored => File.Exists(Path.Combine(path, BackupFolder.RestoredMark));
 
-    /// <summary>The journal file of one group of persistent actors.</summary>
-    public string JournalDatabase(string group) => Path.Combine(path, $"journal-{group}.db");
+    /// <summary>Returns the path of a file or folder in the data folder.</summary>
+    public string PathOf(string name) => Path.Combine(path, name);
 
-    /// <summary>
-    /// Checks that a node that has made blocks still has its journals. A newly created journal would hide the loss of pending entries.
-    /// </summary>
-    /// <exception cref="StartException">A journal is missing.</exception>
-    public void RequireJournals(IEnumerable<string> groups)
-    {
-        if (groups.Select(JournalDatabase).FirstOrDefault(file => !File.Exists(file)) is { } missing)
-            throw new StartException($"{missing} is missing, although the node has made blocks: {FileRemedy.Of(missing)}");
-    }
+    /// <summary>Returns the path of a part's database.</summary>
+    public string PathOf(DatabaseFile file) => PathOf(file.Name);
 
     /// <summary>Creates the folder if needed, locks it, and checks any write-ahead logs that a killed process left behind.</summary>
+    /// <param name="databases">The files that the parts have declared.</param>
     /// <exception cref="StartException">Another process holds the lock, or the folder cannot be used.</exception>
-    /// <exception cref="DataDamagedException">A write-ahead log is damaged.</exception>
-    public static NodeFolder Open(string folder)
+    /// <exception cref="Ledger.Storage.DataDamagedException">A write-ahead log is damaged.</exception>
+    public static NodeFolder Open(string folder, IReadOnlyList<DatabaseFile> databases)
     {
         var full = Path.GetFullPath(folder);
         try
@@ -76,7 +52,7 @@ public sealed class NodeFolder : IDisposable
             throw new StartException($"the data folder {full} cannot be used: {e.Message}");
         }
 
-        var opened = TakeLock(full);
+        var opened = TakeLock(full, databases);
         try
         {
             foreach (var database in Directory.GetFiles(full, "*.db")) WriteAheadLog.Require(database);
@@ -112,13 +88,13 @@ public sealed class NodeFolder : IDisposable
 
     public void Dispose() => heldLock.Dispose();
 
-    private static NodeFolder TakeLock(string full)
+    private static NodeFolder TakeLock(string full, IReadOnlyList<DatabaseFile> databases)
     {
         try
         {
             var opened = new NodeFolder(
                 full, new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
-            opened.KeepToOwner();
+            opened.KeepToOwner(databases);
             return opened;
         }
         catch (IOException e) when (IsHeld(e))
@@ -138,10 +114,10 @@ public sealed class NodeFolder : IDisposable
     /// Revokes other users' access to the node's files, which copying may have granted.
     /// A user who can open a database can lock it and so stop the node.
     /// </summary>
-    private void KeepToOwner()
+    private void KeepToOwner(IReadOnlyList<DatabaseFile> databases)
     {
         if (OperatingSystem.IsWindows()) return;
-        foreach (var file in OwnFiles.SelectMany(pattern => Directory.EnumerateFiles(path, pattern)))
+        foreach (var file in databases.SelectMany(database => Directory.EnumerateFiles(path, $"{database.Name}*")).Append(Lock))
         {
             var mode = File.GetUnixFileMode(file);
             if ((mode & ~Owner) != UnixFileMode.None) File.SetUnixFileMode(file, mode & Owner);

@@ -6,6 +6,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
 using Vivim.Protocol;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Actors.Parts;
 
@@ -55,6 +56,18 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
     /// Paths of the SQLite files that the node watches and scrubs. A part adds its own in <see cref="NodeStage.Stores"/>.
     /// </summary>
     public List<string> Databases { get; } = [];
+
+    /// <summary>Further <see cref="Databases"/>, which must accept a write for the node to count as ready.</summary>
+    public List<string> CriticalDatabases { get; } = [];
+
+    /// <summary>A part adds its data, and names what it leaves out, in <see cref="NodeStage.Stores"/>.</summary>
+    public BackupPlan Backup { get; } = new();
+
+    /// <summary>
+    /// Whether this node runs alone, or has started its cluster, from <see cref="NodeStage.Sync"/> on.
+    /// It is the oldest member, so no sharded entity runs anywhere before this node starts the region.
+    /// </summary>
+    public bool IsFounder { get; set; }
 
     /// <summary>A part adds its own types in <see cref="NodeStage.Workers"/>.</summary>
     public List<WorkerType> WorkerTypes { get; } = [];

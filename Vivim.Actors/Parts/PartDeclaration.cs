@@ -1,8 +1,10 @@
 using Vivim.Actors.Serialization;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>What a part adds to the node's settings and to its actor system.</summary>
+/// <summary>What a part adds to the node's settings, to its stores and to its actor system.</summary>
 /// <param name="Name">One word in lower case.</param>
 public sealed record PartDeclaration(string Name)
 {
@@ -14,6 +16,12 @@ public sealed record PartDeclaration(string Name)
 
     /// <summary>The groups of persistent actors. Each group gets its own journal: a file, or tables that `init` creates.</summary>
     public IReadOnlyList<string> Journals { get; init; } = [];
+
+    /// <summary>The part's SQLite files. A journal's file needs an entry only to state its remedy.</summary>
+    public IReadOnlyList<DatabaseFile> Files { get; init; } = [];
+
+    /// <summary>The part's tables in a cluster's PostgreSQL database.</summary>
+    public IReadOnlyList<SharedSchema> SharedSchemas { get; init; } = [];
 
     /// <summary>The part's shard regions. Remoting lets other members reach only regions that are declared.</summary>
     public IReadOnlyList<string> Regions { get; init; } = [];

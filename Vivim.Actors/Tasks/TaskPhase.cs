@@ -42,7 +42,7 @@ public sealed record WorkerTask
     public const int MaxName = 128;
 
     /// <summary>An outcome is truncated to this many characters.</summary>
-    public const int MaxOutcome = 1_000;
+    public const int MaxOutcome = 2_000;
 
     /// <summary>Unique among a worker's tasks. Together with the worker's id, it forms the key that identifies the task's effect.</summary>
     public required string Id { get; init; }

@@ -18,13 +18,16 @@ internal sealed class KeyWitness(string path)
     private readonly Lock gate = new();
     private readonly Lock saving = new();
     private readonly KeyMarks marks = Read(path);
-    private bool isChanged;
+    private long changes;
+    private long savedChanges;
 
     /// <summary>A key that this node has never seen has an empty mark.</summary>
     public KeyMark MarkOf(string key)
     {
         lock (gate) return marks.Keys.GetValueOrDefault(key) ?? new KeyMark();
     }
+
+    public bool HasSeen(string key) => MarkOf(key).Version > 0;
 
     /// <summary>Takes note of a durable record, unless this node has seen a later one.</summary>
     public void See(KeyRecord record)
@@ -33,26 +36,33 @@ internal sealed class KeyWitness(string path)
         {
             var seen = MarkOf(record.Key.Name);
             if (record.IsBehind(seen) || record.Version == seen.Version) return;
-            (marks.Keys[record.Key.Name], isChanged) = (record.Mark(), true);
+            // A first mark would vouch for any later copy of a key that nobody has confirmed.
+            if (record.Key.AwaitsConfirmation() && !HasSeen(record.Key.Name)) return;
+            marks.Keys[record.Key.Name] = record.Mark();
+            changes++;
         }
     }
 
-    /// <summary>Makes the marks durable. Blocks its thread.</summary>
+    /// <summary>Makes the marks durable. If it throws, the next call tries again. Blocks its thread.</summary>
     public void Save()
     {
         lock (saving)
         {
             byte[] bytes;
+            long included;
             lock (gate)
             {
-                if (!isChanged) return;
-                (bytes, isChanged) = (marks.ToByteArray(), false);
+                if (changes == savedChanges) return;
+                bytes = marks.ToByteArray();
+                included = changes;
             }
 
             var next = $"{path}.new";
             File.Delete(next);
             DurableFile.Create(next, bytes, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             File.Move(next, path, overwrite: true);
+            DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            savedChanges = included;
         }
     }
 

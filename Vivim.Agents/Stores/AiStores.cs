@@ -13,6 +13,11 @@ internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDis
     private readonly BlockingThreads reportThread = new("ai reports", 1);
     private readonly ConcurrentQueue<(KeyCommit Commit, TaskCompletionSource<bool> Done)> waiting = new();
 
+    public SqlDatabase Database { get; } = database;
+
+    /// <summary>For long reads.</summary>
+    public SqlDatabase ReportDatabase => reports;
+
     public KeyTable Keys { get; } = new(database);
 
     public CallTable Calls { get; } = new(database);

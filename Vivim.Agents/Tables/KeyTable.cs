@@ -24,6 +24,16 @@ internal sealed class KeyTable(SqlDatabase database)
     public byte[]? Find(string name) =>
         database.Query("SELECT record FROM ai_key WHERE name = @p0", row => (byte[])row[0], name).SingleOrDefault();
 
+    /// <summary>Changes records but not their versions, so no key's entity may be running.</summary>
+    /// <param name="change">Returns the new record, or null to keep the old one.</param>
+    public static void Rewrite(Sql sql, Func<byte[], byte[]?> change)
+    {
+        foreach (var (name, record) in sql.Query("SELECT name, record FROM ai_key", row => (row.GetString(0), (byte[])row[1])))
+        {
+            if (change(record) is { } changed) sql.Execute("UPDATE ai_key SET record = @p1 WHERE name = @p0", name, changed);
+        }
+    }
+
     /// <summary>Writes all commits in one transaction, so that they share a sync.</summary>
     /// <returns>For each commit, whether the row had its former version. A stale commit writes nothing.</returns>
     public bool[] Commit(IReadOnlyList<KeyCommit> commits)

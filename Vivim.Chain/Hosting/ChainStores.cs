@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Networks;
+using Vivim.Chain.Stores;
 using Vivim.Ledger;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Keys;
@@ -27,13 +27,13 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var folder = node.Folder;
         var shared = node.Database as DatabaseSettings.PostgreSql;
         ISignerStore signers = shared is null
-            ? node.Own(new SqliteSignerStore(folder.SignerDatabase))
+            ? node.Own(new SqliteSignerStore(folder.PathOf(ChainFiles.Signer)))
             : node.Own(PostgresSignerStore.Open(shared.ConnectionString));
-        var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.SignerDatabase));
+        var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));
         var place = $"the interval of empty blocks in {Path.GetFullPath(settings.Network)}/genesis";
         SettingsRules.Check(settings, network.Genesis.Parameters, place);
-        var chain = node.Own(new SqliteChainStore(folder.ChainDatabase));
-        var state = node.Own(new SqliteStateStore(folder.StateDatabase));
+        var chain = node.Own(new SqliteChainStore(folder.PathOf(ChainFiles.Blocks)));
+        var state = node.Own(new SqliteStateStore(folder.PathOf(ChainFiles.State)));
         var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
         // A validator that the authorities added later is not in the genesis.
         var files = new NetworkFolder(settings.Network);
@@ -41,11 +41,12 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         foreach (var retired in files.RetiredValidators().Where(key => ledger.Tip.NextValidators.IndexOf(key) >= 0))
             node.Loggers.CreateLogger<ChainStores>().LogWarning(
                 "the validator {Validator} is retired here and signs nothing, but it still has power on the chain", Did.OfKey(retired));
-        if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) folder.RequireJournals([.. Journals, WorkerActor.JournalGroup]);
-        node.Databases.AddRange([folder.ChainDatabase, folder.StateDatabase]);
+        if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) ChainFiles.RequireJournals(folder);
+        node.Databases.AddRange([folder.PathOf(ChainFiles.Blocks), folder.PathOf(ChainFiles.State)]);
+        if (shared is null) node.CriticalDatabases.Add(folder.PathOf(ChainFiles.Signer));
         return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());
 
-        SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.ChainDatabase));
+        SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.PathOf(ChainFiles.Blocks)));
     }
 
     /// <summary>Writes a new genesis, its keys and their signer rows.</summary>
@@ -61,9 +62,9 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var (files, folder) = (new NetworkFolder(settings.Network), node.Folder);
         if (node.Cluster.IsAlone && !files.HasGenesis)
         {
-            if (File.Exists(folder.ChainDatabase))
+            if (File.Exists(folder.PathOf(ChainFiles.Blocks)))
                 throw new StartException(
-                    $"{folder.ChainDatabase} is there but the genesis {files.GenesisFilePath} is not: "
+                    $"{folder.PathOf(ChainFiles.Blocks)} is there but the genesis {files.GenesisFilePath} is not: "
                     + "put it back, or start in an empty data folder");
             CreateNetwork(settings, signers, node.Clock);
         }

@@ -2,6 +2,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
+using Vivim.Chain.Stores;
 using Vivim.Chain.Workers;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Peers;
@@ -27,6 +28,6 @@ internal sealed record StateSyncNodeSettings(bool IsEnabled, ulong LeastAheadHei
     /// <summary>For the node with this folder; one that has no others to talk to neither takes nor makes any.</summary>
     public StateSyncSettings Of(GenesisFile genesis, NodeFolder folder, bool hasPeers) =>
         new(
-            genesis, IsEnabled && hasPeers, LeastAheadHeights, hasPeers ? EveryHeights : 0, Keep, folder.Snapshots, folder.Staging,
-            folder.StateDatabase);
+            genesis, IsEnabled && hasPeers, LeastAheadHeights, hasPeers ? EveryHeights : 0, Keep,
+            folder.PathOf(ChainFiles.Snapshots), folder.PathOf(ChainFiles.Staging), folder.PathOf(ChainFiles.State));
 }

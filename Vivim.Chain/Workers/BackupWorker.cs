@@ -31,7 +31,8 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, "
-            + $"{made.Manifest.Size} bytes, verified by restoring{LeftOut(made.Manifest)}");
+            + $"{made.Manifest.Size} bytes, verified by restoring{LeftOut(made.Manifest)}. "
+            + $"Not included: {made.Manifest.NotIncluded}");
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Vivim.Actors.Parts;
-using Vivim.Actors.Settings;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Networks;
 using Vivim.Protocol.Keys;
@@ -9,35 +8,6 @@ using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Chain.Workers;
-
-/// <summary>What of a node goes into its backups.</summary>
-/// <param name="Content">The path of the content database. A node without content lacks that file.</param>
-/// <param name="Journals">Paths of the journals, by their names in a backup; none where they are in the database of the cluster.</param>
-/// <param name="NotIncluded">What does not; a sentence for people.</param>
-internal sealed record BackupSource(
-    string Genesis, string Chain, string State, string Content, IReadOnlyDictionary<string, string> Journals, string NotIncluded)
-{
-    private static readonly string[] Groups = ["pool", "consensus"];
-
-    /// <summary>
-    /// The journal of tasks stays out: a task that is open in it may have been done since, and must not be done again. Signers' rows
-    /// and private keys always stay out.
-    /// </summary>
-    public static BackupSource Of(string network, DatabaseSettings database, NodeFolder folder) => new(
-        new NetworkFolder(network).GenesisFilePath,
-        folder.ChainDatabase,
-        folder.StateDatabase,
-        new ContentFolder(folder.FullPath).Database,
-        database is DatabaseSettings.PostgreSql
-            ? new Dictionary<string, string>(StringComparer.Ordinal)
-            : Groups.ToDictionary(group => Path.GetFileName(folder.JournalDatabase(group)), folder.JournalDatabase, StringComparer.Ordinal),
-        database is DatabaseSettings.PostgreSql shared
-            ? $"private keys, which are in {Path.GetFullPath(network)}; signers' rows, which are never restored; "
-                + $"unfinished uploads; the pins and journals in the database {shared.Place}, which it backs up itself: "
-                + $"pg_dump --clean --if-exists --exclude-table=signer --exclude-table-data='tasks_journal*' -f vivim.sql {shared.Name}"
-            : $"private keys, which are in {Path.Combine(Path.GetFullPath(network), "keys")}; "
-                + "signers' rows, which are never restored; the workers' tasks, which could be done twice; unfinished uploads");
-}
 
 /// <summary>
 /// Makes the backups of a running node. What of it belongs together is taken at one moment; the node goes on meanwhile.
@@ -93,7 +63,8 @@ internal sealed class NodeBackups(
         try
         {
             foreach (var (name, path) in source.Journals) databases[name] = new SqliteSnapshot(path);
-            if (File.Exists(source.Content)) (databases[ContentFolder.DatabaseName] = new SqliteSnapshot(source.Content)).Begin();
+            if (source.Parts.Content is { } content)
+                (databases[ContentFolder.DatabaseName] = new SqliteSnapshot(content.Database)).Begin();
             var chain = databases[BackupFolder.Chain] = new SqliteSnapshot(source.Chain);
             var state = databases[BackupFolder.State] = new SqliteSnapshot(source.State);
             // The journals first: what is settled leaves them only when it is in the chain, so that every transaction is in one of both.
@@ -126,7 +97,11 @@ internal sealed class NodeBackups(
                 Files = [],
             };
             // Verifying takes as long as copying, and the chain needs its share of the task's time too.
-            var taken = new BackupContent(manifest, source.Genesis, databases) { TimeForFiles = settings.Config.Timeout / 3 };
+            var taken = new BackupContent(manifest, source.Genesis, databases)
+            {
+                TimeForFiles = settings.Config.Timeout / 3,
+                Exports = source.Parts.Exports,
+            };
             return Directory.Write(taken, cancellation);
         }
         finally

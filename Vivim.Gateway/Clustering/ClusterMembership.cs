@@ -47,8 +47,9 @@ internal static class ClusterMembership
 
     /// <summary>Joins, and returns when the node is up. While the node waits, it logs what it waits for.</summary>
     /// <param name="registry">Null for a node on its own, which joins itself.</param>
+    /// <returns>Whether this node has founded the cluster.</returns>
     /// <exception cref="StartException">No node let it in within the join timeout.</exception>
-    public static async Task Join(
+    public static async Task<bool> Join(
         ActorSystem system, ClusterSettings settings, NodeRegistry? registry, ILogger log, CancellationToken cancellation)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -59,11 +60,12 @@ internal static class ClusterMembership
         {
             cluster.Join(cluster.SelfAddress);
             await up.Task.WaitAsync(cancellation);
-            return;
+            return true;
         }
 
         // Only the first seed node founds a cluster. It must not while there is one, however slowly that answers.
-        var others = await (settings.SeedNodes[0] == settings.Address ? registry.TryFound(cancellation) : registry.OthersUp(cancellation));
+        var isFirstSeed = settings.SeedNodes[0] == settings.Address;
+        var others = await (isFirstSeed ? registry.TryFound(cancellation) : registry.OthersUp(cancellation));
         var seeds = others.Count == 0 ? settings.SeedNodes : others.Union(settings.SeedNodes).Except([settings.Address]);
         cluster.JoinSeedNodes(seeds.Select(seed => cluster.SelfAddress.WithHost(seed.Host).WithPort(seed.Port)));
         for (var left = settings.JoinTimeout; !await IsDone(up.Task, left < ReportInterval ? left : ReportInterval, cancellation);)
@@ -77,6 +79,7 @@ internal static class ClusterMembership
         }
 
         await registry.MarkUp(cancellation);
+        return isFirstSeed && others.Count == 0;
     }
 
     private static async Task<bool> IsDone(Task task, TimeSpan within, CancellationToken cancellation)

@@ -2,6 +2,8 @@ using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Protocol.Genesis;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Gateway.Clustering;
 
@@ -12,10 +14,10 @@ namespace Vivim.Gateway.Clustering;
 /// </summary>
 internal sealed class NodeRegistry : IAsyncDisposable
 {
-    private const string Schema = """
+    public static readonly SharedSchema Schema = new("network", new Schema(new Migration(1, """
         CREATE TABLE IF NOT EXISTS network (only_one boolean PRIMARY KEY CHECK (only_one), chain_id text NOT NULL, genesis text NOT NULL);
         CREATE TABLE IF NOT EXISTS node (name text PRIMARY KEY, host text NOT NULL, port integer NOT NULL, is_up boolean NOT NULL);
-        """;
+        """)));
 
     private const string LockOfName = "hashtextextended('vivim node ' || name, 0)";
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(2);
@@ -48,7 +50,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     {
         await using var opened = new NpgsqlConnection(database.ConnectionString);
         await opened.OpenAsync(cancellation);
-        await using (var create = new NpgsqlCommand(Schema, opened)) await create.ExecuteNonQueryAsync(cancellation);
+        Schema.Migrate(opened);
         await using var insert =
             new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened);
         insert.Parameters.AddWithValue(genesis.ChainId);

@@ -10,6 +10,9 @@ internal sealed record NodeSettings
     /// <summary>All settings, for the parts to read their own.</summary>
     public required SettingsReader Reader { get; init; }
 
+    /// <summary>The parts that have accepted these settings.</summary>
+    public required IReadOnlyList<INodePart> Parts { get; init; }
+
     public required string Data { get; init; }
 
     public required ClusterSettings Cluster { get; init; }
@@ -53,6 +56,7 @@ internal sealed record NodeSettings
         var settings = new NodeSettings
         {
             Reader = reader,
+            Parts = [.. parts],
             Data = data,
             Cluster = ClusterSettings.From(reader, database),
             Database = database,
@@ -70,7 +74,7 @@ internal sealed record NodeSettings
             ClockOffset = reader.Duration("testing.clock-offset", TimeSpan.Zero, TimeSpan.FromDays(7)),
         };
         settings.CheckPairs();
-        foreach (var part in parts) part.CheckSettings(reader);
+        foreach (var part in settings.Parts) part.CheckSettings(reader);
         return settings;
     }
 

@@ -1,13 +1,16 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Secrets;
 using Vivim.Chain.Hosting;
+using Vivim.Chain.Stores;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Init;
@@ -32,6 +35,7 @@ internal static class NetworkInit
         var (genesis, isMade, hasNewOperator) = network.Prepare(clock);
         var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
         await JournalTables.Make(database, parts, cancellation);
+        new NodeData(parts).Migrate(database);
         network.RequireSignerRows(database.SignerPlace);
         // Nodes may have the folder read-only, so they cannot create the key when they first need it.
         if (isNew) new MasterKeys(settings.Reader).CreateIfNone();
@@ -108,14 +112,16 @@ internal static class NetworkInit
     {
         if (settings.Database is DatabaseSettings.PostgreSql)
             return await WithDatabase(settings, (_, network) => Task.FromResult(run(network)));
-        if (!File.Exists(Path.Combine(settings.Data, NodeFolder.SignerName)))
+        if (!File.Exists(Path.Combine(settings.Data, ChainFiles.Signer.Name)))
             throw new StartException(
-                $"{Path.GetFullPath(settings.Data)} has no {NodeFolder.SignerName}: "
+                $"{Path.GetFullPath(settings.Data)} has no {ChainFiles.Signer.Name}: "
                 + "give the --data of a node that has run on its own, or the --config of a cluster's node");
         try
         {
-            using var folder = NodeFolder.Open(settings.Data);
-            using var signers = new SqliteSignerStore(folder.SignerDatabase);
+            var data = new NodeData(settings.Parts);
+            using var folder = NodeFolder.Open(settings.Data, data.Files);
+            data.PrepareFiles(folder, NullLogger.Instance, CancellationToken.None);
+            using var signers = new SqliteSignerStore(folder.PathOf(ChainFiles.Signer));
             return run(new SharedNetwork(settings.Reader, signers));
         }
         catch (Exception e)
@@ -135,9 +141,14 @@ internal static class NetworkInit
         try
         {
             var server = await DatabaseServer.Require(database, CancellationToken.None);
+            new NodeData(settings.Parts).RequireKnown(database);
             using var signers = PostgresSignerStore.Open(database.ConnectionString);
             var done = await run(database, new SharedNetwork(settings.Reader, signers));
             return string.Join("\nWarning: ", [done, .. server.Warnings()]);
+        }
+        catch (NewerSchemaException e)
+        {
+            throw new StartException(e.Message);
         }
         catch (NpgsqlException e)
         {

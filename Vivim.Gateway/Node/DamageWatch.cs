@@ -1,4 +1,3 @@
-using Vivim.Actors.Parts;
 using Vivim.Ledger.Storage;
 using Vivim.Storage.Sqlite;
 
@@ -11,28 +10,27 @@ namespace Vivim.Gateway.Node;
 internal sealed class DamageWatch : IDisposable
 {
     private readonly string folder;
+    private readonly NodeData data;
     private readonly ILogger log;
     private readonly Action<string> onFault;
 
     /// <param name="folder">The node's data folder.</param>
     /// <param name="onFault">Ends the node.</param>
-    public DamageWatch(string folder, ILogger log, Action<string> onFault)
+    public DamageWatch(string folder, NodeData data, ILogger log, Action<string> onFault)
     {
         this.folder = Path.GetFullPath(folder);
+        this.data = data;
         this.log = log;
         this.onFault = onFault;
         DataDamage.Watch(Tell);
     }
-
-    /// <summary>What an operator reads of a damage.</summary>
-    public static string Describe(DataDamagedException damage) => $"{damage.Message}: {FileRemedy.Of(damage.File)}";
 
     public void Dispose() => DataDamage.Unwatch(Tell);
 
     private void Tell(DataDamagedException damage)
     {
         if (!DataDamage.In(folder).Contains(damage)) return;
-        log.LogError("{Damage}", Describe(damage));
-        if (Path.GetFileName(damage.File) != "chain.db") onFault(Describe(damage));
+        log.LogError("{Damage}", data.Describe(damage));
+        if (data.IsFatal(damage)) onFault(data.Describe(damage));
     }
 }

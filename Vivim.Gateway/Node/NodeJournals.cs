@@ -45,7 +45,7 @@ internal abstract class NodeJournals : IDisposable
     {
         protected override Config PlaceOf(string group)
         {
-            var file = folder.JournalDatabase(group);
+            var file = folder.PathOf(SqliteJournal.FileOf(group));
             // The plugin opens the file itself, so the file's properties must be set first: the write-ahead log and the space for
             // checksums.
             journals.Add(SqliteDatabase.OpenWriter(file, SqliteJournal.Schema));

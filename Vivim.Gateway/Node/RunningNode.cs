@@ -13,6 +13,7 @@ using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Metrics;
 using Vivim.Protocol;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
 
@@ -32,6 +33,8 @@ internal sealed class RunningNode(
     private readonly PartContext node =
         new(clock, loggers) { Settings = settings.Reader, Cluster = settings.Cluster, Database = settings.Database, Stopping = stopping };
 
+    private readonly NodeData data = new(parts);
+
     // Null for a node on its own.
     private NodeRegistry? registry;
     private ActorSystem? system;
@@ -40,11 +43,6 @@ internal sealed class RunningNode(
     public Offers Offers => node.Offers;
 
     public NodeHealth Health => node.Health;
-
-    /// <summary>The files that hold journals and signer rows; none where those are in a database that nodes share.</summary>
-    private IReadOnlyList<string> StoreFiles => settings.Database is DatabaseSettings.PostgreSql
-        ? []
-        : [node.Folder.SignerDatabase, .. NodeJournals.GroupsOf(parts).Select(node.Folder.JournalDatabase)];
 
     /// <summary>Returns when the node serves. A node whose start has failed must be disposed too.</summary>
     /// <exception cref="StartException">The node cannot start.</exception>
@@ -57,6 +55,7 @@ internal sealed class RunningNode(
             foreach (var part in parts) await starting.Begin(part, node, cancellation);
             OpenFolder();
             await CheckDatabase(cancellation);
+            data.PrepareFiles(node.Folder, loggers.CreateLogger<NodeData>(), cancellation);
             await starting.Run(NodeStage.Stores);
             await TakeName(cancellation);
             var nodes = StartActorSystem();
@@ -89,8 +88,8 @@ internal sealed class RunningNode(
     private void OpenFolder()
     {
         ClusterMembership.RequireWhole(settings.Cluster);
-        node.Folder = node.Own(NodeFolder.Open(settings.Data));
-        node.Own(new DamageWatch(settings.Data, loggers.CreateLogger<DamageWatch>(), end));
+        node.Folder = node.Own(NodeFolder.Open(settings.Data, data.Files));
+        node.Own(new DamageWatch(settings.Data, data, loggers.CreateLogger<DamageWatch>(), end));
     }
 
     private async Task CheckDatabase(CancellationToken cancellation)
@@ -98,6 +97,7 @@ internal sealed class RunningNode(
         if (settings.Database is not DatabaseSettings.PostgreSql shared) return;
         foreach (var warning in (await DatabaseServer.Require(shared, cancellation)).Warnings())
             loggers.CreateLogger<DatabaseServer>().LogWarning("{Warning}", warning);
+        data.RequireKnown(shared);
     }
 
     private async Task TakeName(CancellationToken cancellation)
@@ -130,7 +130,9 @@ internal sealed class RunningNode(
         var nodes = new ClusterNodes(system, settings.Cluster, registry);
         NodeMetrics.Watch(node, tally, nodes);
 
-        node.Databases.AddRange(StoreFiles);
+        if (settings.Database is DatabaseSettings.Sqlite)
+            node.CriticalDatabases.AddRange(NodeJournals.GroupsOf(parts).Select(SqliteJournal.FileOf).Select(node.Folder.PathOf));
+        node.Databases.AddRange(node.CriticalDatabases);
         HeldFile[] files = [.. node.Databases.Select(HeldFile.OfDatabase), new(node.Folder.Lock)];
         _ = Health.Watch(NodeProbes.Disk(node.Folder.FullPath), NodeProbes.Files(system, files));
         return nodes;
@@ -140,7 +142,8 @@ internal sealed class RunningNode(
     {
         var before = Health.WaitingFor;
         if (registry is not null) Health.WaitingFor = "the node is joining its cluster";
-        await ClusterMembership.Join(node.System, settings.Cluster, registry, loggers.CreateLogger<RunningNode>(), cancellation);
+        node.IsFounder = await ClusterMembership.Join(
+            node.System, settings.Cluster, registry, loggers.CreateLogger<RunningNode>(), cancellation);
         Health.WaitingFor = before;
         _ = EndWithActors();
         Offers.Add(nodes);
@@ -150,7 +153,7 @@ internal sealed class RunningNode(
 
     private async Task BecomeReady()
     {
-        await Health.Watch(NodeProbes.Stores(registry is null ? new StoreWrites(StoreFiles).Prove : registry.ProveWrite));
+        await Health.Watch(NodeProbes.Stores(registry is null ? new StoreWrites(node.CriticalDatabases).Prove : registry.ProveWrite));
         Health.WaitingFor = null;
 #if PETABRIDGE_CMD
         PetabridgeHost.Start(node.System);

@@ -7,6 +7,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Encoding;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
@@ -22,7 +23,7 @@ internal static class StartFailure
     /// <summary>What an operator is told of a start that failed; null where it is no operator's business.</summary>
     public static StartException? Explain(Exception failure, NodeSettings settings) => (DataDamage.Of(failure) ?? failure) switch
     {
-        DataDamagedException damage => new StartException(DamageWatch.Describe(damage)),
+        DataDamagedException damage => new StartException(new NodeData(settings.Parts).Describe(damage)),
         LedgerMismatchException or InvalidDataException or RulesVersionUnknownException or UnauthorizedAccessException =>
             new StartException(failure.Message),
         SqliteException { SqliteErrorCode: SqliteReadOnly or SqliteInputOutput or SqliteFull or SqliteCannotOpen } => new StartException(
@@ -31,7 +32,7 @@ internal static class StartFailure
         SqliteException or MalformedException => new StartException(
             $"a database in {Path.GetFullPath(settings.Data)} is damaged: {failure.Message.TrimEnd('.')}: put the folder back from a copy"),
         NpgsqlException e => DatabaseRefusal.Of(settings.Database, e),
-        IOException => new StartException(failure.Message),
+        IOException or NewerSchemaException => new StartException(failure.Message),
         _ => null,
     };
 }

@@ -4,6 +4,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Social.Tables;
@@ -17,15 +18,16 @@ internal sealed class FeedDatabase : IDisposable
     /// <summary>The file's name in the data folder.</summary>
     public const string FileName = "feeds.db";
 
-    private const string Schema = $"""
-        CREATE TABLE IF NOT EXISTS chain (genesis BLOB PRIMARY KEY);
-        CREATE TABLE IF NOT EXISTS name (id INTEGER PRIMARY KEY, hash BLOB NOT NULL UNIQUE);
-        {Positions.Schema}
-        {PostTables.Schema}
-        {PeopleTables.Schema}
-        {TextTables.Schema}
-        {NotificationTable.Schema}
-        """;
+    public static readonly Schema Schema = new(
+        new Migration(1, $"""
+            CREATE TABLE IF NOT EXISTS chain (genesis BLOB PRIMARY KEY);
+            CREATE TABLE IF NOT EXISTS name (id INTEGER PRIMARY KEY, hash BLOB NOT NULL UNIQUE);
+            {Positions.Schema}
+            {PostTables.Schema}
+            {TextTables.Schema}
+            {NotificationTable.Schema}
+            """),
+        new Migration(2, PeopleTables.Schema));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;
@@ -152,7 +154,7 @@ internal sealed class FeedDatabase : IDisposable
         try
         {
             Close();
-            foreach (var suffix in (string[])["-wal", "-shm", ""]) File.Delete(path + suffix);
+            SqliteDatabase.Delete(path);
             Open();
             isDamaged = false;
         }

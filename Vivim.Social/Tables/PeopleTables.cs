@@ -23,14 +23,16 @@ internal static class PeopleTables
           person INTEGER, other INTEGER, state INTEGER NOT NULL, cursor INTEGER NOT NULL, PRIMARY KEY (person, other))
           WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS friendship_by_cursor ON friendship (person, state, cursor);
+        CREATE TABLE backfill (name TEXT PRIMARY KEY);
+        INSERT INTO backfill VALUES ('people');
         """;
 
     /// <summary>Whether the tables have started from a copy of the state. In an earlier release's file they have not.</summary>
     public static bool AreFilled(FeedConnection feeds) =>
-        feeds.Query("SELECT user_version FROM pragma_user_version", row => row.GetInt64(0))[0] >= 1;
+        feeds.Query("SELECT 1 FROM backfill WHERE name = 'people'", static _ => true).Count == 0;
 
     /// <summary>Records that the tables need no backfill.</summary>
-    public static void MarkFilled(FeedConnection feeds) => feeds.Execute("PRAGMA user_version = 1");
+    public static void MarkFilled(FeedConnection feeds) => feeds.Execute("DELETE FROM backfill WHERE name = 'people'");
 
     /// <summary>Empties the tables before a copy of the whole state, which also fills them.</summary>
     public static void Clear(FeedConnection feeds)

@@ -95,7 +95,7 @@ internal static class TextTables
         // Dropping the index is much faster than erasing each of its entries.
         feeds.Execute("DROP TABLE search");
         feeds.Execute("DROP TABLE name_search");
-        SqliteDatabase.Execute(feeds.Connection, $"{Schema} DELETE FROM document; DELETE FROM missing;");
+        feeds.Connection.Execute($"{Schema} DELETE FROM document; DELETE FROM missing;");
     }
 
     /// <summary>Removes a text, and queues its new document if it has one.</summary>

@@ -6,6 +6,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Backups;
 
@@ -17,6 +18,9 @@ public sealed record BackupContent(BackupManifest Manifest, string Genesis, IRea
 {
     /// <summary>How long copying stored files may take. The backup leaves the remaining files out.</summary>
     public TimeSpan TimeForFiles { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>The parts' tables, each with the database that holds them.</summary>
+    public IReadOnlyDictionary<TableExport, SqlDatabase> Exports { get; init; } = new Dictionary<TableExport, SqlDatabase>();
 
     /// <summary>The folder of the files that the content database lists, or null if that database is not in the backup.</summary>
     internal ContentFolder? Files =>
@@ -165,8 +169,11 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         foreach (var (name, snapshot) in content.Databases) snapshot.CopyTo(System.IO.Path.Combine(folder, name), cancellationToken);
         // An open snapshot keeps the node's write-ahead log from being emptied, and copying the files can take long.
         foreach (var snapshot in content.Databases.Values) snapshot.Dispose();
+        foreach (var (export, source) in content.Exports) export.Write(source, folder, cancellationToken);
         var leftOut = content.Files is { } stored ? BackupFiles.Write(stored, new(folder), timeForFiles, cancellationToken) : 0;
-        var files = content.Databases.Keys.Prepend(BackupFolder.Genesis).Select(name => Describe(folder, name)).ToList();
+        var files = content.Databases.Keys.Prepend(BackupFolder.Genesis)
+            .Concat(content.Exports.Keys.Select(export => export.File.Name))
+            .Select(name => Describe(folder, name)).ToList();
         var contentBytes = BackupFiles.SizeOf(new ContentFolder(folder));
         var json = (content.Manifest with { Files = files, ContentBytes = contentBytes, FilesLeftOut = leftOut }).ToJson();
         WriteSynced(

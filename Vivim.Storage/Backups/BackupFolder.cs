@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Storage.Content;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Storage.Backups;
@@ -27,10 +28,8 @@ public sealed class BackupFolder
 
     private const int MaxManifest = 1 << 20;
 
-    /// <summary>
-    /// The databases that a backup can hold, with the statements that create their tables. Each database must have exactly this schema.
-    /// </summary>
-    internal static readonly IReadOnlyDictionary<string, string> Schemas = new Dictionary<string, string>(StringComparer.Ordinal)
+    /// <summary>The databases that a restore puts in place. All other tables travel in a <see cref="TableExport"/>.</summary>
+    internal static readonly IReadOnlyDictionary<string, Schema> Schemas = new Dictionary<string, Schema>(StringComparer.Ordinal)
     {
         [Chain] = SqliteChainStore.Schema,
         [State] = SqliteStateStore.Schema,
@@ -39,7 +38,7 @@ public sealed class BackupFolder
         [ContentFolder.DatabaseName] = ContentDatabase.Schema,
     };
 
-    /// <summary>All that a backup can hold: whatever a manifest says, nothing else is ever restored.</summary>
+    /// <summary>Whatever a manifest says, only these files and exports are ever restored.</summary>
     private static readonly string[] Allowed = [Genesis, .. Schemas.Keys];
 
     private BackupFolder(string path, BackupManifest manifest, byte[] manifestJson)
@@ -73,11 +72,11 @@ public sealed class BackupFolder
         try
         {
             var format = BackupManifest.FormatOf(json);
-            if (format != BackupManifest.CurrentFormat)
+            if (format is < 1 or > BackupManifest.CurrentFormat)
                 throw new BackupException(
                     BackupProblem.BackupFormatUnknown,
-                    $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, this program knows {BackupManifest.CurrentFormat}: "
-                    + "use the version of vivim that made it");
+                    $"{System.IO.Path.Combine(path, ManifestFile)} has format {format}, "
+                    + $"this program knows up to {BackupManifest.CurrentFormat}: use the version of vivim that made it");
             var folder = new BackupFolder(path, BackupManifest.FromJson(json), json);
             folder.RequireFiles();
             return folder;
@@ -155,7 +154,8 @@ public sealed class BackupFolder
         var there = Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)!)
             .ToHashSet(StringComparer.Ordinal);
         if (named.Contains(ContentFolder.DatabaseName)) there.Remove(ContentFolder.Name);
-        if (named.Except(Allowed).FirstOrDefault() is { } forbidden) throw Forbidden(forbidden, "no backup may hold such a file");
+        if (named.Except(Allowed).FirstOrDefault(name => !TableExport.IsFileName(name)) is { } forbidden)
+            throw Forbidden(forbidden, "no backup may hold such a file");
         if (there.Except([.. named, ManifestFile, ManifestHashFile]).Order(StringComparer.Ordinal).FirstOrDefault() is { } stray)
             throw Forbidden(stray, "the manifest does not name it; take it away");
         if (named.Concat([Genesis, Chain, State]).Except(there).FirstOrDefault() is { } missing)

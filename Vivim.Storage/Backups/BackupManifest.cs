@@ -11,8 +11,8 @@ public sealed record BackupFile(string Name, long Size, string Sha256);
 /// <summary>What a backup holds, in its file <c>manifest.json</c>.</summary>
 public sealed record BackupManifest
 {
-    /// <summary>The format that this program writes and reads. The databases of format 1 have no checksums.</summary>
-    public const int CurrentFormat = 2;
+    /// <summary>The format that this program writes. Format 2 has no exports, and format 1 no page checksums either.</summary>
+    public const int CurrentFormat = 3;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {

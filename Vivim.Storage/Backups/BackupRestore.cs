@@ -40,9 +40,6 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
     /// <summary>The end of the name of a folder that is being filled.</summary>
     internal const string Unfinished = ".restoring";
 
-    /// <summary>The table of signers' rows, wherever one is kept.</summary>
-    private const string SignerTable = "signer";
-
     private const int Buffer = 1 << 20;
 
     /// <summary>Restores a backup and throws it away.</summary>
@@ -143,7 +140,7 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             foreach (var file in source.Manifest.Files) Copy(source, file, target, cancellationToken);
         });
         foreach (var file in source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)))
-            RequireSound(source, file, target);
+            Guarded(target, () => RestoredDatabase.Prepare(source, file.Name, target, cancellationToken));
         try
         {
             if (new ContentFolder(target) is var content && File.Exists(content.Database))
@@ -163,7 +160,11 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
     {
         using var from = RegularFile.Open(Path.Combine(source.Path, file.Name));
         if (from.Length != file.Size) throw source.Damaged(file.Name, $"it has {from.Length} bytes, not {file.Size}");
-        using var to = new FileStream(Path.Combine(target, file.Name), FileMode.CreateNew, FileAccess.Write);
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        // The databases hold people's notes and preferences.
+        if (!OperatingSystem.IsWindows() && file.Name != BackupFolder.Genesis)
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        using var to = new FileStream(Path.Combine(target, file.Name), options);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[Buffer];
         for (int read; (read = from.Read(buffer)) > 0;)
@@ -176,31 +177,6 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
         if (Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Sha256)
             throw source.Damaged(file.Name, "it does not have the hash that the manifest states");
-    }
-
-    private static void RequireSound(BackupFolder source, BackupFile file, string target)
-    {
-        try
-        {
-            using var connection = SqliteDatabase.OpenReader(Path.Combine(target, file.Name));
-            using var tables = connection.Statement("SELECT count(*) FROM sqlite_master WHERE name = $0", 1).With(SignerTable);
-            if (tables.ExecuteScalar() is not 0L)
-                throw new BackupException(
-                    BackupProblem.BackupForbidden,
-                    $"{Path.Combine(source.Path, file.Name)} has a table of signers' rows, which no backup may hold: "
-                    + "an old row lets a key sign twice; use another backup");
-            // A trigger in it would run in the node.
-            if (SqliteSchema.Difference(connection, BackupFolder.Schemas[file.Name]) is { } difference)
-                throw new BackupException(
-                    BackupProblem.BackupForbidden, $"{Path.Combine(source.Path, file.Name)}: {difference}; use another backup");
-            PageScrub.Require(Path.Combine(target, file.Name));
-            using var check = connection.Statement("PRAGMA integrity_check(1)", 0);
-            if (check.ExecuteScalar() is not "ok" and var problem) throw source.Damaged(file.Name, $"{problem}");
-        }
-        catch (Exception e) when (e is SqliteException or DataDamagedException)
-        {
-            throw source.Damaged(file.Name, DataDamage.Of(e)?.Part ?? e.Message.TrimEnd('.'), e);
-        }
     }
 
     private RestoredBackup CheckChain(BackupFolder source, string target, CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Content;
@@ -8,9 +10,11 @@ namespace Vivim.Storage.Content;
 public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
 {
     /// <summary>The tables that a cluster's nodes keep in their shared database instead.</summary>
-    public const string SharedSchema = ClaimTable.Schema + PreferenceTable.Schema;
+    public static readonly SharedSchema SharedSchema =
+        new("claim", new Schema(new Migration(1, ClaimTable.Schema + PreferenceTable.Schema)));
 
-    internal const string Schema = $"""
+    /// <summary>The tables of the file.</summary>
+    public static readonly Schema Schema = new(new Migration(1, $"""
         CREATE TABLE IF NOT EXISTS file (
           cid TEXT PRIMARY KEY, size INTEGER NOT NULL, media_type TEXT NOT NULL, is_damaged INTEGER NOT NULL, is_inline INTEGER NOT NULL,
           leaves BLOB NOT NULL, checksums BLOB NOT NULL, bytes BLOB NOT NULL);
@@ -23,5 +27,5 @@ public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
         CREATE INDEX IF NOT EXISTS upload_by_origin ON upload (origin);
         {ClaimTable.Schema}
         {PreferenceTable.Schema}
-        """;
+        """));
 }

@@ -2,6 +2,7 @@ using Npgsql;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Postgres;
 
@@ -11,7 +12,9 @@ namespace Vivim.Storage.Postgres;
 /// </summary>
 public sealed class PostgresSignerStore : ISignerStore, IDisposable
 {
-    private const string Schema = "CREATE TABLE IF NOT EXISTS signer (key bytea PRIMARY KEY, version bigint NOT NULL, row bytea NOT NULL)";
+    /// <summary>The table.</summary>
+    public static readonly SharedSchema Schema = new("signer", new Schema(new Migration(
+        1, "CREATE TABLE IF NOT EXISTS signer (key bytea PRIMARY KEY, version bigint NOT NULL, row bytea NOT NULL)")));
 
     private readonly NpgsqlDataSource source;
 
@@ -25,7 +28,8 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
         var store = new PostgresSignerStore(NpgsqlDataSource.Create(connectionString));
         try
         {
-            store.CreateTable();
+            using var connection = store.source.OpenConnection();
+            Schema.Migrate(connection);
             return store;
         }
         catch
@@ -79,17 +83,4 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
     }
 
     public void Dispose() => source.Dispose();
-
-    private void CreateTable()
-    {
-        try
-        {
-            using var command = source.CreateCommand(Schema);
-            command.ExecuteNonQuery();
-        }
-        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.UniqueViolation or PostgresErrorCodes.DuplicateTable)
-        {
-            // Another node created it at the same moment.
-        }
-    }
 }

@@ -16,9 +16,6 @@ internal static unsafe class CheckedFiles
     /// <summary>The name by which a connection string asks for it (<c>Vfs</c>).</summary>
     public static readonly string Name = Register();
 
-    /// <summary>Where the first page says how many bytes are free at the end of each page.</summary>
-    private const int ReservedAt = 20;
-
     private const int HeaderSize = 100;
 
     /// <summary>SQLite reads less than this only of a file's header.</summary>
@@ -42,7 +39,7 @@ internal static unsafe class CheckedFiles
     {
         var header = stackalloc byte[HeaderSize];
         var file = FileOf(connection);
-        return file->Functions->Read(file, header, HeaderSize, 0) != 0 || header[ReservedAt] == PageChecksum.Size;
+        return file->Functions->Read(file, header, HeaderSize, 0) != 0 || header[FileHeader.ReservedAt] == PageChecksum.Size;
     }
 
     /// <summary>Whether a page can be read and is as it was written. Says nothing to anybody else.</summary>
@@ -76,6 +73,7 @@ internal static unsafe class CheckedFiles
         added->Name = (byte*)Marshal.StringToCoTaskMemUTF8(name);
         added->Open = &Open;
         if (SqliteFileSystem.Register(added, isDefault: 0) != 0) throw new InvalidOperationException("SQLite takes no other file system");
+        FullSync.Enable();
         return name;
     }
 
@@ -121,7 +119,7 @@ internal static unsafe class CheckedFiles
         if (count >= SmallestPage)
         {
             // Where no room was reserved the checksum would overwrite what the page holds.
-            if (offset == 0 && buffer[ReservedAt] != PageChecksum.Size) return DamagedPage;
+            if (offset == 0 && buffer[FileHeader.ReservedAt] != PageChecksum.Size) return DamagedPage;
             PageChecksum.Write(new Span<byte>(buffer, count), offset);
         }
 

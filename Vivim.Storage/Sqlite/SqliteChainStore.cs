@@ -5,6 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
@@ -17,8 +18,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
     private const string BlockColumns =
         "height INTEGER PRIMARY KEY, block BLOB NOT NULL, certificate BLOB NOT NULL, receipts BLOB NOT NULL, events BLOB NOT NULL";
 
-    /// <summary>Makes its tables.</summary>
-    internal const string Schema = $"""
+    /// <summary>The tables.</summary>
+    public static readonly Schema Schema = new(new Migration(1, $"""
         CREATE TABLE IF NOT EXISTS genesis (id INTEGER PRIMARY KEY CHECK (id = 0), hash BLOB NOT NULL);
         CREATE TABLE IF NOT EXISTS blocks ({BlockColumns});
         CREATE TABLE IF NOT EXISTS transactions (id BLOB PRIMARY KEY, height INTEGER NOT NULL, position INTEGER NOT NULL) WITHOUT ROWID;
@@ -27,7 +28,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         CREATE TABLE IF NOT EXISTS event_summaries (height INTEGER PRIMARY KEY, summary BLOB NOT NULL);
         CREATE TABLE IF NOT EXISTS section_summaries (section INTEGER PRIMARY KEY, summary BLOB NOT NULL);
         CREATE TABLE IF NOT EXISTS replacing (id INTEGER PRIMARY KEY CHECK (id = 0));
-        """;
+        """));
 
     private const string Forget =
         "DELETE FROM blocks; DELETE FROM transactions; DELETE FROM set_changes; DELETE FROM changes; "

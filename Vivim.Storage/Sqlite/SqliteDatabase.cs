@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Storage;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
@@ -9,18 +10,17 @@ namespace Vivim.Storage.Sqlite;
 /// </summary>
 public static class SqliteDatabase
 {
-    /// <summary>Opens a database for writing; one that is not there, or an empty file, is made.</summary>
-    /// <param name="schema">The statements that make its tables, each with IF NOT EXISTS: it must have these and nothing else.</param>
+    /// <summary>Opens or creates a database for writing, and migrates it. It may hold nothing but the schema.</summary>
+    /// <exception cref="NewerSchemaException">A newer release has migrated it.</exception>
     /// <exception cref="InvalidDataException">The file is not such a database, or cannot be written; the message names it.</exception>
     /// <exception cref="DataDamagedException">It is damaged.</exception>
-    public static SqliteConnection OpenWriter(string path, string schema)
+    public static SqliteConnection OpenWriter(string path, Schema schema)
     {
         var connection = OpenWriter(path);
         try
         {
-            connection.Execute(schema);
-            if (SqliteSchema.Difference(connection, schema) is not { } difference) return connection;
-            throw new InvalidDataException($"{path} cannot be used: {difference}; put back the file as it was before");
+            SqliteSchema.Migrate(connection, path, schema);
+            return connection;
         }
         catch (Exception e)
         {
@@ -41,9 +41,7 @@ public static class SqliteDatabase
             connection.Open();
             CheckedFiles.ReserveRoom(connection);
             if (!CheckedFiles.HasRoom(connection))
-                throw new InvalidDataException(
-                    $"{path} has no checksums: an earlier version of VIVIM has made it, or it is damaged; "
-                    + "start in an empty data folder, or put back a copy");
+                throw new InvalidDataException($"{path} has no checksums: it is damaged, or no node has made it; put back a copy");
             // The first can only be said of a new file, before anything is in it: its free pages can be given back (SqliteSpace).
             connection.Execute(
                 "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");
@@ -85,6 +83,12 @@ public static class SqliteDatabase
         using var version = connection.Statement("PRAGMA user_version", 0);
         // One statement: who writes beside this waits for no more than that.
         connection.Execute($"PRAGMA user_version = {version.ExecuteScalar()};");
+    }
+
+    /// <summary>Deletes a closed database with its log, if it exists.</summary>
+    public static void Delete(string path)
+    {
+        foreach (var suffix in (string[])["-wal", "-shm", "-journal", ""]) File.Delete(path + suffix);
     }
 
     /// <summary>Runs statements that have no parameters.</summary>

@@ -1,3 +1,5 @@
+using Vivim.Storage.Schemas;
+
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
@@ -6,8 +8,8 @@ namespace Vivim.Storage.Sqlite;
 /// </summary>
 public static class SqliteJournal
 {
-    /// <summary>Makes its tables.</summary>
-    public const string Schema = """
+    /// <summary>The tables.</summary>
+    public static readonly Schema Schema = new(new Migration(1, """
         CREATE TABLE IF NOT EXISTS journal (
           ordering INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT, created INTEGER NOT NULL, deleted Bit NOT NULL,
           persistence_id NVarChar(255) NOT NULL, sequence_number INTEGER NOT NULL, message VarBinary NOT NULL,
@@ -20,5 +22,8 @@ public static class SqliteJournal
           CONSTRAINT PK_tags PRIMARY KEY (ordering_id, tag));
         CREATE INDEX IF NOT EXISTS tags_persistence_id_sequence_nr_idx ON tags (persistence_id, sequence_nr);
         CREATE INDEX IF NOT EXISTS tags_tag_idx ON tags (tag);
-        """;
+        """));
+
+    /// <summary>Returns the journal file of one group of persistent actors.</summary>
+    public static DatabaseFile FileOf(string group) => new($"journal-{group}.db", Schema);
 }

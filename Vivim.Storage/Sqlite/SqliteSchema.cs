@@ -1,21 +1,61 @@
 using Microsoft.Data.Sqlite;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// Compares a database's tables, indexes, triggers and views with those that a script of ours makes, word for word: a trigger that somebody
-/// has put into a file would run whenever the node writes to it.
+/// Migrates and validates the schema of a SQLite file, whose version is its <c>user_version</c>. Definitions are
+/// compared word for word: a trigger that somebody has put into a file would run whenever the node writes to it.
 /// </summary>
 public static class SqliteSchema
 {
-    /// <summary>Null where the database has what the script makes and nothing else; otherwise a sentence saying what differs.</summary>
-    /// <param name="script">The statements by which the program makes the database.</param>
+    /// <summary>Checks the version of a file that this process has not opened, and changes nothing.</summary>
+    /// <exception cref="NewerSchemaException">A newer release has migrated the file.</exception>
+    public static void RequireKnown(string path, Schema schema)
+    {
+        // Whoever opens the file reports damage, and can name the remedy.
+        if (FileHeader.Read(path) is not { HasChecksum: true } header) return;
+        var version = header.UserVersion;
+        if (File.Exists(path + "-wal"))
+        {
+            using var connection = SqliteDatabase.OpenReader(path);
+            version = ReadVersion(connection);
+        }
+
+        _ = schema.ListPending(version, path);
+    }
+
+    /// <summary>Applies all pending migrations in one transaction, so a crash leaves the former version whole.</summary>
+    /// <exception cref="NewerSchemaException">A newer release has migrated the file.</exception>
+    /// <exception cref="InvalidDataException">The file has other tables than the schema. It is unchanged.</exception>
+    internal static void Migrate(SqliteConnection connection, string path, Schema schema)
+    {
+        var pending = schema.ListPending(ReadVersion(connection), path);
+        using var transaction = connection.BeginTransaction(deferred: pending.Count == 0);
+        foreach (var migration in pending)
+        {
+            connection.Execute(migration.Sql);
+            connection.Execute($"PRAGMA user_version = {migration.Version}");
+        }
+
+        if (FindDifference(connection, schema.Migrations) is { } difference)
+            throw new InvalidDataException($"{path} cannot be used: {difference}; put back the file as it was before");
+        transaction.Commit();
+    }
+
+    internal static int ReadVersion(SqliteConnection connection)
+    {
+        using var command = connection.Statement("PRAGMA user_version", 0);
+        return (int)(long)command.ExecuteScalar()!;
+    }
+
+    /// <summary>Says how a database differs from what the migrations create, or returns null if it does not.</summary>
     /// <exception cref="SqliteException">The database cannot be read.</exception>
-    public static string? Difference(SqliteConnection connection, string script)
+    internal static string? FindDifference(SqliteConnection connection, IEnumerable<Migration> migrations)
     {
         using var fresh = new SqliteConnection("Data Source=:memory:;Pooling=False");
         fresh.Open();
-        fresh.Execute(script);
+        foreach (var migration in migrations) fresh.Execute(migration.Sql);
         var (found, own) = (Read(connection), Read(fresh));
         var added = found.Keys.FirstOrDefault(name => !own.ContainsKey(name));
         if (added is not null) return $"it has the {added}, which this program has not made";
@@ -25,7 +65,7 @@ public static class SqliteSchema
     }
 
     /// <summary>The statement that made each thing, by kind and name.</summary>
-    private static SortedDictionary<string, string?> Read(SqliteConnection connection)
+    internal static SortedDictionary<string, string?> Read(SqliteConnection connection)
     {
         var things = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         using var command = connection.Statement("SELECT type || ' ' || name, sql FROM sqlite_schema", 0);

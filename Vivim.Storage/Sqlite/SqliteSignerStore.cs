@@ -3,14 +3,16 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>Signer rows in <c>signer.db</c>: for a node that shares its validators with nobody.</summary>
 public sealed class SqliteSignerStore : ISignerStore, IDisposable
 {
-    private const string Schema =
-        "CREATE TABLE IF NOT EXISTS signer (key BLOB PRIMARY KEY, version INTEGER NOT NULL, row BLOB NOT NULL) WITHOUT ROWID;";
+    /// <summary>The table.</summary>
+    public static readonly Schema Schema = new(new Migration(
+        1, "CREATE TABLE IF NOT EXISTS signer (key BLOB PRIMARY KEY, version INTEGER NOT NULL, row BLOB NOT NULL) WITHOUT ROWID;"));
 
     private readonly Lock gate = new();
     private readonly SqliteConnection connection;

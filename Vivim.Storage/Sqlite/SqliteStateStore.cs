@@ -2,18 +2,19 @@ using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
+using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>The state's values in <c>state.db</c>, by key and by the hash of the key (absence proofs name neighbours by hash).</summary>
 public sealed class SqliteStateStore : IStateStore, IDisposable
 {
-    /// <summary>Makes its tables.</summary>
-    internal const string Schema = """
+    /// <summary>The tables.</summary>
+    public static readonly Schema Schema = new(new Migration(1, """
         CREATE TABLE IF NOT EXISTS state (key BLOB PRIMARY KEY, hash BLOB NOT NULL, value BLOB NOT NULL) WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS state_by_hash ON state (hash);
         CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY CHECK (id = 0), height INTEGER NOT NULL);
-        """;
+        """));
 
     private const string Forget = "DELETE FROM state; DELETE FROM head;";
 

@@ -1,12 +1,12 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Storage.Tables;
 
 /// <summary>Tables in one of a node's SQLite files, behind one connection.</summary>
-/// <param name="schema">The statements that make the tables, each with IF NOT EXISTS.</param>
-public abstract class FileDatabase(string path, string schema) : SqlDatabase
+public abstract class FileDatabase(string path, Schema schema) : SqlDatabase
 {
     private readonly Lock gate = new();
     private readonly SqliteConnection connection = SqliteDatabase.OpenWriter(path, schema);
@@ -21,6 +21,10 @@ public abstract class FileDatabase(string path, string schema) : SqlDatabase
     {
         lock (gate) return work(connection);
     }
+
+    /// <summary>An immediate transaction would block the writers on other connections.</summary>
+    internal override DbTransaction BeginSnapshot(DbConnection connection) =>
+        ((SqliteConnection)connection).BeginTransaction(deferred: true);
 
     /// <summary>The one connection already admits one caller at a time.</summary>
     public override void Exclude(Sql transaction, string name)

@@ -1,5 +1,7 @@
+using System.Data;
 using System.Data.Common;
 using Npgsql;
+using Vivim.Storage.Postgres;
 
 namespace Vivim.Storage.Tables;
 
@@ -8,19 +10,15 @@ public sealed class SharedDatabase : SqlDatabase
 {
     private readonly NpgsqlDataSource source;
 
-    /// <summary>Connects, and creates the tables if they are missing.</summary>
-    /// <param name="schema">The statements that make the tables, each with IF NOT EXISTS.</param>
+    /// <summary>Connects, and creates or migrates the tables.</summary>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
-    public SharedDatabase(string connectionString, string schema)
+    public SharedDatabase(string connectionString, SharedSchema schema)
     {
         source = NpgsqlDataSource.Create(connectionString);
         try
         {
-            Transact(sql =>
-            {
-                Exclude(sql, "schema");
-                sql.Execute(schema);
-            });
+            using var connection = source.OpenConnection();
+            schema.Migrate(connection);
         }
         catch
         {
@@ -36,6 +34,9 @@ public sealed class SharedDatabase : SqlDatabase
         using var connection = source.OpenConnection();
         return work(connection);
     }
+
+    internal override DbTransaction BeginSnapshot(DbConnection connection) =>
+        connection.BeginTransaction(IsolationLevel.RepeatableRead);
 
     /// <inheritdoc/>
     public override void Exclude(Sql transaction, string name) =>

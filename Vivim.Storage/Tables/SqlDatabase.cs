@@ -25,6 +25,9 @@ public abstract class SqlDatabase : IDisposable
 
     internal abstract T Use<T>(Func<DbConnection, T> work);
 
+    /// <summary>Begins a transaction whose reads all see one moment.</summary>
+    internal abstract DbTransaction BeginSnapshot(DbConnection connection);
+
     /// <summary>Removes the copies of deleted rows that the database still keeps, as far as a client can.</summary>
     public virtual void Purge()
     {

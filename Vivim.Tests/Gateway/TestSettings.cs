@@ -41,7 +41,7 @@ internal static class TestSettings
     private static Config Akka(DirectoryInfo folder, string logLevel, Func<ClusterSettings, ClusterSettings> place)
     {
         var settings = Of(("data", folder.FullName));
-        using var locked = NodeFolder.Open(folder.FullName);
+        using var locked = NodeFolder.Open(folder.FullName, []);
         using var database = NodeJournals.Open(settings.Database, locked);
         return AkkaConfiguration.Of(logLevel, place(settings.Cluster), database, Parts);
     }

@@ -95,7 +95,7 @@ public sealed class BackupFolderTests
         Assert.Equal(BackupProblem.BackupForbidden, refused.Problem);
         Assert.Contains("signers' rows", refused.Message, StringComparison.Ordinal);
 
-        foreach (var forbidden in new[] { "signer.db", "validator.key" })
+        foreach (var forbidden in new[] { "signer.db", "validator.key", "admissions.db", "../ai.export.db" })
         {
             File.WriteAllText(Path.Combine(backup, forbidden), "x");
             Assert.Equal(BackupProblem.BackupForbidden, Assert.Throws<BackupException>(() => chain.Verify(backup)).Problem);
@@ -126,7 +126,7 @@ public sealed class BackupFolderTests
                 BackupProblem.BackupMismatch, Assert.Throws<BackupException>(() => chain.Verify(backup, BackupCheck.Restore)).Problem);
         }
 
-        Forge(backup, _ => good with { Format = 1 });
+        Forge(backup, _ => good with { Format = BackupManifest.CurrentFormat + 1 });
         Assert.Equal(BackupProblem.BackupFormatUnknown, Assert.Throws<BackupException>(() => chain.Verify(backup)).Problem);
         Forge(backup, _ => good);
         Assert.Equal(3UL, chain.Verify(backup).Executed);

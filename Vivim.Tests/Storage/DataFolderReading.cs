@@ -1,9 +1,11 @@
 using System.Security.Cryptography;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Networks;
+using Vivim.Chain.Stores;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Ledger;
@@ -55,26 +57,28 @@ internal sealed class DataFolderReading : IDisposable
 
     private void ReadAll()
     {
-        using var folder = NodeFolder.Open(data);
+        var declared = new NodeData(TestSettings.Parts);
+        using var folder = NodeFolder.Open(data, declared.Files);
+        declared.PrepareFiles(folder, NullLogger.Instance, CancellationToken.None);
         using var stores = NodeJournals.Open(settings.Database, folder);
-        using var signers = new SqliteSignerStore(folder.SignerDatabase);
+        using var signers = new SqliteSignerStore(folder.PathOf(ChainFiles.Signer));
         using var network = new NetworkFolder(data).Read(ChainSettings.From(settings.Reader).Genesis);
-        network.RequireSignerRows(signers, folder.SignerDatabase);
+        network.RequireSignerRows(signers, folder.PathOf(ChainFiles.Signer));
         Add(network.Genesis.Hash.ToArray());
         Add(network.Operator.ToString());
         foreach (var validator in network.Validators.Values) Add(validator.PublicKey.Bytes, signers.Load(validator.PublicKey)!.ToBytes());
 
-        using var chain = new SqliteChainStore(folder.ChainDatabase);
-        using var values = new SqliteStateStore(folder.StateDatabase);
+        using var chain = new SqliteChainStore(folder.PathOf(ChainFiles.Blocks));
+        using var values = new SqliteStateStore(folder.PathOf(ChainFiles.State));
         var ledger = new NodeLedger(network.Genesis, chain, values, Ed25519Scheme.Instance);
         var groups = NodeJournals.GroupsOf(TestSettings.Parts);
-        folder.RequireJournals(groups);
+        ChainFiles.RequireJournals(folder);
         // What the actor system's configuration is made of; it opens the journals.
         foreach (var group in groups) stores.Journal(group, ConfigurationFactory.Empty);
         ReadChain(chain, ledger);
         ReadState(ledger);
-        foreach (var group in groups) ReadJournal(folder.JournalDatabase(group));
-        ReadSnapshots(folder.Snapshots, network.Genesis);
+        foreach (var group in groups) ReadJournal(folder.PathOf(SqliteJournal.FileOf(group)));
+        ReadSnapshots(folder.PathOf(ChainFiles.Snapshots), network.Genesis);
     }
 
     private void ReadChain(SqliteChainStore chain, NodeLedger ledger)

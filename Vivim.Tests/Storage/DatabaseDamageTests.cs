@@ -22,7 +22,7 @@ public sealed class DatabaseDamageTests : IDisposable
     [Fact]
     public void A_page_in_the_place_of_another_is_found()
     {
-        using (var database = SqliteDatabase.OpenWriter(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
+        using (var database = TestDatabase.Open(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
         var bytes = System.IO.File.ReadAllBytes(File);
         var (tenth, twelfth) = (Page(bytes, 10).ToArray(), Page(bytes, 12).ToArray());
         tenth.CopyTo(Page(bytes, 12));
@@ -30,7 +30,7 @@ public sealed class DatabaseDamageTests : IDisposable
         System.IO.File.WriteAllBytes(File, bytes);
 
         Assert.Equal("its page 10 is not as it was written", Assert.Throws<DataDamagedException>(() => PageScrub.Require(File)).Part);
-        using var reader = SqliteDatabase.OpenWriter(File, Table);
+        using var reader = TestDatabase.Open(File, Table);
         var failure = Assert.Throws<SqliteException>(() => Run(reader, "SELECT data FROM t"));
         Assert.StartsWith($"{File} is damaged: its page 1", DataDamage.Of(failure)!.Message, StringComparison.Ordinal);
     }
@@ -38,7 +38,7 @@ public sealed class DatabaseDamageTests : IDisposable
     [LinuxFact]
     public void A_page_of_zeros_that_a_table_needs_is_found_also_behind_a_link()
     {
-        using (var database = SqliteDatabase.OpenWriter(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
+        using (var database = TestDatabase.Open(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
         var bytes = System.IO.File.ReadAllBytes(File);
         Page(bytes, 10).Clear();
         System.IO.File.WriteAllBytes(File, bytes);
@@ -53,15 +53,15 @@ public sealed class DatabaseDamageTests : IDisposable
     public void A_torn_page_whose_good_copy_is_in_the_log_is_no_damage()
     {
         var afterPowerLoss = folder.PathOf("copy.db");
-        SqliteDatabase.OpenWriter(File, Table).Dispose();
+        TestDatabase.Open(File, Table).Dispose();
         var bytes = System.IO.File.ReadAllBytes(File);
-        using var database = SqliteDatabase.OpenWriter(File, Table);
+        using var database = TestDatabase.Open(File, Table);
         Run(database, "INSERT INTO t VALUES (1, 'kept')");
         Page(bytes, 3)[..512].Fill(1);
         System.IO.File.WriteAllBytes(afterPowerLoss, bytes);
         System.IO.File.Copy(File + "-wal", afterPowerLoss + "-wal");
 
-        using var again = SqliteDatabase.OpenWriter(afterPowerLoss, Table);
+        using var again = TestDatabase.Open(afterPowerLoss, Table);
         PageScrub.Require(afterPowerLoss);
         Assert.Equal("kept", Run(again, "SELECT data FROM t"));
     }
@@ -75,14 +75,14 @@ public sealed class DatabaseDamageTests : IDisposable
     [InlineData("DROP TABLE t; CREATE TABLE t (id INTEGER PRIMARY KEY, data)", "its table t is another than this program makes")]
     public void A_database_has_the_tables_that_the_program_makes_word_for_word_and_nothing_else(string change, string sentence)
     {
-        using (var database = SqliteDatabase.OpenWriter(File, Table)) Run(database, change);
-        var refused = Assert.Throws<InvalidDataException>(() => SqliteDatabase.OpenWriter(File, Table));
+        using (var database = TestDatabase.Open(File, Table)) Run(database, change);
+        var refused = Assert.Throws<InvalidDataException>(() => TestDatabase.Open(File, Table));
         Assert.Contains(sentence, refused.Message, StringComparison.Ordinal);
         Assert.Contains(File, refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_database_of_an_earlier_version_is_refused_in_one_sentence()
+    public void A_database_without_checksums_is_refused_in_one_sentence()
     {
         using (var old = new SqliteConnection($"Data Source={File};Pooling=False"))
         {
@@ -91,8 +91,8 @@ public sealed class DatabaseDamageTests : IDisposable
         }
 
         Assert.Contains(
-            "earlier version",
-            Assert.Throws<InvalidDataException>(() => SqliteDatabase.OpenWriter(File, Table)).Message,
+            "has no checksums",
+            Assert.Throws<InvalidDataException>(() => TestDatabase.Open(File, Table)).Message,
             StringComparison.Ordinal);
     }
 

@@ -62,7 +62,7 @@ public sealed class HeldFileTests : IDisposable
     [LinuxFact]
     public void Only_SQLite_may_empty_a_log()
     {
-        using var database = SqliteDatabase.OpenWriter(ChainFile, "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
+        using var database = TestDatabase.Open(ChainFile, "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
         var held = HeldFile.OfDatabase(ChainFile);
         Assert.Null(LossAfter("PRAGMA wal_checkpoint(TRUNCATE)"));
         Assert.Null(LossAfter("INSERT INTO entry VALUES (1)"));
@@ -80,7 +80,7 @@ public sealed class HeldFileTests : IDisposable
     [Fact]
     public async Task A_database_is_written_to_see_whether_it_takes_writes_unless_its_owner_has_just_written()
     {
-        using var owner = SqliteDatabase.OpenWriter(folder.PathOf("journal.db"), "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
+        using var owner = TestDatabase.Open(folder.PathOf("journal.db"), "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
         var writes = new StoreWrites([folder.PathOf("journal.db")]);
         var log = new FileInfo(folder.PathOf("journal.db-wal"));
         var before = log.Length;

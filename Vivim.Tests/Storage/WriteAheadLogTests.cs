@@ -50,7 +50,7 @@ public sealed class WriteAheadLogTests : IDisposable
     private (byte[] Database, byte[] Log) Killed()
     {
         var path = folder.PathOf("open.db");
-        using var connection = SqliteDatabase.OpenWriter(path, "CREATE TABLE IF NOT EXISTS t (data BLOB)");
+        using var connection = TestDatabase.Open(path, "CREATE TABLE IF NOT EXISTS t (data BLOB)");
         Run(connection, "PRAGMA wal_checkpoint(TRUNCATE)");
         for (var i = 0; i < Commits; i++) Run(connection, "INSERT INTO t VALUES (randomblob(3000))");
         return (File.ReadAllBytes(path), File.ReadAllBytes(path + "-wal"));

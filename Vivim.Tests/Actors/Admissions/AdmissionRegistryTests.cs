@@ -19,7 +19,7 @@ public sealed class AdmissionRegistryTests : IDisposable
 
     public AdmissionRegistryTests()
     {
-        file = new AdmissionFile(folder.PathOf(AdmissionFile.FileName));
+        file = new AdmissionFile(folder.PathOf(AdmissionFile.Declaration.Name));
         registry = new AdmissionRegistry(new AdmissionTable(file), clock);
     }
 

@@ -4,6 +4,7 @@ using Vivim.Chain.Hosting;
 using Vivim.Chain.Workers;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
+using Vivim.Tests.Storage;
 
 namespace Vivim.Tests.Chain.Workers;
 
@@ -19,7 +20,7 @@ public sealed class GcWorkerTests : IDisposable
     [Fact]
     public async Task What_was_deleted_is_given_back_while_somebody_else_writes()
     {
-        using var writer = SqliteDatabase.OpenWriter(
+        using var writer = TestDatabase.Open(
             Database,
             "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, data BLOB); CREATE TABLE IF NOT EXISTS kept (id INTEGER PRIMARY KEY)");
         Run(
@@ -59,7 +60,7 @@ public sealed class GcWorkerTests : IDisposable
     [Fact]
     public async Task Its_health_tells_of_a_file_that_cannot_be_read()
     {
-        SqliteDatabase.OpenWriter(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)").Dispose();
+        TestDatabase.Open(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)").Dispose();
         var worker = Worker();
         await worker.Initialize(CancellationToken.None);
         Assert.Equal(HealthStatus.Healthy, (await worker.CheckHealth(CancellationToken.None)).Status);
@@ -76,7 +77,7 @@ public sealed class GcWorkerTests : IDisposable
     [Fact]
     public async Task A_changed_bit_anywhere_in_a_file_is_found_by_the_next_runs_and_named()
     {
-        using (var writer = SqliteDatabase.OpenWriter(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)"))
+        using (var writer = TestDatabase.Open(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)"))
         {
             Run(writer, "INSERT INTO t VALUES (randomblob(400000))");
         }

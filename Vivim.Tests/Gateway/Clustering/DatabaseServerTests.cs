@@ -48,7 +48,7 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     [PostgresFact]
     public void The_table_of_admissions_understands_PostgreSQL()
     {
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AdmissionTable.Schema);
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AdmissionTable.SharedSchema);
         var table = new AdmissionTable(database);
         var admission = new V1.Admission { Code = "code", Rights = { V1.OperatorRight.View }, ExpiresAtMs = long.MaxValue };
 
@@ -63,7 +63,7 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     [PostgresFact]
     public void The_AI_tables_understand_PostgreSQL_and_refuse_a_stale_entity()
     {
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AiFile.Schema);
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AiData.SharedSchema);
         var (keys, calls, notes, jobs) = (new KeyTable(database), new CallTable(database), new NoteTable(database), new JobTable(database));
         var call = new V1.AiCall { Id = "a", ProviderKey = "k", AtMs = 5, CostMicros = 7 };
 

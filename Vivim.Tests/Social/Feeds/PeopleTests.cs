@@ -152,7 +152,8 @@ public sealed class PeopleTests : IDisposable
             using var command = file.CreateCommand();
             command.CommandText = """
                 DELETE FROM document WHERE cursor IN (SELECT cursor FROM profile);
-                DROP TABLE profile; DROP TABLE friendship; DROP TABLE name_search; PRAGMA user_version = 0;
+                DROP TABLE profile; DROP TABLE friendship; DROP TABLE name_search; DROP TABLE backfill;
+                PRAGMA user_version = 0;
                 """;
             await command.ExecuteNonQueryAsync();
         }

@@ -1,0 +1,34 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Protocol;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Actors.Parts;
+
+/// <summary>Finishes the restore of a part's tables.</summary>
+public static class RestoredTables
+{
+    /// <summary>
+    /// Imports the export in the data folder, if there is one, and deletes it. Only a founder imports, and only into
+    /// empty tables, so that restoring one node cannot turn back a cluster. Call it after the node has joined.
+    /// </summary>
+    /// <param name="adjust">Changes the imported rows before anybody can see them.</param>
+    public static void ImportRestored(
+        this PartContext node, TableExport export, SqlDatabase target, Action<Sql>? adjust = null)
+    {
+        var path = node.Folder.PathOf(export.File);
+        if (!File.Exists(path)) return;
+        var log = node.Loggers.CreateLogger<TableExport>();
+        if (!node.IsFounder)
+            log.LogWarning("{File} is not imported, because the cluster was already running", path);
+        else if (!export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
+            log.LogWarning("{File} is not imported, because its tables already have rows", path);
+        else
+            log.LogInformation("{File} is imported", path);
+
+        // A later start must not bring back rows that have been deleted since. The backup still has the file.
+        SqliteDatabase.Delete(path);
+        DurableFile.SyncFolder(node.Folder.FullPath);
+    }
+}

@@ -1,0 +1,45 @@
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Chain.Networks;
+using Vivim.Chain.Stores;
+using Vivim.Storage.Backups;
+
+namespace Vivim.Chain.Workers;
+
+/// <summary>The paths of what goes into a node's backups.</summary>
+/// <param name="Journals">By their names in a backup. Empty if the journals are in PostgreSQL.</param>
+/// <param name="Parts">What the other parts add.</param>
+/// <param name="NotIncluded">Everything that stays out, for people.</param>
+internal sealed record BackupSource(
+    string Genesis, string Chain, string State, IReadOnlyDictionary<string, string> Journals, BackupPlan Parts, string NotIncluded)
+{
+    /// <summary>Describes a node whose parts have opened their stores.</summary>
+    /// <param name="network">The folder of the genesis and the keys.</param>
+    public static BackupSource Of(string network, PartContext node)
+    {
+        var journals = node.Database is DatabaseSettings.PostgreSql ? [] : ChainFiles.Journals;
+        return new BackupSource(
+            new NetworkFolder(network).GenesisFilePath,
+            node.Folder.PathOf(ChainFiles.Blocks),
+            node.Folder.PathOf(ChainFiles.State),
+            journals.ToDictionary(file => file.Name, node.Folder.PathOf, StringComparer.Ordinal),
+            node.Backup,
+            string.Join("; ", ListOmissions(Path.GetFullPath(network), node)));
+    }
+
+    private static IEnumerable<string> ListOmissions(string network, PartContext node)
+    {
+        yield return $"private keys, which are in {Path.Combine(network, "keys")}";
+        yield return "signers' rows, which are never restored";
+        yield return "the settings";
+        yield return "the workers' tasks, which could be done twice";
+        yield return "state-sync snapshots, which the node makes again";
+        foreach (var omission in node.Backup.Omissions) yield return omission;
+        if (node.Database is not DatabaseSettings.PostgreSql shared) yield break;
+
+        yield return "the nodes' certificates";
+        yield return $"the journals and node names in the database {shared.Place}, which it backs up itself: "
+            + "pg_dump --clean --if-exists --exclude-table=signer --exclude-table-data='tasks_journal*' "
+            + $"-f vivim.sql {shared.Name}";
+    }
+}

@@ -1,0 +1,60 @@
+using Microsoft.Data.Sqlite;
+using Vivim.Ledger.Storage;
+using Vivim.Storage.Schemas;
+using Vivim.Storage.Sqlite;
+
+namespace Vivim.Storage.Backups;
+
+/// <summary>Validates a database that was copied out of a backup.</summary>
+internal static class RestoredDatabase
+{
+    /// <summary>Upgrades the copy if the backup has format 1. Then checks its schema, its pages and its structure.</summary>
+    /// <param name="folder">Holds the copy.</param>
+    /// <exception cref="BackupException">A node must not use the database.</exception>
+    public static void Prepare(BackupFolder backup, string name, string folder, CancellationToken cancellation)
+    {
+        var path = Path.Combine(folder, name);
+        var schema = BackupFolder.Schemas.GetValueOrDefault(name);
+        try
+        {
+            if (backup.Manifest.Format == 1 && schema is not null && ChecksumUpgrade.IsNeeded(path))
+                ChecksumUpgrade.Run(folder, [new DatabaseFile(name, schema)], cancellation);
+            using var connection = SqliteDatabase.OpenReader(path);
+            ValidateSchema(connection, schema, Path.Combine(backup.Path, name));
+            PageScrub.Require(path);
+            using var check = connection.Statement("PRAGMA integrity_check(1)", 0);
+            if (check.ExecuteScalar() is not "ok" and var problem) throw backup.Damaged(name, $"{problem}");
+        }
+        catch (NewerSchemaException e)
+        {
+            throw new BackupException(BackupProblem.BackupFormatUnknown, e.Message, e);
+        }
+        catch (InvalidDataException e)
+        {
+            var problem = e.InnerException is SqliteException ? BackupProblem.FolderUnusable : BackupProblem.BackupForbidden;
+            throw new BackupException(problem, e.Message, e);
+        }
+        catch (Exception e) when (e is SqliteException or DataDamagedException)
+        {
+            throw backup.Damaged(name, DataDamage.Of(e)?.Part ?? e.Message.TrimEnd('.'), e);
+        }
+    }
+
+    /// <param name="schema">Null for an export, whose schema only its part knows. The import validates it.</param>
+    private static void ValidateSchema(SqliteConnection connection, Schema? schema, string original)
+    {
+        if (SqliteSchema.Read(connection).ContainsKey("table signer"))
+        {
+            throw new BackupException(
+                BackupProblem.BackupForbidden,
+                $"{original} has a table of signers' rows, which no backup may hold: "
+                + "an old row lets a key sign twice; use another backup");
+        }
+
+        if (schema is null) return;
+        // The files of format 2 have the tables of version 1, but record no version.
+        var pending = schema.ListPending(Math.Max(1, SqliteSchema.ReadVersion(connection)), original);
+        if (SqliteSchema.FindDifference(connection, schema.Migrations.Except(pending)) is { } difference)
+            throw new BackupException(BackupProblem.BackupForbidden, $"{original}: {difference}; use another backup");
+    }
+}

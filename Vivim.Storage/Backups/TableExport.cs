@@ -1,0 +1,66 @@
+using System.Data.Common;
+using Vivim.Protocol;
+using Vivim.Storage.Schemas;
+using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Storage.Backups;
+
+/// <summary>
+/// Carries a part's tables through a backup, whether they live in SQLite or in PostgreSQL (ADR 34).
+/// A restore only puts the exported file into the data folder. The part imports it when the node starts.
+/// </summary>
+/// <param name="name">One word in lower case.</param>
+/// <param name="schema">The schema of the part's database.</param>
+/// <param name="tables">The tables whose rows a backup holds.</param>
+public sealed class TableExport(string name, Schema schema, IReadOnlyList<string> tables)
+{
+    private const string Suffix = ".export.db";
+
+    /// <summary>The exported file. The part declares it among its files.</summary>
+    public DatabaseFile File { get; } = new(name + Suffix, schema) { Remedy = "copy it from the backup again" };
+
+    /// <summary>Writes the rows of one moment into a new, durable file in a folder.</summary>
+    public void Write(SqlDatabase source, string folder, CancellationToken cancellation)
+    {
+        var path = Path.Combine(folder, File.Name);
+        using (var export = SqliteDatabase.OpenWriter(path, schema))
+        {
+            export.Execute("PRAGMA journal_mode = DELETE");
+            using var transaction = export.BeginTransaction();
+            source.Use(connection =>
+            {
+                using var snapshot = source.BeginSnapshot(connection);
+                foreach (var table in tables) RowCopy.Copy(connection, export, table, cancellation);
+                return true;
+            });
+            transaction.Commit();
+        }
+
+        DurableFile.Sync(path);
+    }
+
+    /// <summary>Migrates the file in a folder, and imports all its rows in one transaction.</summary>
+    /// <param name="adjust">Changes the imported rows before anybody can see them.</param>
+    /// <returns>False if the target has rows already. They may be newer, so nothing is imported.</returns>
+    public bool TryImport(string folder, SqlDatabase target, Action<Sql>? adjust, CancellationToken cancellation)
+    {
+        using var export = SqliteDatabase.OpenWriter(Path.Combine(folder, File.Name), schema);
+        return target.Use(Import);
+
+        bool Import(DbConnection connection)
+        {
+            using var transaction = connection.BeginTransaction();
+            var sql = new Sql(connection, transaction);
+            if (tables.Any(table => sql.Query($"SELECT 1 FROM {table} LIMIT 1", _ => true).Count > 0)) return false;
+            foreach (var table in tables) RowCopy.Copy(export, connection, table, cancellation);
+            adjust?.Invoke(sql);
+            transaction.Commit();
+            return true;
+        }
+    }
+
+    /// <summary>Whether a name from a manifest is that of an export. No such name can leave its folder.</summary>
+    internal static bool IsFileName(string name) =>
+        name.EndsWith(Suffix, StringComparison.Ordinal) && name[..^Suffix.Length].All(char.IsAsciiLetterLower);
+}

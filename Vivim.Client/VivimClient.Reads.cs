@@ -28,7 +28,9 @@ public sealed partial class VivimClient
     /// <summary>Gets a block with its certificate and receipts.</summary>
     /// <param name="height">The block's height, or 0 for the latest block.</param>
     public Task<V1.GetBlockResponse> GetBlockAsync(ulong height, CancellationToken cancellationToken = default) =>
-        CallAsync(o => chain.GetBlockAsync(new() { Height = height, MinHeight = MinHeight }, o), cancellationToken);
+        CallAsync(
+            o => chain.GetBlockAsync(new() { Height = height, MinHeight = MinHeight, OmitLegacyReceipts = true }, o),
+            cancellationToken);
 
     /// <summary>Lists the validators of the next heights and the authorities' open proposals.</summary>
     public Task<V1.ListValidatorsResponse> ListValidatorsAsync(CancellationToken cancellationToken = default) =>

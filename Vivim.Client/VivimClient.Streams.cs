@@ -20,7 +20,8 @@ public sealed partial class VivimClient
         await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
-            ct => ValueTask.FromResult(chain.StreamBlocks(new() { FromHeight = next, Watch = watch }, cancellationToken: ct)),
+            ct => ValueTask.FromResult(
+                chain.StreamBlocks(new() { FromHeight = next, Watch = watch, OmitLegacyReceipts = true }, cancellationToken: ct)),
             watch, Node, time, cancellationToken);
         await foreach (var block in stream.ConfigureAwait(false))
         {

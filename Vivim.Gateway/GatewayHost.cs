@@ -144,6 +144,7 @@ internal static class GatewayHost
         app.Use(app.Services.GetRequiredService<OriginGate>().Serve);
         app.Use(gate.Serve);
         app.UseReasons();
+        app.UseQueryAliases();
         app.UseKnownQueryFields();
         foreach (var wing in wings) wing.Map(app);
         app.MapGrpcService<ClusterService>();

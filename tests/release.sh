@@ -47,7 +47,11 @@ link_release() {
 check_protos() {
   command -v buf > /dev/null || skip "buf is not installed"
   copy_protos . "$work/protos"
-  buf breaking "$work/protos" --against "$release/protos"
+  cp -R "$release/protos" "$work/released"
+  # The one exemption: e290383 reserved a field that the clients of 9fd30ea read, and which is now legacy_receipts.
+  sed '/^message GetBlockResponse /,/^}/{/reserved 5;/d;}' "$release/protos/vivim/v1/chain.proto" \
+    > "$work/released/vivim/v1/chain.proto"
+  buf breaking "$work/protos" --against "$work/released"
 }
 
 check_api() {

@@ -1,6 +1,6 @@
 namespace Vivim.Actors.Settings;
 
-/// <summary>The former names of settings. A node that finds a former name refuses to start, and reports the current name.</summary>
+/// <summary>The former names of settings. They still work, with a warning.</summary>
 internal static class RenamedSettings
 {
     /// <summary>Each pair matches whole segments of a key, at any position.</summary>
@@ -15,6 +15,9 @@ internal static class RenamedSettings
         ("ledger.history-memory", "ledger.history-bytes"),
         ("state-sync.every", "state-sync.every-heights"),
         ("state-sync.least-ahead", "state-sync.least-ahead-heights"),
+        ("grpc.max-message-size", "limits.max-message-bytes"),
+        ("grpc.max-connections", "limits.max-connections"),
+        ("grpc.max-streams-per-connection", "limits.max-streams-per-connection"),
     ];
 
     /// <summary>Every former spelling of a key, including a spelling that an operator has renamed only in part.</summary>

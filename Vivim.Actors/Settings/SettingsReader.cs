@@ -32,6 +32,7 @@ public sealed class SettingsReader
 
     private readonly Dictionary<string, string> values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> sources = new(StringComparer.Ordinal);
+    private readonly List<string> warnings = [];
     private readonly IReadOnlyDictionary<string, string> environment;
     private readonly string referenceFile;
 
@@ -55,18 +56,13 @@ public sealed class SettingsReader
         foreach (var (key, value) in SettingsFile.Read(referenceFile)) Set(key, value, referenceFile);
         foreach (var (key, value) in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text))) Set(key, value, PartSource);
         foreach (var key in WorkerSection.InheritedKeys(values.Keys)) values.TryAdd(key, "");
-        if (operatorFile is not null)
-        {
-            foreach (var (key, value) in SettingsFile.Read(operatorFile))
-            {
-                if (!values.ContainsKey(key)) throw Unknown(key, operatorFile);
-                Set(key, value, operatorFile);
-            }
-        }
-
+        if (operatorFile is not null) ReadOperatorFile(operatorFile);
         ReadEnvironment();
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
+
+    /// <summary>One sentence for each setting that was given by a former name.</summary>
+    public IReadOnlyList<string> Warnings => warnings;
 
     /// <summary>Every setting that has a value, ordered by key. A secret appears only if it is given, and without its value.</summary>
     public IEnumerable<EffectiveSetting> Effective => sources
@@ -169,14 +165,48 @@ public sealed class SettingsReader
         var keys = values.Keys.ToDictionary(Variable, StringComparer.Ordinal);
         var given = environment.Keys.Where(name => name.StartsWith(Variable(""), StringComparison.Ordinal));
         foreach (var variable in given.Except(ClientVariables).Except(SecretKeys.Select(Variable)).Order(StringComparer.Ordinal))
-            Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), environment[variable], SourceOfVariable(variable));
+        {
+            var source = SourceOfVariable(variable);
+            if (!keys.TryGetValue(variable, out var key))
+            {
+                key = FindRenamed(former => Variable(former) == variable) ?? throw Unknown(variable);
+                var isOverridden = environment.ContainsKey(Variable(key));
+                WarnOfRename(source, Variable(key), isOverridden);
+                if (isOverridden) continue;
+            }
+
+            Set(key, environment[variable], source);
+        }
     }
+
+    private void ReadOperatorFile(string file)
+    {
+        var given = SettingsFile.Read(file);
+        foreach (var (key, value) in given)
+        {
+            if (values.ContainsKey(key))
+            {
+                Set(key, value, file);
+                continue;
+            }
+
+            var current = FindRenamed(former => former == key) ?? throw Unknown(key, file);
+            var isOverridden = given.Exists(other => other.Key == current);
+            WarnOfRename($"{file}: the key {Root}.{key}", $"{Root}.{current}", isOverridden);
+            if (!isOverridden) Set(current, value, $"{file}, as {Root}.{key}");
+        }
+    }
+
+    private string? FindRenamed(Func<string, bool> isFormerKey) =>
+        values.Keys.FirstOrDefault(key => RenamedSettings.FormerKeys(key).Any(isFormerKey));
+
+    private void WarnOfRename(string former, string current, bool isOverridden) => warnings.Add(isOverridden
+        ? $"{former} is ignored, because its new name {current} is set too: remove it"
+        : $"{former} is now called {current}: rename it");
 
     /// <summary>The message never quotes the value, because a misspelt variable may hold a secret.</summary>
     private SettingsException Unknown(string variable)
     {
-        if (values.Keys.FirstOrDefault(key => RenamedSettings.FormerKeys(key).Select(Variable).Contains(variable)) is { } present)
-            return new($"{SourceOfVariable(variable)} is now called {Variable(present)}: rename it");
         var nearest = values.Keys.Concat(SecretKeys).Select(Variable).Order(StringComparer.Ordinal)
             .GroupBy(known => known.AsSpan().CommonPrefixLength(variable)).MaxBy(group => group.Key)!;
         var advice = nearest.Count() <= MaxSuggestions ? $"unset it, or write {string.Join(" or ", nearest)}" : "unset it";
@@ -190,9 +220,7 @@ public sealed class SettingsReader
     }
 
     private SettingsException Unknown(string key, string file) =>
-        values.Keys.FirstOrDefault(known => RenamedSettings.FormerKeys(known).Contains(key)) is { } present
-            ? new($"{file}: the key {Root}.{key} is now called {Root}.{present}: rename it")
-            : new($"{file}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}");
+        new($"{file}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}");
 
     private List<string> Siblings(string key)
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Event;
 
 namespace Vivim.Actors.Supervision;
 
@@ -18,6 +19,7 @@ public sealed class SupervisionWatch : ReceiveActor
     private const int MaxPending = 1_024;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
+    private readonly ILoggingAdapter akkaLog = Context.GetLogger();
     private readonly Dictionary<IActorRef, Exception> pending = [];
     private readonly SupervisionLog log;
     private readonly SupervisionTally tally;
@@ -114,6 +116,16 @@ public sealed class SupervisionWatch : ReceiveActor
         var recorded = log.Append(happened with { IsRoutine = isRoutine });
         tally.Count(kind);
         Context.System.EventStream.Publish(new SupervisionRecorded(recorded));
+        WriteToAkkaLog(recorded);
+    }
+
+    /// <summary>This is where <c>pbm log tail</c> reads. An actor's failure is logged as an error elsewhere.</summary>
+    private void WriteToAkkaLog(SupervisionEvent e)
+    {
+        var level = e.IsRoutine ? LogLevel.DebugLevel : LogLevel.InfoLevel;
+        if (!akkaLog.IsEnabled(level)) return;
+        var detail = e.Cause.Exists ? $"{e.Detail} {e.Cause.Type}: {e.Cause.Message}".TrimStart() : e.Detail;
+        akkaLog.Log(level, cause: null, "supervision: {Kind} {Subject} {Detail}", e.Kind, e.Path, detail);
     }
 
     private void Answer(SupervisionPage page) =>

@@ -97,9 +97,13 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         var height = await blocks.Reach(request.Height, cancellation);
-        await context.TakeBytes(blocks.SizeOf(height) + (request.Prove ? AnswerBytes.ProofBytes : 0));
+        var http = context.GetHttpContext();
+        var omitsLegacy = request.OmitLegacyReceipts || CallForm.IsJson(http);
+        var bytes = LegacyReceipts.EstimateBytes(blocks.SizeOf(height), omitsLegacy);
+        await context.TakeBytes(bytes + (request.Prove ? AnswerBytes.ProofBytes : 0));
         var (block, proof) = await blocks.Read(context.Caller().Origin, height, request.Prove, cancellation);
-        var (message, http) = (block.ToMessage(proof), context.GetHttpContext());
+        var message = block.ToMessage(proof);
+        if (!omitsLegacy) LegacyReceipts.AddTo(message);
         return CallForm.IsJson(http) ? await BlockJson.Answer(http.Response, message, cancellation) : message;
     }
 
@@ -109,9 +113,12 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
         await foreach (var height in blocks.Heights(request.FromHeight, request.Watch, cancellation))
         {
-            using var held = await context.TakeBytes(blocks.SizeOf(height));
+            var bytes = LegacyReceipts.EstimateBytes(blocks.SizeOf(height), request.OmitLegacyReceipts);
+            using var held = await context.TakeBytes(bytes);
             var block = await blocks.Scan(context.Caller().Origin, height, cancellation);
-            await responseStream.WriteAsync(block.ToMessage(), cancellation);
+            var message = block.ToMessage();
+            if (!request.OmitLegacyReceipts) LegacyReceipts.AddTo(message);
+            await responseStream.WriteAsync(message, cancellation);
         }
     }
 

@@ -29,6 +29,9 @@ internal sealed record NodeSettings
 
     public required HostPort Grpc { get; init; }
 
+    /// <summary>Where Petabridge.Cmd listens, in a build that has it.</summary>
+    public required HostPort Pbm { get; init; }
+
     /// <summary>What callers may occupy.</summary>
     public required LimitSettings Limits { get; init; }
 
@@ -43,6 +46,16 @@ internal sealed record NodeSettings
 
     /// <summary>The clock is ahead by this much: for tests of clock skew.</summary>
     public required TimeSpan ClockOffset { get; init; }
+
+    /// <summary>Lists the settings that are valid, but that the operator should change.</summary>
+    public IEnumerable<string> ListWarnings()
+    {
+        foreach (var warning in Reader.Warnings) yield return warning;
+#if !PETABRIDGE_CMD
+        if (Reader.Effective.Any(setting => setting is { Key: "vivim.pbm.host" or "vivim.pbm.port", Source: not null }))
+            yield return "vivim.pbm has no effect, because this build lacks Petabridge.Cmd: see docs/operations/cluster.md";
+#endif
+    }
 
     /// <summary>Reads the settings out of a merged configuration, and has the parts check their own.</summary>
     /// <exception cref="SettingsException">
@@ -65,6 +78,7 @@ internal sealed record NodeSettings
             Telemetry = TelemetrySettings.From(reader),
             Http = ReadEndpoint(reader, "http", insecureBind),
             Grpc = ReadEndpoint(reader, "grpc", insecureBind),
+            Pbm = ReadEndpoint(reader, "pbm", insecureBind),
             Limits = LimitSettings.From(reader),
             KeepSupervision = (int)reader.Number("supervision.keep-events", 16, 100_000),
             Operators = OperatorList.TryParse(reader.Text("operators"), out var operators)

@@ -38,7 +38,7 @@ internal static class ConfigCommand
         var network = isNew
             ? $"{folder.FullPath} has no genesis, so a first start creates a new network."
             : $"Its network is in {folder.FullPath}.";
-        return $"The settings are valid. {place} {network}";
+        return string.Join("\nWarning: ", [$"The settings are valid. {place} {network}", .. settings.ListWarnings()]);
     }
 
     /// <summary>Lists the effective settings as HOCON, each with its source.</summary>

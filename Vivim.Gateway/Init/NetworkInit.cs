@@ -144,7 +144,7 @@ internal static class NetworkInit
             new NodeData(settings.Parts).RequireKnown(database);
             using var signers = PostgresSignerStore.Open(database.ConnectionString);
             var done = await run(database, new SharedNetwork(settings.Reader, signers));
-            return string.Join("\nWarning: ", [done, .. server.Warnings()]);
+            return string.Join("\nWarning: ", [done, .. server.Warnings(), .. settings.ListWarnings()]);
         }
         catch (NewerSchemaException e)
         {

@@ -35,6 +35,10 @@ internal static class AkkaConfiguration
         return WithJournals(alone, making.WithFallback(Resource("akka.conf")), journals, parts);
     }
 
+    /// <summary>For the host of Petabridge.Cmd, whose own default is to listen on every interface.</summary>
+    public static Config OfPetabridgeCmd(HostPort address) =>
+        ConfigurationFactory.ParseString($$"""petabridge.cmd { host = "{{address.Host}}", port = {{address.Port}} }""");
+
     private static Config WithJournals(Config first, Config own, NodeJournals journals, IReadOnlyList<INodePart> parts) =>
         NodeJournals.GroupsOf(parts).Aggregate(first, (config, group) => config.WithFallback(journals.Journal(group, own)))
             .WithFallback(own);

@@ -7,8 +7,8 @@ using Petabridge.Cmd.Remote;
 namespace Vivim.Gateway.Node;
 
 /// <summary>
-/// Serves <c>pbm</c> if the node is built with VivimPetabridgeCmd=true. It listens on the address in akka.conf, which is loopback because
-/// it does not authenticate callers.
+/// Serves <c>pbm</c> on <c>vivim.pbm</c> if the node is built with VivimPetabridgeCmd=true.
+/// This file has never been compiled, because its packages were unavailable. Keep it minimal.
 /// </summary>
 internal static class PetabridgeHost
 {

@@ -48,6 +48,7 @@ internal sealed class RunningNode(
     /// <exception cref="StartException">The node cannot start.</exception>
     public async Task Start(CancellationToken cancellation)
     {
+        foreach (var warning in settings.ListWarnings()) loggers.CreateLogger<NodeSettings>().LogWarning("{Warning}", warning);
         NodeMetrics.WatchProcess(node);
         await using var starting = new StartingParts();
         try
@@ -111,7 +112,8 @@ internal sealed class RunningNode(
         ClusterMembership.RequirePort(settings.Cluster);
         HostLogger.Use(loggers);
         var journals = node.Own(NodeJournals.Open(settings.Database, node.Folder));
-        var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts);
+        var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts)
+            .WithFallback(AkkaConfiguration.OfPetabridgeCmd(settings.Pbm));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (settings.Cluster.Tls is { } pem)
         {
@@ -135,6 +137,10 @@ internal sealed class RunningNode(
         node.Databases.AddRange(node.CriticalDatabases);
         HeldFile[] files = [.. node.Databases.Select(HeldFile.OfDatabase), new(node.Folder.Lock)];
         _ = Health.Watch(NodeProbes.Disk(node.Folder.FullPath), NodeProbes.Files(system, files));
+#if PETABRIDGE_CMD
+        // Before the join, so that an operator can inspect a node that is stuck there.
+        PetabridgeHost.Start(node.System);
+#endif
         return nodes;
     }
 
@@ -155,9 +161,6 @@ internal sealed class RunningNode(
     {
         await Health.Watch(NodeProbes.Stores(registry is null ? new StoreWrites(node.CriticalDatabases).Prove : registry.ProveWrite));
         Health.WaitingFor = null;
-#if PETABRIDGE_CMD
-        PetabridgeHost.Start(node.System);
-#endif
     }
 
     /// <summary>The actor system ends by itself where the node was asked to leave its cluster, or the cluster goes on without it.</summary>

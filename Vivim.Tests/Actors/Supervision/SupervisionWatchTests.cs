@@ -27,7 +27,7 @@ public sealed class SupervisionWatchTests : TestKit
     }
 
     private SupervisionWatchTests(DirectoryInfo folder)
-        : base(ConfigurationFactory.ParseString("akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"], akka.loglevel = OFF")
+        : base(ConfigurationFactory.ParseString("akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"], akka.loglevel = INFO")
             .WithFallback(TestSettings.AkkaOfMember(folder, "OFF")), "vivim")
     {
         this.folder = folder;
@@ -37,6 +37,19 @@ public sealed class SupervisionWatchTests : TestKit
     }
 
     private Akka.Cluster.Cluster Cluster => Akka.Cluster.Cluster.Get(Sys);
+
+    [Fact]
+    public async Task A_restart_reaches_the_Akka_log()
+    {
+        var region = await Region("logged");
+        Sys.EventStream.Subscribe(TestActor, typeof(Akka.Event.Info));
+
+        region.Tell(new ToEntity("e1", Fail: "{0} is full"), ActorRefs.NoSender);
+
+        var line = await FishForMessageAsync<Akka.Event.Info>(
+            info => $"{info.Message}".StartsWith("supervision: Restarted", StringComparison.Ordinal), Patience);
+        Assert.EndsWith("/e1 InvalidOperationException: {0} is full", $"{line.Message}", StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_sharded_entity_that_throws_is_seen_as_restarted_with_its_cause()

@@ -6,6 +6,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
+using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
@@ -30,6 +31,7 @@ public sealed class SettingsTests : IDisposable
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["grpc.host"] = "127.0.0.2",
+        ["pbm.host"] = "127.0.0.2",
         ["grpc.port"] = "2",
         ["operators"] = "did:key:z6MkeXATEjyXENzBXBxgC5EHk2JE5aqd7qMGGtDpLUH1e2Sj",
         ["cluster.bind-host"] = "0.0.0.0",
@@ -91,6 +93,21 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Fact]
+    public void Petabridge_Cmd_leaves_loopback_only_on_request_and_a_build_without_it_says_so()
+    {
+        Assert.Equal(new HostPort("127.0.0.1", 9110), Read(null).Pbm);
+        Assert.Empty(Read(null).ListWarnings());
+        Assert.Throws<SettingsException>(() => Read("pbm.host = \"0.0.0.0\""));
+
+        var settings = Read("insecure-bind = true, pbm { host = \"0.0.0.0\", port = 9111 }");
+
+        var akka = AkkaConfiguration.OfPetabridgeCmd(settings.Pbm);
+        Assert.Equal("0.0.0.0", akka.GetString("petabridge.cmd.host"));
+        Assert.Equal(9111, akka.GetInt("petabridge.cmd.port"));
+        Assert.Contains("lacks Petabridge.Cmd", Assert.Single(settings.ListWarnings()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_type_of_worker_has_the_defaults_where_it_says_nothing_else()
     {
         environment["VIVIM_WORKERS_VALIDATOR_RETRY_ATTEMPTS"] = "9";
@@ -109,14 +126,27 @@ public sealed class SettingsTests : IDisposable
     [InlineData("ledger.history-memory", "ledger.history-bytes")]
     [InlineData("state-sync.every", "state-sync.every-heights")]
     [InlineData("state-sync.least-ahead", "state-sync.least-ahead-heights")]
-    public void A_former_name_is_refused_with_the_present_one(string former, string present)
+    [InlineData("grpc.max-message-size", "limits.max-message-bytes")]
+    [InlineData("grpc.max-connections", "limits.max-connections")]
+    [InlineData("grpc.max-streams-per-connection", "limits.max-streams-per-connection")]
+    public void A_former_name_works_with_a_warning_unless_the_present_one_stands_beside_it(string former, string present)
     {
-        Assert.EndsWith($"vivim.{former} is now called vivim.{present}: rename it", Refusal($"{former} = 1"), StringComparison.Ordinal);
+        AssertRead($"{former} = 1", "1", $"vivim.{former} is now called vivim.{present}");
+        AssertRead($"{present} = 2, {former} = 1", "2", $"vivim.{former} is ignored");
 
-        environment[Variable(former)] = "1";
-        Assert.EndsWith($"{Variable(former)} is now called {Variable(present)}: rename it", Refusal(null), StringComparison.Ordinal);
+        environment[Variable(former)] = "3";
+        AssertRead($"{present} = 2", "3", $"{Variable(former)} is now called {Variable(present)}");
+        environment[Variable(present)] = "4";
+        AssertRead($"{present} = 2", "4", $"{Variable(former)} is ignored");
 
-        string Refusal(string? file) => Assert.Throws<SettingsException>(() => Read(file)).Message;
+        void AssertRead(string content, string value, string warning)
+        {
+            File.WriteAllText(OperatorFile, $"vivim {{ {content} }}");
+            var reader = new SettingsReader(Reference, OperatorFile, environment, commandLine);
+            Assert.Equal(value, reader.Text(present));
+            Assert.Contains(warning, Assert.Single(reader.Warnings), StringComparison.Ordinal);
+        }
+
         static string Variable(string key) => $"VIVIM_{key.ToUpperInvariant().Replace('.', '_').Replace('-', '_')}";
     }
 

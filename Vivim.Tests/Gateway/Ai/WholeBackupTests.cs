@@ -1,0 +1,140 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Vivim.Gateway.Node;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
+using Vivim.Tests.Cli;
+
+namespace Vivim.Tests.Gateway.Ai;
+
+/// <summary>A node loses its disk. Its operator has a backup and a copy of keys/.</summary>
+[SystemTest(SystemPart.Ai)]
+public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
+{
+    /// <summary>How a backup's output names the files that it does not hold. A new file needs a line, or an export.</summary>
+    private static readonly Dictionary<string, string> Omissions = new()
+    {
+        ["keys"] = "private keys",
+        ["signer.db"] = "signers' rows",
+        ["journal-tasks.db"] = "tasks",
+        ["feeds.db"] = "feeds",
+        ["admissions.db"] = "admissions",
+        ["ai-marks"] = "ai-marks",
+        ["ai.db"] = "AI jobs",
+        ["snapshots"] = "snapshots",
+    };
+
+    private readonly TemporaryFolder backups = new();
+    private readonly AiNode node;
+
+    public WholeBackupTests() =>
+        node = new() { Settings = $"genesis.block-interval = 250ms, workers.backup.directory = \"{backups.PathOf("")}\"" };
+
+    private string Backup => BackupFolder.List(backups.PathOf(""))[0].Path;
+
+    private string Lost => node.Files.PathOf("lost");
+
+    public Task InitializeAsync() => node.InitializeAsync();
+
+    public Task DisposeAsync() => node.DisposeAsync();
+
+    public void Dispose()
+    {
+        node.Dispose();
+        backups.Dispose();
+    }
+
+    [Fact]
+    public async Task Posts_files_keys_spending_and_notes_return_and_keys_wait_for_the_operator()
+    {
+        var attachment = Releases.ReleasedData.Attachment;
+        await File.WriteAllBytesAsync(node.Files.PathOf("attachment"), attachment);
+        string[] commands =
+            ["key new ann", "id register --key ann", "post hello --attach @attachment --key ann", "ai remember tea --key ann"];
+        foreach (var command in commands) await RunAsync(command);
+        var provider = await node.AddAsync("openai");
+        var app = await node.CreateAsync([provider]);
+        Assert.Null((await node.ChatAsync(app.Secret)).Error);
+        var spent = await node.TotalAsync(app.Name);
+        AssertNamesOmissions((string)(await RunAsync("backup create"))["outcome"]!);
+        AssertHoldsNoSecret(app.Secret, AiNode.SecretOf(provider));
+
+        await node.RestartAsync(Restore);
+
+        var feed = await Eventually.ValueAsync(
+            () => RunAsync("search hello --key ann"), found => found["posts"]!.AsArray().Count == 1, found => $"{found}");
+        await RunAsync($"content get {feed["posts"]![0]!["attachments"]![0]!["cid"]} -o @copy --key ann");
+        Assert.Equal(attachment, await File.ReadAllBytesAsync(node.Files.PathOf("copy")));
+        Assert.Contains("tea", $"{await RunAsync("ai recall --key ann")}", StringComparison.Ordinal);
+        Assert.True(spent.CostMicros > 0);
+        Assert.Equal(spent, await node.TotalAsync(app.Name));
+        foreach (var key in new[] { app.Name, provider })
+        {
+            Assert.Equal("api_key_locked", (await node.ChatAsync(app.Secret)).Error);
+            await RunAsync($"keys unlock {key}");
+        }
+
+        await node.RestartAsync(() => { });
+        Assert.Null((await node.ChatAsync(app.Secret)).Error);
+        Assert.Equal(2, node.AccountOf(provider).Requests);
+    }
+
+    [Fact]
+    public async Task A_database_that_is_copied_into_a_restored_folder_revives_no_revoked_key()
+    {
+        var app = await node.CreateAsync([await node.AddAsync("openai")]);
+        await RunAsync("backup create");
+        Assert.Null((await node.ChatAsync(app.Secret)).Error);
+        var database = Path.Combine(node.Files.Data, "ai.db");
+        var copy = node.Files.PathOf("copy.db");
+        using (var snapshot = new SqliteSnapshot(database)) snapshot.CopyTo(copy, CancellationToken.None);
+        await node.Keys.RevokeApiKeyAsync(new() { Name = app.Name, Reason = "leaked" });
+        await node.RestartAsync(Restore);
+
+        await node.RestartAsync(() =>
+        {
+            SqliteDatabase.Delete(database);
+            File.Copy(copy, database);
+        });
+
+        Assert.Equal("api_key_locked", (await node.ChatAsync(app.Secret)).Error);
+    }
+
+    private Task<JsonNode> RunAsync(string command) => new CliProcess(node.Files).RunAsync(node.Process, command);
+
+    private void Restore()
+    {
+        Directory.Move(node.Files.Data, Lost);
+        new BackupRestore(BackupCheck.Chain).Restore(Backup, node.Files.Data, CancellationToken.None);
+        Directory.Move(Path.Combine(Lost, "keys"), Path.Combine(node.Files.Data, "keys"));
+    }
+
+    private void AssertNamesOmissions(string output)
+    {
+        var stored = ListNames(node.Files.Data).Where(name => !name.Contains(".db-", StringComparison.Ordinal)).ToList();
+        var declared = new NodeData(TestSettings.Parts).Files.Select(file => file.Name);
+        Assert.Empty(stored.Where(name => name.EndsWith(".db", StringComparison.Ordinal)).Except(declared));
+
+        // The marks are replaced through temporary files.
+        var omitted = stored.Except([.. ListNames(Backup), "LOCK", "address"])
+            .Where(name => !name.Contains(".new", StringComparison.Ordinal));
+        Assert.All(omitted, name => Assert.Contains(Omissions[name], output, StringComparison.Ordinal));
+        Assert.EndsWith(BackupFolder.Open(Backup).Manifest.NotIncluded, output, StringComparison.Ordinal);
+
+        static IEnumerable<string> ListNames(string folder) =>
+            new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(entry => entry.Name);
+    }
+
+    private void AssertHoldsNoSecret(params string[] secrets)
+    {
+        var master = File.ReadAllText(Path.Combine(node.Files.Data, "keys", "master.key")).Trim();
+        byte[][] forbidden =
+        [
+            Convert.FromHexString(master),
+            .. secrets.Append(master).Select(Encoding.UTF8.GetBytes),
+            .. Directory.GetFiles(Path.Combine(node.Files.Data, "keys")).Select(File.ReadAllBytes),
+        ];
+        foreach (var bytes in Directory.GetFiles(Backup, "*", SearchOption.AllDirectories).Select(File.ReadAllBytes))
+            Assert.DoesNotContain(forbidden, secret => bytes.AsSpan().IndexOf(secret) >= 0);
+    }
+}

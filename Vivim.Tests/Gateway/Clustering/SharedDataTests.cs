@@ -1,0 +1,87 @@
+using Npgsql;
+using Vivim.Faults.Network;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Schemas;
+using Vivim.Storage.Tables;
+using Vivim.Tests.Cli;
+
+namespace Vivim.Tests.Gateway.Clustering;
+
+/// <summary>Migrations and backups of the tables in PostgreSQL.</summary>
+[Collection(ClusterCollection.Name)]
+[SystemTest(SystemPart.Cluster)]
+public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
+{
+    [PostgresFact]
+    public async Task Nodes_that_start_together_migrate_once_and_a_broken_connection_changes_nothing()
+    {
+        var create = new Migration(1, "CREATE TABLE counter (n INTEGER); INSERT INTO counter VALUES (0)");
+        var raise = new Migration(2, "only for SQLite") { PostgresSql = "UPDATE counter SET n = n + 1" };
+        var die = new Migration(3, "SELECT pg_terminate_backend(pg_backend_pid())");
+
+        Parallel.For(0, 8, _ => Migrate(create));
+        Assert.ThrowsAny<NpgsqlException>(() => Migrate(create, raise, die));
+        Assert.Equal(["0"], await QueryAsync("SELECT n FROM counter"));
+        Parallel.For(0, 8, _ => Migrate(create, raise));
+
+        Assert.Equal(["1"], await QueryAsync("SELECT n FROM counter"));
+        Assert.Throws<NewerSchemaException>(() => Migrate(create));
+
+        void Migrate(params Migration[] migrations) =>
+            new SharedDatabase(prepared.Settings.ConnectionString, new SharedSchema("counter", new(migrations))).Dispose();
+    }
+
+    [PostgresFact]
+    public async Task A_newer_table_stops_init_and_the_node_before_they_create_any_other()
+    {
+        using var files = new NodeFiles();
+        await QueryAsync("CREATE DATABASE newer");
+        var future = Enumerable.Range(1, 99).Select(n => new Migration(n, "CREATE TABLE IF NOT EXISTS admission ()"));
+        var address = (prepared.Settings with { Name = "newer" }).ConnectionString;
+        using var database = new SharedDatabase(address, new SharedSchema("admission", new([.. future])));
+        var start = prepared.Node(files, "node1", FreePort.Next(), more: "database.name = newer");
+
+        foreach (var command in new[] { start, start with { Arguments = ["init"] } })
+        {
+            var exit = await NodeProcess.RunAsync(command);
+            Assert.Equal(1, exit.Code);
+            Assert.Contains("is from a newer release", exit.Error, StringComparison.Ordinal);
+        }
+
+        Assert.Single(database.Query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'", row => row[0]));
+    }
+
+    [PostgresFact]
+    public async Task A_backup_refills_lost_tables_and_leaves_living_ones_alone()
+    {
+        using var files = new NodeFiles();
+        var cli = new CliProcess(files);
+        var keyFile = Path.Combine(prepared.Network, "keys", "operator.key");
+        var backups = files.PathOf("backups");
+        var start = prepared.Node(files, "node1", FreePort.Next(), more: $"workers.backup.directory = \"{backups}\"");
+        await using (var node = await NodeProcess.StartAsync(start))
+        {
+            await QueryAsync("INSERT INTO preference VALUES ('ann', 1, 'bob', '')");
+            string[] commands = ["keys create app --budget 1usd/day", "ai ask hello", "ai remember tea", "backup create"];
+            foreach (var command in commands) await cli.RunAsync(node, $"{command} --key {keyFile}");
+            await node.StopAsync();
+        }
+
+        var calls = await QueryAsync("SELECT * FROM ai_call");
+        await QueryAsync("DROP TABLE ai_key, ai_call, ai_batch, ai_job, ai_note; UPDATE preference SET name = 'cy'");
+        var exports = Directory.GetFiles(Directory.GetDirectories(backups).Max()!, "*.export.db");
+        Assert.Equal(2, exports.Length);
+        foreach (var export in exports) File.Copy(export, Path.Combine(files.Data, Path.GetFileName(export)));
+
+        await using var refilled = await NodeProcess.StartAsync(start);
+
+        Assert.Equal(Assert.Single(calls), Assert.Single(await QueryAsync("SELECT * FROM ai_call")));
+        Assert.Equal(["tea"], await QueryAsync("SELECT text FROM ai_note"));
+        Assert.Equal(["cy"], await QueryAsync("SELECT name FROM preference"));
+        var shown = await cli.RunAsync(refilled, $"keys show app --key {keyFile}");
+        Assert.Contains("it was restored", shown.ToJsonString(), StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(files.Data, "*.export.db*"));
+    }
+
+    private Task<IReadOnlyList<string>> QueryAsync(string sql) => prepared.Server.QueryAsync(sql, CancellationToken.None);
+}

@@ -24,9 +24,7 @@ public sealed class VivimCommand
         this.output = output;
         this.error = error;
         var runner = new CommandRunner(keys, TerminalOf, readerGone);
-        root = new RootCommand(
-            "VIVIM: a social network's transport layer with its own chain. "
-            + "In a checkout, ./vivim node starts a node, and ./vivim config checks its settings.");
+        root = new RootCommand("VIVIM: a social network's transport layer with its own chain.");
         foreach (var command in BuildCommands(runner)) root.Add(command);
         root.Options.Add(GlobalOptions.Json);
         root.Options.Add(GlobalOptions.Node);
@@ -43,6 +41,9 @@ public sealed class VivimCommand
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
+        if (GatewayCommands.Match(arguments) is { } gatewayArguments)
+            return await GatewayCommands.RunAsync(gatewayArguments, new Terminal(json: false, output, error));
+
         var parsed = root.Parse(arguments, NoResponseFiles);
         var configuration = new InvocationConfiguration
         {
@@ -68,6 +69,7 @@ public sealed class VivimCommand
 
     private static Command[] BuildCommands(CommandRunner runner) =>
     [
+        .. GatewayCommands.Build(),
         KeyCommands.Build(runner),
         IdentityCommands.Build(runner),
         DeviceCommands.Build(runner),
@@ -128,8 +130,8 @@ public sealed class VivimCommand
         for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)
             names.Insert(0, result.Command.Name);
         names[0] = "vivim";
-        TerminalOf(parsed).Fail("USAGE", (names.Count, parsed.UnmatchedTokens) is (1, ["config" or "init", ..])
-            ? $"that command belongs to the node's program; see: Vivim.Gateway {parsed.UnmatchedTokens[0]} --help"
+        TerminalOf(parsed).Fail("USAGE", (names.Count, parsed.UnmatchedTokens) is (1, ["init", ..])
+            ? "that command belongs to the node; see: vivim node init --help"
             : $"{parsed.Errors[0].Message.TrimEnd('.')}; see: {string.Join(' ', names)} --help");
         return ExitCodes.Usage;
     }

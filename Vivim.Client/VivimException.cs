@@ -62,7 +62,9 @@ public sealed class VivimException : Exception
             };
         }
 
-        var remedy = node.IsLoopback ? "start one with: ./vivim node" : "check the address and the network";
+        // A checkout's launcher sets the variable.
+        var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
+        var remedy = node.IsLoopback ? $"start one with: {vivim} node" : "check the address and the network";
         return IsUnreachable(e)
             ? new VivimException(Unreachable, $"no node answers at {node.OriginalString}; {remedy}", e)
             {

@@ -174,6 +174,8 @@ internal static class GatewayHost
         }
 
         var validators = genesis.Validators.Count == 1 ? "one validator" : $"{genesis.Validators.Count} validators";
+        // A checkout's launcher sets the variable.
+        var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
         NodeConsole.Write($"""
 
@@ -183,9 +185,9 @@ internal static class GatewayHost
               data  {Path.GetFullPath(settings.Data)}
 
             It runs until Ctrl+C. Next, in another terminal:{export}
-              ./vivim key new alice
-              ./vivim id register --key alice
-              ./vivim events
+              {vivim} key new alice
+              {vivim} id register --key alice
+              {vivim} events
 
             """);
     }

@@ -128,7 +128,7 @@ internal static class CeremonyCommands
             context.Terminal.Remark($"Compare the hash with the other operators, over a channel that you trust.");
             if (founder is null) return;
             if (own is null) context.Terminal.Remark($"That folder has no entry, so its node starts with no validator of this genesis.");
-            context.Terminal.Remark($"Then start your node on that folder. For a cluster, first run: Vivim.Gateway init");
+            context.Terminal.Remark($"Then start your node on that folder. For a cluster, first run: vivim node init");
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.NetworkInformation;
+using Vivim.Cli.Gateway;
 using Vivim.Cli.Output;
 
 namespace Vivim.Cli.Demo;
@@ -8,7 +9,6 @@ namespace Vivim.Cli.Demo;
 /// <summary>A node of one's own: the gateway on free loopback ports with its data in a given folder. Killed when disposed.</summary>
 internal sealed class GatewayProcess : IDisposable
 {
-    private const string Assembly = "Vivim.Gateway.dll";
     private const int KeptLines = 20;
 
     /// <summary>Longer than the two minutes that a node gives its own pool to start, which a busy machine may need.</summary>
@@ -35,29 +35,13 @@ internal sealed class GatewayProcess : IDisposable
     public int ProcessId => process?.Id ?? throw new InvalidOperationException("the node is not running");
 
     /// <summary>What it is started with.</summary>
-    public string CommandLine => string.Join(' ', Command);
+    public string CommandLine =>
+        $"{(GatewayProgram.IsAssembly(program) ? "dotnet " : "")}{program} {string.Join(' ', Arguments)}";
 
-    private string[] Command =>
-    [
-        .. program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? (string[])["dotnet", program] : [program],
-        "--data", dataFolder, "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}",
-    ];
+    private string[] Arguments => ["--data", dataFolder, "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}"];
 
-    /// <summary>The gateway beside this program, or built in the same repository; of the same configuration if there is one.</summary>
-    /// <exception cref="CommandFailedException">It is not there.</exception>
-    public static string Find()
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
-        string[] folders =
-        [
-            own.FullName,
-            .. ((string[])[own.Name, "release", "debug"]).Select(c => Path.Combine(own.FullName, "..", "..", "Vivim.Gateway", c)),
-        ];
-        return folders.Select(f => Path.GetFullPath(Path.Combine(f, Assembly))).FirstOrDefault(File.Exists)
-            ?? throw new CommandFailedException(
-                "GATEWAY_NOT_FOUND",
-                "the gateway is not built beside this program; build it with: dotnet build Vivim.Gateway, or name it with --gateway PATH");
-    }
+    /// <inheritdoc cref="GatewayProgram.Find()"/>
+    public static string Find() => GatewayProgram.Find();
 
     /// <summary>Starts it and waits until it is ready.</summary>
     /// <exception cref="CommandFailedException">It ended, or is not ready after three minutes.</exception>
@@ -112,13 +96,14 @@ internal sealed class GatewayProcess : IDisposable
         }
     }
 
-    private ProcessStartInfo StartInfo() => new(Command[0], Command[1..])
+    private ProcessStartInfo StartInfo()
     {
-        UseShellExecute = false,
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-        WorkingDirectory = dataFolder,
-    };
+        var start = GatewayProgram.CreateStartInfo(program, Arguments);
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        start.WorkingDirectory = dataFolder;
+        return start;
+    }
 
     private void Keep(object sender, DataReceivedEventArgs line)
     {

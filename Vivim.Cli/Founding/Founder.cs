@@ -110,9 +110,9 @@ internal sealed class Founder(string folder)
         if (File.Exists(SignerDatabase))
             throw Unusable($"{folder} has the signer rows of a lone node: leave out NODE=, or use an empty folder for the cluster");
         if (!files.IsForCeremony || held == 0)
-            throw Unusable($"a cluster makes its keys with their signer rows: first run `Vivim.Gateway init --keys-only` on {folder}");
+            throw Unusable($"a cluster makes its keys with their signer rows: first run `vivim node init --keys-only` on {folder}");
         if (validators is { } asked && asked != held)
-            throw Unusable($"{folder} has {held} validators, not {asked}: give --validators to `Vivim.Gateway init --keys-only` instead");
+            throw Unusable($"{folder} has {held} validators, not {asked}: give --validators to `vivim node init --keys-only` instead");
     }
 
     private PeerId PeerOf(string? node)

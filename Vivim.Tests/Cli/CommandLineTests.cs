@@ -45,7 +45,9 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("validators", "approve", "ann", "12")]
     [InlineData("cluster", "leave")]
     [InlineData("cluster", "down", "--force")]
-    [InlineData("config", "check")]
+    [InlineData("init")]
+    [InlineData("--json", "config", "check")]
+    [InlineData("--key", "ann", "node")]
     [InlineData("log", "tail", "--since", "")]
     [InlineData("log", "tail", "--since", "4294967295h")]
     public async Task A_wrong_command_line_exits_with_2_and_names_the_help(params string[] arguments)
@@ -73,7 +75,7 @@ public sealed class CommandLineTests : IDisposable
     {
         var (exitCode, output, error) = await RunAsync("status", "--node", Nowhere);
 
-        Assert.Equal((1, "", $"No node answers at {Nowhere}; start one with: ./vivim node.\n"), (exitCode, output, error));
+        Assert.Equal((1, "", $"No node answers at {Nowhere}; start one with: vivim node.\n"), (exitCode, output, error));
     }
 
     [Fact]

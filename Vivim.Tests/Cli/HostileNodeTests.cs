@@ -29,6 +29,7 @@ public sealed class HostileNodeTests : IDisposable
     [
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
         "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
+        "node", "config",
     ];
 
     /// <summary>Every other command, with what it needs.</summary>

@@ -53,7 +53,7 @@ system_web() {
 
 system_deploy() {
   install_debian systemd nginx openssl curl python3
-  step "NuGet packages with their docstrings" 5 check_packages
+  step "the packages and the installed tool" 5 tests/package.sh tool
   step "systemd unit and TLS proxy" 5 tests/deploy.sh $gateway $cli
 }
 
@@ -116,15 +116,4 @@ compile_typescript_sample() {
   require tests/interop/node_modules/.bin/node protoc
   cd samples/typescript || return
   npm ci --no-audit --no-fund --loglevel error && npm run --silent generate && npm run --silent check
-}
-
-check_packages() {
-  local folder=artifacts/tests/packages name packages
-  rm -rf $folder
-  dotnet pack Vivim.sln -c Release --no-build -v quiet -nodeReuse:false -o $folder || return
-  packages=("$folder"/*)
-  echo "packed: ${packages[*]}"
-  [ ${#packages[@]} -eq 2 ] || return
-  # A zip file has the names of its entries in plain text.
-  for name in Vivim.Client Vivim.Protocol; do grep -q "lib/.*/$name.xml" "$folder/$name".*.nupkg || return; done
 }

@@ -29,6 +29,7 @@ object? report = args switch
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
         await FeedBenchmark.Run(graph, count, CancellationToken.None),
     ["web-streams"] => await WebStreamsBenchmark.Run(),
+    ["upgrade", var release, var graph] => await UpgradeBenchmark.Run(release, graph, CancellationToken.None),
     ["transport"] => await TransportBenchmark.Run(),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
@@ -43,6 +44,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
+        + "upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

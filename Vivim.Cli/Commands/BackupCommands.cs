@@ -24,7 +24,7 @@ internal static class BackupCommands
     };
 
     public static Command Build(CommandRunner vivim) => new(
-        "backup", "Backups of a node's chain, state, journals and files; never of private keys or signers' rows")
+        "backup", "Backups of a node's chain, files, sealed API keys and notes; never of private keys or signers' rows")
     {
         Create(vivim),
         List(vivim),
@@ -165,7 +165,8 @@ internal static class BackupCommands
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         if (target is not null)
             context.Terminal.Remark(
-                $"The node started with this folder signs nothing with a key that has no signer row: "
+                $"Put your copy of keys/ into {target}. API keys stay locked until you run 'vivim keys unlock NAME'. "
+                + $"The node started with this folder signs nothing with a key that has no signer row: "
                 + $"see docs/operations/backup.md.");
         return ExitCodes.Success;
     }

@@ -24,9 +24,12 @@ COPY . .
 RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:RunAnalyzers=false \
     -p:VivimPetabridgeCmd=$PETABRIDGE_CMD \
  && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
-# Only the node's own program can read its settings, so `vivim config` goes there.
+# `vivim node` and `vivim config` go straight to the node's own program.
 RUN mkdir /data /network \
- && printf '#!/bin/sh\n[ "$1" = config ] && exec dotnet /app/Vivim.Gateway.dll "$@"\nexec dotnet /app/cli/vivim.dll "$@"\n' > /vivim \
+ && printf '%s\n' '#!/bin/sh' \
+      '[ "$1" = node ] && shift && exec dotnet /app/Vivim.Gateway.dll "$@"' \
+      '[ "$1" = config ] && exec dotnet /app/Vivim.Gateway.dll "$@"' \
+      'exec dotnet /app/cli/vivim.dll "$@"' > /vivim \
  && chmod 755 /vivim
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0

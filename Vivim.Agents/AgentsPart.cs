@@ -58,7 +58,7 @@ public sealed class AgentsPart : INodePart
         node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
 
         yield return NodeStage.Sync;
-        RestoredKeys.Import(node, stores.Database, witness, log);
+        RestoredKeys.Import(node, stores.Database, log);
 
         yield return NodeStage.Entities;
         await ClusterSharding.Get(node.System).StartAsync(

@@ -1,3 +1,4 @@
+using Vivim.Protocol;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
@@ -29,6 +30,13 @@ public sealed class NodeFolder : IDisposable
 
     /// <summary>Whether this folder was restored from a backup.</summary>
     public bool IsRestored => File.Exists(Path.Combine(path, BackupFolder.RestoredMark));
+
+    /// <summary>Reads the id of the restore that has made this folder, or returns null if it has none.</summary>
+    public string? ReadRestoreId()
+    {
+        var file = PathOf(BackupFolder.RestoreIdFile);
+        return File.Exists(file) ? RegularFile.ReadText(file, maxBytes: 128).Trim() : null;
+    }
 
     /// <summary>Returns the path of a file or folder in the data folder.</summary>
     public string PathOf(string name) => Path.Combine(path, name);

@@ -20,14 +20,19 @@ public static class RestoredTables
         var path = node.Folder.PathOf(export.File);
         if (!File.Exists(path)) return;
         var log = node.Loggers.CreateLogger<TableExport>();
-        if (!node.IsFounder)
-            log.LogWarning("{File} is not imported, because the cluster was already running", path);
-        else if (!export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
-            log.LogWarning("{File} is not imported, because its tables already have rows", path);
-        else
+        if (node.IsFounder && export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
+        {
             log.LogInformation("{File} is imported", path);
+        }
+        else
+        {
+            log.LogWarning(
+                "{File} is deleted without an import, because {Cause}. The backup still has it: see docs/operations/backup.md",
+                path,
+                node.IsFounder ? "its tables already have rows" : "the cluster was already running");
+        }
 
-        // A later start must not bring back rows that have been deleted since. The backup still has the file.
+        // A later start must not bring back rows that have been deleted since.
         SqliteDatabase.Delete(path);
         DurableFile.SyncFolder(node.Folder.FullPath);
     }

@@ -122,7 +122,8 @@ public sealed class SupervisionWatch : ReceiveActor
     /// <summary>This is where <c>pbm log tail</c> reads. An actor's failure is logged as an error elsewhere.</summary>
     private void WriteToAkkaLog(SupervisionEvent e)
     {
-        var level = e.IsRoutine ? LogLevel.DebugLevel : LogLevel.InfoLevel;
+        // A worker logs its own changes.
+        var level = e.IsRoutine || e.Kind == SupervisionKind.WorkerChanged ? LogLevel.DebugLevel : LogLevel.InfoLevel;
         if (!akkaLog.IsEnabled(level)) return;
         var detail = e.Cause.Exists ? $"{e.Detail} {e.Cause.Type}: {e.Cause.Message}".TrimStart() : e.Detail;
         akkaLog.Log(level, cause: null, "supervision: {Kind} {Subject} {Detail}", e.Kind, e.Path, detail);

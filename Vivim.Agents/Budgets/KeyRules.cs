@@ -11,12 +11,6 @@ namespace Vivim.Agents.Budgets;
 [Deterministic]
 internal static class KeyRules
 {
-    /// <summary>Begins the lock reason of a restored key. Stored records hold this text.</summary>
-    public const string RestoredReason =
-        "it was restored, and may have been revoked, rotated or spent since: an operator confirms it with `vivim keys unlock`";
-
-    public static bool AwaitsConfirmation(this V1.ApiKey key) => key.LockedReason.StartsWith(RestoredReason, StringComparison.Ordinal);
-
     public static bool IsVirtual(this V1.ApiKey key) => key.Provider.Length == 0;
 
     /// <summary>Whether the key belongs to a worker type. Such a key has no secret, so nobody outside can use it.</summary>

@@ -27,8 +27,6 @@ internal sealed class KeyWitness(string path)
         lock (gate) return marks.Keys.GetValueOrDefault(key) ?? new KeyMark();
     }
 
-    public bool HasSeen(string key) => MarkOf(key).Version > 0;
-
     /// <summary>Takes note of a durable record, unless this node has seen a later one.</summary>
     public void See(KeyRecord record)
     {
@@ -36,8 +34,6 @@ internal sealed class KeyWitness(string path)
         {
             var seen = MarkOf(record.Key.Name);
             if (record.IsBehind(seen) || record.Version == seen.Version) return;
-            // A first mark would vouch for any later copy of a key that nobody has confirmed.
-            if (record.Key.AwaitsConfirmation() && !HasSeen(record.Key.Name)) return;
             marks.Keys[record.Key.Name] = record.Mark();
             changes++;
         }

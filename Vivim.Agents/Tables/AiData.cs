@@ -8,7 +8,8 @@ namespace Vivim.Agents.Tables;
 internal static class AiData
 {
     public static readonly Schema Schema = new(
-        new Migration(1, KeyTable.Schema + CallTable.Schema + BatchTable.Schema + JobTable.Schema + NoteTable.Schema));
+        new Migration(1, KeyTable.Schema + CallTable.Schema + BatchTable.Schema + JobTable.Schema + NoteTable.Schema),
+        new Migration(2, RestoreTable.Schema));
 
     public static readonly SharedSchema SharedSchema = new("ai_key", Schema);
 

@@ -31,8 +31,8 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{made.Path}: height {made.Manifest.Height}, state root {made.Manifest.StateRoot}, "
-            + $"{made.Manifest.Size} bytes, verified by restoring{LeftOut(made.Manifest)}. "
-            + $"Not included: {made.Manifest.NotIncluded}");
+            + $"{made.Manifest.Size} bytes, verified by restoring{LeftOut(made.Manifest)}"
+            + $"{BackupManifest.NotIncludedHeading}{made.Manifest.NotIncluded}");
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)

@@ -48,10 +48,20 @@ internal static class BackupCommands
             var worker = context.Arguments.GetValue(on) is { } name
                 ? $"{Worker}-{name}"
                 : await OnlyWorkerAsync(operation, cancellationToken);
-            await WorkerTask.RunAsync(operation, context.Terminal, worker, Job, "BACKUP_FAILED", cancellationToken);
+            await WorkerTask.RunAsync(operation, context.Terminal, worker, Job, "BACKUP_FAILED", cancellationToken, PrintCreated);
             return ExitCodes.Success;
         });
     }
+
+    private static void PrintCreated(Page page, string outcome)
+    {
+        var parts = outcome.Split(BackupManifest.NotIncludedHeading, 2);
+        page.Line($"{parts[0]}");
+        if (parts is [_, var notIncluded]) page.Fields(ListOmissions(notIncluded));
+    }
+
+    private static IEnumerable<(string, object?)> ListOmissions(string notIncluded) =>
+        notIncluded.Split("; ").Select((omission, i) => (i == 0 ? "not included" : "", (object?)omission));
 
     private static async Task<string> OnlyWorkerAsync(WorkerOperator operation, CancellationToken cancellationToken)
     {
@@ -160,7 +170,7 @@ internal static class BackupCommands
             ("state root", $"{manifest.StateRoot} (the same)"),
             ("executed", check == BackupCheck.Chain ? $"{found.Executed} blocks, {found.Transactions} transactions" : "nothing, as asked"),
             ("state", $"{found.StateKeys} keys"), ("seconds", seconds),
-            ("not included", manifest.NotIncluded),
+            .. ListOmissions(manifest.NotIncluded),
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         if (target is not null)

@@ -14,9 +14,11 @@ internal static class WorkerTask
     private static readonly TimeSpan RestartPatience = TimeSpan.FromSeconds(12);
 
     /// <param name="failure">The reason that the command fails with.</param>
+    /// <param name="print">Prints the outcome for people. By default, it takes one line.</param>
     /// <exception cref="CommandFailedException">An attempt has failed, or the worker cannot start.</exception>
     public static async Task RunAsync(
-        WorkerOperator operation, Terminal terminal, string worker, string job, string failure, CancellationToken cancellationToken)
+        WorkerOperator operation, Terminal terminal, string worker, string job, string failure, CancellationToken cancellationToken,
+        Action<Page, string>? print = null)
     {
         var id = $"{job}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         var task = (await operation.SubmitTaskAsync(worker, id, job, cancellationToken: cancellationToken)).Task;
@@ -35,7 +37,9 @@ internal static class WorkerTask
         }
 
         if (task.Phase != V1.TaskPhase.Done) throw new CommandFailedException(failure, $"{worker}: {task.Outcome}");
-        terminal.ShowLine(
-            new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAtMs - task.IntendedAtMs) / 1_000.0 }, $"{task.Outcome}");
+        print ??= static (page, outcome) => page.Line($"{outcome}");
+        terminal.Show(
+            new { worker, task = id, outcome = task.Outcome, seconds = (task.EndedAtMs - task.IntendedAtMs) / 1_000.0 },
+            page => print(page, task.Outcome));
     }
 }

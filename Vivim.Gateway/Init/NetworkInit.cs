@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -45,6 +44,7 @@ internal static class NetworkInit
         var place = $"{Path.GetFullPath(network.Folder)} and {database.Place}";
         var done = (isNew, hosts.Count) switch
         {
+            (true, 0) when Hosts(settings.Cluster).Any() => $"The network {genesis.ChainId} is prepared in {place}. Start its nodes.",
             (true, 0) =>
                 $"The network {genesis.ChainId} with {genesis.Validators.Count} validators is prepared in {place}. "
                 + "No certificates: name the nodes in vivim.cluster.seed-nodes and run this again.",
@@ -120,7 +120,9 @@ internal static class NetworkInit
         {
             var data = new NodeData(settings.Parts);
             using var folder = NodeFolder.Open(settings.Data, data.Files);
-            data.PrepareFiles(folder, NullLogger.Instance, CancellationToken.None);
+            // That upgrade is one-way, so it must not be a side effect of a command that may still fail.
+            if (data.CheckFiles(folder).Count > 0)
+                throw new StartException($"{folder.FullPath} is from an earlier release: start the node once to upgrade it");
             using var signers = new SqliteSignerStore(folder.PathOf(ChainFiles.Signer));
             return run(new SharedNetwork(settings.Reader, signers));
         }

@@ -27,12 +27,18 @@ internal sealed class NodeData(IReadOnlyList<INodePart> parts)
             .UnionBy(NodeJournals.GroupsOf(parts).Select(SqliteJournal.FileOf), file => file.Name),
     ];
 
-    /// <summary>Checks the versions of a locked folder's files, and gives page checksums to those that lack them.</summary>
+    /// <summary>Checks the versions of a locked folder's files, and returns those that lack page checksums.</summary>
     /// <exception cref="NewerSchemaException">A newer release has migrated a file.</exception>
-    public void PrepareFiles(NodeFolder folder, ILogger log, CancellationToken cancellation)
+    public List<DatabaseFile> CheckFiles(NodeFolder folder)
     {
         foreach (var file in Files) SqliteSchema.RequireKnown(folder.PathOf(file), file.Schema);
-        var outdated = Files.Where(file => ChecksumUpgrade.IsNeeded(folder.PathOf(file))).ToList();
+        return [.. Files.Where(file => ChecksumUpgrade.IsNeeded(folder.PathOf(file)))];
+    }
+
+    /// <summary>Runs <see cref="CheckFiles"/>, and adds the missing checksums.</summary>
+    public void PrepareFiles(NodeFolder folder, ILogger log, CancellationToken cancellation)
+    {
+        var outdated = CheckFiles(folder);
         if (outdated.Count == 0) return;
 
         log.LogWarning(

@@ -22,6 +22,9 @@ public sealed class BackupFolder
     /// </summary>
     public const string RestoredMark = "restored.json";
 
+    /// <summary>The file with a restored folder's random id, which differs between two restores of one backup.</summary>
+    public const string RestoreIdFile = "restore-id";
+
     public const string Genesis = "genesis";
     public const string Chain = "chain.db";
     public const string State = "state.db";

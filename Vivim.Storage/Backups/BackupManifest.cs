@@ -14,6 +14,9 @@ public sealed record BackupManifest
     /// <summary>The format that this program writes. Format 2 has no exports, and format 1 no page checksums either.</summary>
     public const int CurrentFormat = 3;
 
+    /// <summary>Precedes <see cref="NotIncluded"/> in the outcome of a backup's task.</summary>
+    public const string NotIncludedHeading = ". Not included: ";
+
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,

@@ -73,6 +73,7 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             var restored = Fill(source, unfinished, cancellationToken);
             Guarded(full, () =>
             {
+                File.WriteAllText(Path.Combine(unfinished, BackupFolder.RestoreIdFile), $"{Guid.NewGuid():n}");
                 // Last, so that a folder without it is not taken for a restored one.
                 File.WriteAllBytes(Path.Combine(unfinished, BackupFolder.RestoredMark), source.ManifestJson);
                 foreach (var file in Directory.GetFiles(unfinished)) DurableFile.Sync(file);

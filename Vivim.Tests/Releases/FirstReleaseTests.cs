@@ -24,6 +24,8 @@ public sealed class FirstReleaseTests : IDisposable
     public async Task A_killed_nodes_folder_and_its_backup_open_and_its_clients_go_on()
     {
         await StoreAndKillAsync();
+        var init = await NodeProcess.RunAsync(new NodeStart(files) { Arguments = ["init", "--add-validator"] });
+        Assert.Contains("start the node once", init.Error, StringComparison.Ordinal);
         await KillDuringUpgradeAsync();
 
         var withOldSettings = new NodeStart(files)

@@ -210,7 +210,7 @@ public sealed class BackupFolderTests
         File.Delete(Path.Combine(target, "LOCK"));
         restore.Restore(backup, target, CancellationToken.None);
         Assert.Equal(
-            ["chain.db", "genesis", "journal-pool.db", "restored.json", "state.db"],
+            ["chain.db", "genesis", "journal-pool.db", "restore-id", "restored.json", "state.db"],
             Directory.GetFileSystemEntries(target).Select(Path.GetFileName).Order());
 
         File.WriteAllBytes(Path.Combine(backup, "chain.db"), [1]);

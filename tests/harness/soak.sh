@@ -3,7 +3,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods web properties simulator mutants operations readme compose operators
-  kubernetes faults-{1..3} alerts-{1..4}
+  packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak_tests PART: runs the tests marked [SoakTest(SoakPart.PART)], except those that the system tier runs.
@@ -60,6 +60,12 @@ soak_compose() {
 soak_operators() {
   install_docker
   step "two operators under compose" 29 tests/two-operators.sh
+}
+
+soak_packages() {
+  install_debian curl git
+  step "the tool and the archive" 15 tests/package.sh packages
+  step "a fresh clone" 14 tests/package.sh clone
 }
 
 soak_kubernetes() {

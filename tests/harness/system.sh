@@ -52,6 +52,7 @@ system_web() {
 }
 
 system_deploy() {
+  install_conda docker-compose=5.5.1
   install_debian systemd nginx openssl curl python3
   step "the packages and the installed tool" 5 tests/package.sh tool
   step "systemd unit and TLS proxy" 5 tests/deploy.sh $gateway $cli
@@ -70,6 +71,7 @@ system_release() {
   local release=e290383
   install_conda buf=1.66.0
   prepare "build $release" 10 tests/release.sh build $release || return
+  prepare "build 9fd30ea" 10 tests/release.sh build 9fd30ea || return
   step "the protos are compatible with $release" 2 tests/release.sh protos $release
   step "the libraries keep the API of $release" 5 tests/release.sh api $release
   run_system_tests Release

@@ -80,24 +80,38 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_database_that_is_copied_into_a_restored_folder_revives_no_revoked_key()
+    public async Task A_database_that_is_copied_into_a_restored_folder_revives_no_key()
     {
-        var app = await node.CreateAsync([await node.AddAsync("openai")]);
+        var provider = await node.AddAsync("openai");
+        var rotated = await node.CreateAsync([provider]);
+        var revoked = await node.CreateAsync([provider]);
         await RunAsync("backup create");
-        Assert.Null((await node.ChatAsync(app.Secret)).Error);
-        var database = Path.Combine(node.Files.Data, "ai.db");
-        var copy = node.Files.PathOf("copy.db");
-        using (var snapshot = new SqliteSnapshot(database)) snapshot.CopyTo(copy, CancellationToken.None);
-        await node.Keys.RevokeApiKeyAsync(new() { Name = app.Name, Reason = "leaked" });
+        // The lost database gets ahead of the versions that the restored one will reach.
+        for (var i = 0; i < 4; i++) Assert.Null((await node.ChatAsync(rotated.Secret)).Error);
         await node.RestartAsync(Restore);
+        string[] commands =
+        [
+            $"keys revoke {revoked.Name} --reason leaked", $"keys rotate {rotated.Name}", $"keys unlock {rotated.Name}",
+            $"keys unlock {provider}",
+        ];
+        foreach (var command in commands) await RunAsync(command);
 
-        await node.RestartAsync(() =>
-        {
-            SqliteDatabase.Delete(database);
-            File.Copy(copy, database);
-        });
+        await node.RestartAsync(() => CopyLost("ai.db*"));
 
-        Assert.Equal("api_key_locked", (await node.ChatAsync(app.Secret)).Error);
+        Assert.Equal("api_key_locked", (await node.ChatAsync(rotated.Secret)).Error);
+        Assert.Equal("api_key_revoked", (await node.ChatAsync(revoked.Secret)).Error);
+
+        // Its own marks do not vouch for it either.
+        await node.RestartAsync(() => CopyLost("ai*"));
+
+        Assert.Equal("api_key_locked", (await node.ChatAsync(revoked.Secret)).Error);
+    }
+
+    private void CopyLost(string pattern)
+    {
+        SqliteDatabase.Delete(Path.Combine(node.Files.Data, "ai.db"));
+        foreach (var file in Directory.GetFiles(Lost, pattern))
+            File.Copy(file, Path.Combine(node.Files.Data, Path.GetFileName(file)), overwrite: true);
     }
 
     private Task<JsonNode> RunAsync(string command) => new CliProcess(node.Files).RunAsync(node.Process, command);

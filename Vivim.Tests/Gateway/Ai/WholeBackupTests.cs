@@ -99,6 +99,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         await node.RestartAsync(() => CopyLost("ai.db*"));
 
         Assert.Equal("api_key_locked", (await node.ChatAsync(rotated.Secret)).Error);
+        await RunAsync($"keys unlock {revoked.Name}");
         Assert.Equal("api_key_revoked", (await node.ChatAsync(revoked.Secret)).Error);
 
         // Its own marks do not vouch for it either.

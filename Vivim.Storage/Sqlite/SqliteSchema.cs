@@ -16,7 +16,8 @@ public static class SqliteSchema
         // Whoever opens the file reports damage, and can name the remedy.
         if (FileHeader.Read(path) is not { HasChecksum: true } header) return;
         var version = header.UserVersion;
-        if (File.Exists(path + "-wal"))
+        // A power cut while a file gets its log leaves a rollback journal, which only a writer can apply.
+        if (File.Exists(path + "-wal") && !File.Exists(path + "-journal"))
         {
             using var connection = SqliteDatabase.OpenReader(path);
             version = ReadVersion(connection);

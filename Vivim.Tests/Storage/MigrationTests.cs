@@ -81,6 +81,25 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public void The_version_check_leaves_a_hot_rollback_journal_to_the_writer()
+    {
+        var crashed = folder.PathOf("crashed.db");
+        using (var database = Open(Create))
+        {
+            database.Execute("PRAGMA journal_mode = DELETE; PRAGMA cache_size = 1");
+            database.Execute("BEGIN; INSERT INTO t VALUES (randomblob(1000000))");
+            File.Copy(Database, crashed);
+            File.Copy(Database + "-journal", crashed + "-journal");
+            File.WriteAllBytes(crashed + "-wal", []);
+        }
+
+        SqliteSchema.RequireKnown(crashed, new Schema(Create));
+
+        using var recovered = SqliteDatabase.OpenWriter(crashed, new Schema(Create));
+        Assert.Equal(1L, recovered.ReadValue("SELECT count(*) FROM t"));
+    }
+
+    [Fact]
     public void Migrations_are_numbered_without_gaps() => Assert.Throws<ArgumentException>(() => new Schema(Widen));
 
     [Fact]

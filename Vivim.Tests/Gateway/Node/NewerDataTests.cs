@@ -13,7 +13,8 @@ public sealed class NewerDataTests
         using var files = new NodeFiles();
         Directory.CreateDirectory(files.Data);
         using (var feeds = SqliteDatabase.OpenWriter(files.PathOf("data/feeds.db"))) feeds.Execute("PRAGMA user_version = 99");
-        using (var old = TestDatabase.OpenPlain(files.PathOf("data/signer.db"))) old.Execute(SqliteSignerStore.Schema.Migrations[0].Sql);
+        using (var old = TestDatabase.OpenPlain(files.PathOf("data/signer.db")))
+            old.Execute(SqliteSignerStore.Schema.Migrations[0].Sql);
         await File.WriteAllTextAsync(files.PathOf("data/LOCK"), "");
         var before = ReadAll();
 

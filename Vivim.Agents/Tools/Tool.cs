@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Json.Schema;
 using Vivim.Chain.Queries;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Tools;
 
@@ -20,6 +21,24 @@ internal sealed record Tool(
     /// <summary>Whether a second run with the same key does no harm. Otherwise an operator decides after a crash.</summary>
     public bool IsIdempotent { get; init; }
 
+    /// <summary>Determines from which autonomy level on an agent may call the tool alone.</summary>
+    public ToolEffect Effect { get; init; } = ToolEffect.Irreversible;
+
+    /// <summary>The argument that names what the tool acts on. If empty, all arguments together do.</summary>
+    public string TargetArgument { get; init; } = "";
+
+    /// <summary>The tool that contradicts this one on the same target, if any. One of the two names the other.</summary>
+    public string Opposite { get; init; } = "";
+
+    /// <summary>Takes a run's arguments and result, and returns the call that undoes or compensates it, if any.</summary>
+    public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }
+
+    /// <summary>
+    /// Takes a run's arguments, and returns what is still wrong, or null if the act has worked.
+    /// An agent asks repeatedly for up to <see cref="Timeout"/>, and then rolls the act back.
+    /// </summary>
+    public Func<JsonElement, CancellationToken, Task<string?>>? Verify { get; init; }
+
     /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
     /// <exception cref="JsonSchemaException">The schema is invalid.</exception>
     public static JsonSchema Compile(JsonElement schema) =>
@@ -31,9 +50,9 @@ internal sealed record Tool(
         var none = JsonElement.Parse("""{"type":"object","properties":{},"additionalProperties":false}""");
         yield return new("chain_status", "Returns the id of this network's chain, and its height.", none, (_, _, _) =>
             Task.FromResult(JsonSerializer.Serialize(new { chainId = chain.Genesis.ChainId, height = chain.Blocks.Newest })))
-        { IsIdempotent = true };
+        { IsIdempotent = true, Effect = ToolEffect.None };
         yield return new("current_time", "Returns the date and time in UTC.", none, (_, _, _) =>
             Task.FromResult(JsonSerializer.Serialize(new { utc = clock.GetUtcNow().UtcDateTime })))
-        { IsIdempotent = true };
+        { IsIdempotent = true, Effect = ToolEffect.None };
     }
 }

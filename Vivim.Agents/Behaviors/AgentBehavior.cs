@@ -1,0 +1,41 @@
+using Vivim.Agents.Tools;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Behaviors;
+
+/// <summary>
+/// What a kind of agent looks for, and the rules by which it decides without a model. Only its tools have effects.
+/// One instance serves all agents of its kind on a node, so it must be thread-safe.
+/// </summary>
+internal abstract class AgentBehavior
+{
+    /// <summary>The value of an agent's setting <c>behavior</c>.</summary>
+    public abstract string Name { get; }
+
+    /// <summary>
+    /// The kinds of task, each with its allow-list of tools. A model gets the description as its instructions.
+    /// A level, if set, caps the agent's own.
+    /// </summary>
+    public abstract IReadOnlyList<AgentCapability> Capabilities { get; }
+
+    /// <summary>
+    /// Creates tools that act as an agent, without any I/O. An operator can grant them to agents of other kinds.
+    /// A tool throws <see cref="Actors.Tasks.NothingDoneException"/> if it is sure that it had no effect.
+    /// </summary>
+    public virtual IEnumerable<Tool> CreateTools(AgentContext agent) => [];
+
+    /// <summary>Looks for work. Tasks that the agent has decided before are skipped by their ids.</summary>
+    /// <param name="cursor">That of the last observation whose tasks are all decided. Empty at first.</param>
+    public abstract Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation);
+
+    /// <summary>Completes a task that an operator assigns, which has only an id, capability, priority and input.</summary>
+    /// <exception cref="Protocol.Errors.CallRefusedException">The input does not suit the capability.</exception>
+    public virtual Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation) => Task.FromResult(task);
+
+    /// <summary>Decides a task by rules. After a temporary refusal, the next cycle tries again.</summary>
+    /// <returns>At least one proposal.</returns>
+    public abstract Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation);
+
+    /// <summary>Loads untrusted text that a model needs for a task, such as a post. The log does not keep it.</summary>
+    public virtual Task<string> LoadContent(AgentTask task, CancellationToken cancellation) => Task.FromResult("");
+}

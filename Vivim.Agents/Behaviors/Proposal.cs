@@ -1,0 +1,17 @@
+using System.Text.Json;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Behaviors;
+
+/// <summary>What rules or a model want to do about a task.</summary>
+/// <param name="Call">Null to do nothing.</param>
+/// <param name="Confidence">From 0 to 1.</param>
+internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence)
+{
+    /// <summary>Proposes to do nothing.</summary>
+    public static Proposal NoAction(string reason) => new(null, reason, 1);
+
+    /// <summary>Creates a call whose arguments are an object's properties.</summary>
+    public static ToolCall CreateCall(string tool, object arguments) =>
+        new() { Tool = tool, Arguments = JsonSerializer.Serialize(arguments) };
+}

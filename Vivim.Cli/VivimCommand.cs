@@ -111,6 +111,8 @@ public sealed class VivimCommand
         WorkerCommands.Build(runner),
         ApiKeyCommands.Build(runner),
         AiCommands.Build(runner),
+        AgentCommands.Build(runner),
+        AuditCommand.Build(runner),
         PoolCommands.Build(runner),
         PeerCommands.Build(runner),
         BackupCommands.Build(runner),

@@ -134,6 +134,10 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Administers the cluster's API keys with an operator's key.</summary>
     public ApiKeyOperator OperateApiKeys(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Keys.KeysClient(channel));
 
+    /// <summary>Oversees the cluster's autonomous agents with an operator's key.</summary>
+    public AgentOperator OperateAgents(SigningKey key) =>
+        new(new TokenCalls(this, key, time), new V1.Agents.AgentsClient(channel));
+
     /// <summary>Uses the cluster's AI workers with an operator's or a person's key.</summary>
     public AiClient Ai(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Ai.AiClient(channel));
 

@@ -30,6 +30,10 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
     public Command OperateKeys(Command command, Func<ApiKeyOperator, CommandContext, CancellationToken, Task> body) =>
         Operate(command, (client, key) => client.OperateApiKeys(key), body);
 
+    /// <summary>Gives a command a body that oversees agents.</summary>
+    public Command OperateAgents(Command command, Func<AgentOperator, CommandContext, CancellationToken, Task> body) =>
+        Operate(command, (client, key) => client.OperateAgents(key), body);
+
     /// <summary>Gives a command a body that acts for the identity of the key that --key names.</summary>
     public Command Act(Command command, Func<Person, CommandContext, CancellationToken, Task> body) =>
         Run(command, async (context, cancellationToken) =>

@@ -151,6 +151,18 @@ public sealed class HostileNodeTests : IDisposable
         ["ai batch submit"] = [Repository.PathOf("LICENSE")],
         ["ai batch show"] = ["batch"],
         ["ai batch cancel"] = ["batch"],
+        ["agents list"] = [],
+        ["agents show"] = ["network-health"],
+        ["agents start"] = ["network-health"],
+        ["agents stop"] = ["--all"],
+        ["agents resume"] = [],
+        ["agents approve"] = ["1", "--wait", "0s"],
+        ["agents deny"] = ["1"],
+        ["agents override"] = ["1", "--wait", "0s"],
+        ["agents log"] = [],
+        ["agents feedback"] = [],
+        ["agents assign"] = ["repair", "gc-local", "--wait", "0s"],
+        ["audit"] = [],
         ["backup create"] = [],
         ["proof follow"] = [Examples.Bob.Did.ToString(), Examples.Alice.Did.ToString()],
         ["chain verify"] = [],
@@ -168,6 +180,7 @@ public sealed class HostileNodeTests : IDisposable
         "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
         "keys create", "keys prices", "ai ask", "ai recall",
+        "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit",
     ];
 
     private readonly TemporaryFolder folder = new();

@@ -1,0 +1,71 @@
+using Vivim.Cli.Output;
+using Vivim.Protocol;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>How commands show agents to people.</summary>
+internal static class AgentOutput
+{
+    /// <summary>Spells a level or a state as the settings and the docs do.</summary>
+    public static string ToWord(this Enum value) => KebabCase.Of($"{value}");
+
+    /// <summary>A page omits a field whose value is null.</summary>
+    public static string? NullIfEmpty(this string text) => text.Length > 0 ? text : null;
+
+    public static void WriteAgents(this Page page, IReadOnlyList<V1.Agent> agents, V1.EmergencyStop stop)
+    {
+        page.Table(
+            ["agent", "state", "level", "decides by", "waiting"],
+            agents.Select(agent => (object?[])
+                [agent.Name, DescribeState(agent, stop), agent.Level.ToWord(), agent.DecidesBy, agent.Waiting]));
+        if (stop.Stopped) page.WriteStop(stop);
+        else if (!agents.Any(agent => agent.Running)) page.Line($"To start one: vivim agents start NAME");
+    }
+
+    public static void WriteStop(this Page page, V1.EmergencyStop stop)
+    {
+        page.Line($"EMERGENCY STOP since {UtcTime.Of(stop.AtMs)}: no agent calls a tool or a model.");
+        if (stop.By.Length > 0) page.Line($"  by       {stop.By}");
+        if (stop.Reason.Length > 0) page.Line($"  reason   {stop.Reason}");
+        page.Line($"  next     vivim agents resume");
+    }
+
+    public static void WriteAgent(this Page page, V1.Agent agent, V1.EmergencyStop stop)
+    {
+        var cycle = agent.LastCycle;
+        page.Fields(
+        [
+            ("agent", agent.Name),
+            ("state", DescribeState(agent, stop)),
+            ("did", agent.Did.NullIfEmpty()),
+            ("owner", agent.Owner.NullIfEmpty()),
+            ("level", agent.Level.ToWord()),
+            ("decides by", agent.DecidesBy),
+            ("interval", $"{agent.IntervalMs / 1_000.0:0.###} s"),
+            ("budget", $"{AiAmounts.Dollars(agent.DailyBudgetMicros)}/day"),
+            ("weight", agent.Weight),
+            ("instructions", agent.Instructions.NullIfEmpty()),
+            ("capabilities", agent.Capabilities.Select(Describe)),
+            ("lessons", agent.Lessons.Select(Describe).DefaultIfEmpty("none")),
+            ("last cycle", cycle is null ? "none yet" : $"{UtcTime.Of(cycle.AtMs)} on {cycle.Node}"),
+            ("trace", cycle?.Trace),
+            ("report", cycle?.Report),
+            ("waiting", agent.Waiting == 0 ? null : $"{agent.Waiting}; see: vivim agents list"),
+        ]);
+        if (stop.Stopped) page.WriteStop(stop);
+    }
+
+    private static string DescribeState(V1.Agent agent, V1.EmergencyStop stop)
+    {
+        if (!agent.Running) return "stopped";
+        return stop.Stopped ? "paused" : "running";
+    }
+
+    private static string Describe(V1.AgentCapability capability) =>
+        $"{capability.Name}: {string.Join(", ", capability.Tools.DefaultIfEmpty("no tools"))}";
+
+    private static string Describe(V1.AgentLesson lesson) =>
+        $"{lesson.Tool.NullIfEmpty() ?? "no action"} in {lesson.Capability}: "
+        + $"feedback {lesson.Score:+0;-0;0}, failures in a row {lesson.Failures}";
+}

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Dispatch;
+using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
@@ -102,18 +103,21 @@ public sealed class AgentsPart : INodePart
 
     private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, Toolbox tools)
     {
-        var (jobs, offers) = (new AiJobs(stores, node.Offers, node.Clock), node.Offers);
-        var (calls, allocations) = (offers.Require<AiCalls>(), offers.Require<Allocations>());
+        var offers = node.Offers;
+        var signals = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
+        var jobs = new AiJobs(stores, signals, () => offers.Require<NodeWorkers>().Region, node.Clock);
+        var calls = offers.Require<AiCalls>();
+        var allocations = offers.Require<Allocations>();
         offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
         node.WorkerTypes.AddRange(settings.Workers.Select(config =>
             new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
 
         ServiceWorker Create(WorkerConfig config) => config.WorkerType switch
         {
-            AiSettings.Assistant => new AssistantWorker(stores, jobs, calls, allocations, tools),
-            AiSettings.ContextPrep => new ContextWorker(stores),
-            AiSettings.Memory => new MemoryWorker(stores),
-            _ => new ToolWorker(stores, tools),
+            AiSettings.Assistant => new AssistantWorker(stores, signals, jobs, calls, allocations, tools),
+            AiSettings.ContextPrep => new ContextWorker(stores, signals),
+            AiSettings.Memory => new MemoryWorker(stores, signals),
+            _ => new ToolWorker(stores, signals, tools),
         };
     }
 

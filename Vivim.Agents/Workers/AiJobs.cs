@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Google.Protobuf;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Forms.V1;
@@ -20,14 +19,15 @@ internal sealed record AiJob(string WorkerType, string Name, IMessage Request)
 }
 
 /// <summary>Gives a job to an AI worker anywhere in the cluster, as a durable task, and waits for its outcome. Thread-safe.</summary>
-internal sealed class AiJobs(AiStores stores, Offers offers, TimeProvider clock)
+/// <param name="region">Returns the workers' shard region, which starts after this object is created.</param>
+internal sealed class AiJobs(AiStores stores, JobSignals signals, Func<IActorRef> region, TimeProvider clock)
 {
     /// <summary>How long the outcome of a job with an idempotency key is kept, at least.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often the task itself is asked for, in case it has failed or is in doubt.</summary>
+    /// <summary>How often a job is checked, in case its signal was lost, or its task has failed or is in doubt.</summary>
     private static readonly TimeSpan TaskInterval = TimeSpan.FromSeconds(2);
 
     /// <exception cref="CallRefusedException">The job's own refusal, or the task cannot be done.</exception>
@@ -57,25 +57,39 @@ internal sealed class AiJobs(AiStores stores, Offers offers, TimeProvider clock)
     private async Task<byte[]> Await(SubmitTask submit, CancellationToken cancellation)
     {
         WorkerTask? task = null;
-        long? askedAt = null;
-        for (var pauseMs = 2; ; pauseMs = Math.Min(100, pauseMs * 3 / 2))
+        while (true)
         {
+            // Listening begins before the read, so that no signal falls between the two.
+            using var listener = signals.Listen(submit.Id);
             if (await stores.Run(() => stores.Jobs.OutcomeOf(submit.Id), cancellation) is { } outcome) return outcome;
-            if (task is { Phase: TaskPhase.InDoubt or TaskPhase.Failed })
+            ThrowIfEnded(task);
+            task = await Submit(submit, cancellation);
+            if (task.Phase is TaskPhase.Intended or TaskPhase.Started)
+            {
+                await listener.Signalled.WaitAsync(TaskInterval, clock, cancellation)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancellation.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    /// <summary>A worker stores the outcome before its task ends, so nothing is left to wait for.</summary>
+    private static void ThrowIfEnded(WorkerTask? task)
+    {
+        switch (task?.Phase)
+        {
+            case TaskPhase.InDoubt or TaskPhase.Failed:
                 throw ErrorReason.NotAnswered.Because(
                     $"the task {task.Id} has failed or is in doubt (see vivim workers tasks): {task.Outcome}");
-            if (task is { Phase: TaskPhase.Done })
+            case TaskPhase.Done:
                 throw ErrorReason.TaskIdTaken.Because("the answer for this id is gone: choose another id");
-            if (askedAt is not { } then || clock.GetElapsedTime(then) > TaskInterval)
-                (task, askedAt) = (await Submit(submit, cancellation), clock.GetTimestamp());
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), clock, cancellation);
         }
     }
 
     /// <summary>Submitting a task again returns its state.</summary>
     private async Task<WorkerTask> Submit(SubmitTask submit, CancellationToken cancellation)
     {
-        var answer = await offers.Require<NodeWorkers>().Region.Ask<TaskAnswer>(submit, AnswerLimit, cancellation);
+        var answer = await region().Ask<TaskAnswer>(submit, AnswerLimit, cancellation);
         return answer.Task ?? throw (answer.Refusal switch
         {
             TaskRefusal.QueueFull => ErrorReason.WorkerBusy,

@@ -12,7 +12,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Workers;
 
 /// <summary>A worker whose tasks are <see cref="AiJob"/>s. A refusal is an outcome like any other, so the task is done.</summary>
-internal abstract class AiWorker<TRequest>(AiStores stores, MessageParser<TRequest> parser) : ServiceWorker
+internal abstract class AiWorker<TRequest>(AiStores stores, JobSignals signals, MessageParser<TRequest> parser) : ServiceWorker
     where TRequest : IMessage<TRequest>
 {
     protected AiStores Stores => stores;
@@ -33,6 +33,7 @@ internal abstract class AiWorker<TRequest>(AiStores stores, MessageParser<TReque
         }
 
         await stores.Run(() => stores.Jobs.Finish(id, outcome.ToByteArray()), CancellationToken.None);
+        signals.Publish(id);
         return outcome.Refusal?.Reason ?? "answered";
     }
 
@@ -48,7 +49,8 @@ internal abstract class AiWorker<TRequest>(AiStores stores, MessageParser<TReque
 }
 
 /// <summary>Runs one tool call. Only idempotent tools are retried.</summary>
-internal sealed class ToolWorker(AiStores stores, Toolbox tools) : AiWorker<ToolJob>(stores, ToolJob.Parser)
+internal sealed class ToolWorker(AiStores stores, JobSignals signals, Toolbox tools)
+    : AiWorker<ToolJob>(stores, signals, ToolJob.Parser)
 {
     private const string Once = "run-once", Repeatable = "run";
 
@@ -62,7 +64,8 @@ internal sealed class ToolWorker(AiStores stores, Toolbox tools) : AiWorker<Tool
 }
 
 /// <summary>Keeps and deletes notes.</summary>
-internal sealed class MemoryWorker(AiStores stores) : AiWorker<NoteJob>(stores, NoteJob.Parser)
+internal sealed class MemoryWorker(AiStores stores, JobSignals signals)
+    : AiWorker<NoteJob>(stores, signals, NoteJob.Parser)
 {
     private const string Change = "change";
 
@@ -84,7 +87,8 @@ internal sealed class MemoryWorker(AiStores stores) : AiWorker<NoteJob>(stores, 
 }
 
 /// <summary>Finds the notes for a question, and fits the prompt into its budget.</summary>
-internal sealed class ContextWorker(AiStores stores) : AiWorker<ContextJob>(stores, ContextJob.Parser)
+internal sealed class ContextWorker(AiStores stores, JobSignals signals)
+    : AiWorker<ContextJob>(stores, signals, ContextJob.Parser)
 {
     private const string Prepare = "prepare";
     private const int MaxNotes = 20;

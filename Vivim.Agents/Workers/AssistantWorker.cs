@@ -20,8 +20,9 @@ namespace Vivim.Agents.Workers;
 /// Answers a question. It has the context prepared, calls a model, and has the model's tools run.
 /// An answer costs money, so after a crash an operator decides whether to repeat it.
 /// </summary>
-internal sealed class AssistantWorker(AiStores stores, AiJobs jobs, AiCalls calls, Allocations allocations, Toolbox tools)
-    : AiWorker<AskJob>(stores, AskJob.Parser)
+internal sealed class AssistantWorker(
+    AiStores stores, JobSignals signals, AiJobs jobs, AiCalls calls, Allocations allocations, Toolbox tools)
+    : AiWorker<AskJob>(stores, signals, AskJob.Parser)
 {
     private const string Ask = "ask";
 

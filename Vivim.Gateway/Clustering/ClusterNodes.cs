@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Vivim.Actors;
+using Vivim.Actors.Health;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Supervision;
 using Vivim.Protocol.Errors;
@@ -10,7 +11,7 @@ namespace Vivim.Gateway.Clustering;
 
 /// <summary>The cluster as this node sees it, for the services and the status page.</summary>
 /// <param name="registry">Null for a node on its own.</param>
-internal sealed class ClusterNodes(ActorSystem system, ClusterSettings settings, NodeRegistry? registry)
+internal sealed class ClusterNodes(ActorSystem system, ClusterSettings settings, NodeRegistry? registry) : IExpectedNodes
 {
     public ActorSystem System => system;
 
@@ -31,7 +32,7 @@ internal sealed class ClusterNodes(ActorSystem system, ClusterSettings settings,
             .ToDictionary(node => AddressOf(node.Address), node => node.Name);
     }
 
-    /// <summary>Every node that the cluster expects, and whether it is a reachable member that is up. Asks nobody.</summary>
+    /// <inheritdoc/>
     public IEnumerable<(string Name, bool IsUp)> Expected()
     {
         var state = Cluster.Get(system).State;

@@ -153,6 +153,7 @@ internal sealed class RunningNode(
         Health.WaitingFor = before;
         _ = EndWithActors();
         Offers.Add(nodes);
+        Offers.Add<IExpectedNodes>(nodes);
         Offers.Add<IMaterializer>(node.System.Materializer());
         Offers.Add(node.Meter);
     }

@@ -1,3 +1,4 @@
+using Vivim.Actors.Peers;
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
@@ -113,6 +114,31 @@ public sealed class NodePeers
             bans.Remove(peer);
             book.Unban(peer);
         }
+    }
+
+    /// <summary>Has a wanted peer dialled now. Unlike <see cref="Connect"/>, it neither waits nor lifts a ban.</summary>
+    /// <returns>False if the peer is not wanted.</returns>
+    public bool Redial(PeerId peer) => wanted.DialNow(peer);
+
+    /// <summary>Lifts a ban that the peer's score has caused, and clears the score. An operator's ban stays.</summary>
+    /// <returns>False if the peer has no such ban.</returns>
+    public bool LiftTemporaryBan(PeerId peer)
+    {
+        lock (gate)
+        {
+            if (book.StandingOf(peer).Ban?.Until is null) return false;
+            book.Unban(peer);
+            return true;
+        }
+    }
+
+    /// <summary>Bans a peer as if it had lost its whole score.</summary>
+    /// <returns>False if the peer is banned already.</returns>
+    public bool BanTemporarily(PeerId peer, string reason)
+    {
+        if (book.StandingOf(peer).Ban is not null) return false;
+        book.Penalize(peer, Penalty.Fatal, reason);
+        return true;
     }
 
     /// <summary>A node of another chain, or one that has banned this node, completes the handshake and hangs up only then.</summary>

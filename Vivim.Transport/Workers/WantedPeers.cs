@@ -59,6 +59,18 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         }
     }
 
+    /// <summary>Ends one peer's pause.</summary>
+    /// <returns>False if the peer is not wanted.</returns>
+    public bool DialNow(PeerId peer)
+    {
+        lock (gate)
+        {
+            if (!wanted.TryGetValue(peer, out var one)) return false;
+            Want(peer, one.Addresses);
+            return true;
+        }
+    }
+
     public void Dispose()
     {
         lock (gate)

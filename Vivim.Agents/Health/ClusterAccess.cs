@@ -1,0 +1,87 @@
+using System.Text.Json;
+using Akka.Actor;
+using Vivim.Actors.Health;
+using Vivim.Actors.Messaging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Workers;
+using Vivim.Protocol;
+
+namespace Vivim.Agents.Health;
+
+/// <summary>
+/// Reaches the workers and the <see cref="NodeEndpoint"/>s of all nodes. Refuses with NOT_READY until this node hosts
+/// workers. Thread-safe.
+/// </summary>
+internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> workers, TimeProvider clock)
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>Reads all nodes and workers at once. Silence is a reading too.</summary>
+    public async Task<ClusterMetrics> CollectMetrics(CancellationToken cancellation)
+    {
+        var ids = await ListWorkers(cancellation);
+        var nodeReadings = Task.WhenAll(nodes.Expected().Select(node => ReadNode(node.Name, node.IsUp, cancellation)));
+        var workerReadings = Task.WhenAll(ids.Select(id => ReadWorker(id, cancellation)));
+        return new ClusterMetrics(await nodeReadings, await workerReadings);
+    }
+
+    /// <inheritdoc cref="NodeWorkers.Ids"/>
+    public Task<IReadOnlyList<string>> ListWorkers(CancellationToken cancellation) => workers.Value.Ids(cancellation);
+
+    /// <summary>Reads a worker that <see cref="ListWorkers"/> has named.</summary>
+    public async Task<WorkerReading> ReadWorker(string id, CancellationToken cancellation)
+    {
+        try
+        {
+            var report = await workers.Value.Region.Ask<WorkerReport>(new ReadWorker(id), AnswerTimeout, cancellation);
+            var cause = PrintableText.Of(
+                report.State == WorkerState.Running ? report.Health.Message : report.Note, NodeEndpoint.MaxCauseLength);
+            return new WorkerReading(id, report.State, report.Health.Status, cause, report.Metrics.InDoubt);
+        }
+        catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
+        {
+            // The worker is moving, or the node that it is bound to has just left.
+            return new WorkerReading(id, State: null, HealthStatus.Unknown, Cause: "", TasksInDoubt: 0);
+        }
+    }
+
+    /// <summary>Returns once the restart has begun.</summary>
+    public Task RestartWorker(string id, string by, CancellationToken cancellation) =>
+        workers.Value.Region.Ask<WorkerReport>(new RestartWorker(id, by), AnswerTimeout, cancellation);
+
+    /// <summary>Sends a node a request about one of its peers.</summary>
+    /// <exception cref="WorkerRequestException">The node has not answered.</exception>
+    public async Task<LinkAnswer> AskAboutLink(string node, string type, string peer, CancellationToken cancellation) =>
+        nodes.Expected().Contains((node, IsUp: true))
+            ? await Request<LinkAnswer>(node, type, peer, cancellation)
+            : new LinkAnswer(Problem: $"no node {node} is up; see: vivim nodes list");
+
+    private async Task<NodeReading> ReadNode(string name, bool isUp, CancellationToken cancellation)
+    {
+        try
+        {
+            var metrics = isUp ? await Request<NodeMetrics>(name, NodeEndpoint.Measure, "", cancellation) : null;
+            return new NodeReading(name, isUp, metrics);
+        }
+        catch (WorkerRequestException)
+        {
+            return new NodeReading(name, isUp, Metrics: null);
+        }
+    }
+
+    private async Task<T> Request<T>(string node, string type, string argument, CancellationToken cancellation)
+    {
+        var request = new WorkerMessage(
+            Id: $"{Guid.NewGuid():n}",
+            From: NodeEndpoint.TypeName,
+            To: NodeEndpoint.GetAddress(node),
+            type,
+            JsonSerializer.SerializeToUtf8Bytes(argument),
+            MessagePriority.Normal,
+            AnswerTimeout,
+            CorrelationId: null,
+            clock.GetUtcNow());
+        var answer = await workers.Value.Bus.Request(request).WaitAsync(cancellation);
+        return JsonSerializer.Deserialize<T>(answer.Payload.Span)!;
+    }
+}

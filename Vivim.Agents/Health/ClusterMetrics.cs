@@ -1,0 +1,50 @@
+using Vivim.Actors.Workers;
+
+namespace Vivim.Agents.Health;
+
+/// <summary>One reading of the whole cluster.</summary>
+internal sealed record ClusterMetrics(IReadOnlyList<NodeReading> Nodes, IReadOnlyList<WorkerReading> Workers);
+
+/// <summary>A node that the cluster expects.</summary>
+/// <param name="IsUp">Whether it is a reachable member.</param>
+/// <param name="Metrics">Null if it has not answered.</param>
+internal sealed record NodeReading(string Name, bool IsUp, NodeMetrics? Metrics);
+
+/// <summary>What a node measures of itself. It crosses the bus as JSON, so its names must stay.</summary>
+internal sealed record NodeMetrics
+{
+    public ulong Height { get; init; }
+
+    /// <summary>The greatest height that the node has heard of.</summary>
+    public ulong NetworkHeight { get; init; }
+
+    /// <summary>The age of the node's newest block.</summary>
+    public TimeSpan BlockAge { get; init; }
+
+    public long PendingTransactions { get; init; }
+
+    public int LinkedPeers { get; init; }
+
+    public IReadOnlyList<CutLink> CutLinks { get; init; } = [];
+
+    /// <summary>Why the node is not ready, by its own probes.</summary>
+    public IReadOnlyList<string> Problems { get; init; } = [];
+}
+
+/// <summary>A wanted or protected peer that a node has no active connection to.</summary>
+/// <param name="IsWanted">Whether the node dials the peer. Otherwise it has no address for it.</param>
+/// <param name="Cause">The ban's reason, or the last error. It may quote the peer.</param>
+internal sealed record CutLink(string Peer, bool IsWanted, BanKind Ban, string Cause);
+
+/// <summary>Who has banned a peer. The numbers are on the wire.</summary>
+internal enum BanKind
+{
+    None = 0,
+    Automatic = 1,
+    Operator = 2,
+}
+
+/// <summary>A worker that should exist.</summary>
+/// <param name="State">Null if it has not answered.</param>
+/// <param name="Cause">The reason for its state or, while it runs, for its health.</param>
+internal sealed record WorkerReading(string Id, WorkerState? State, HealthStatus Health, string Cause, int TasksInDoubt);

@@ -1,0 +1,102 @@
+using System.Text.Json;
+using Vivim.Actors.Health;
+using Vivim.Actors.Messaging;
+using Vivim.Chain.Queries;
+using Vivim.Protocol;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Queries;
+
+namespace Vivim.Agents.Health;
+
+/// <summary>What a node answers to a request about one peer.</summary>
+/// <param name="Changed">Whether the request had an effect.</param>
+/// <param name="Problem">Why the request is refused, or for a check, why the link is down.</param>
+internal sealed record LinkAnswer(bool Changed = false, string? Problem = null);
+
+/// <summary>
+/// Serves one node's metrics and links on the worker bus, because the agent may run on any other node.
+/// The bus hands over one request at a time, so none waits for a dial.
+/// </summary>
+/// <param name="peers">Null if the node has no transport.</param>
+internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? peers, TimeProvider clock)
+{
+    public const string TypeName = "node-health";
+    public const string Measure = "measure";
+    public const string CheckLink = "check_link";
+    public const string RestoreBan = "restore_ban";
+
+    /// <summary>With <see cref="MaxCutLinks"/>, this keeps an answer within the bus's payload limit.</summary>
+    public const int MaxCauseLength = 256;
+
+    private const int MaxCutLinks = 32;
+
+    /// <summary>Returns the id under which a node's endpoint listens.</summary>
+    public static string GetAddress(string node) => $"{TypeName}-{node}";
+
+    /// <summary>Answers a request. Both payloads are JSON.</summary>
+    public async Task<ReadOnlyMemory<byte>> Answer(WorkerMessage request, CancellationToken cancellation)
+    {
+        if (request.Type == Measure) return JsonSerializer.SerializeToUtf8Bytes(await ReadMetrics(cancellation));
+        var peer = JsonSerializer.Deserialize<string>(request.Payload.Span);
+        return JsonSerializer.SerializeToUtf8Bytes(HandleLink(request.Type, peer));
+    }
+
+    private async Task<NodeMetrics> ReadMetrics(CancellationToken cancellation)
+    {
+        var status = await chain.Status.Read(cancellation);
+        // Strangers come and go, and anybody can make any number of them.
+        var links = (peers?.List() ?? []).Where(peer => peer.Standing.IsProtected).ToLookup(IsLinked);
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        return new NodeMetrics
+        {
+            Height = status.Newest,
+            NetworkHeight = status.Sync?.NetworkHeight ?? status.Newest,
+            BlockAge = TimeSpan.FromMilliseconds(nowMs - (status.Ledger?.Tip.TimeMs ?? nowMs)),
+            PendingTransactions = status.PoolPending,
+            LinkedPeers = links[true].Count(),
+            CutLinks = [.. links[false].Take(MaxCutLinks).Select(Describe)],
+            Problems = health.Read().Problems,
+        };
+    }
+
+    private LinkAnswer HandleLink(string type, string? peerId)
+    {
+        if (peers is null) return new(Problem: "the node has no transport");
+        if (!PeerId.TryParse(peerId, out var peer)) return new(Problem: "the peer is not a libp2p peer id");
+        var view = peers.Show(peer);
+        var link = Describe(view);
+        return type switch
+        {
+            CheckLink => IsLinked(view) ? new() : new(Problem: $"the peer is still cut off: {link.Cause}"),
+            RestoreBan => new(Changed: peers.BanTemporarily(peer, "its automatic ban is restored")),
+            // An operator may have banned or disconnected the peer since the proposal.
+            _ when link.Ban == BanKind.Operator => new(Problem: "an operator has banned the peer; see: vivim peers unban"),
+            _ when !link.IsWanted => new(Problem: "the node does not dial this peer; see: vivim peers connect"),
+            Remedy.ReconnectPeer when link.Ban != BanKind.None => new(Problem: $"the peer is banned: {link.Cause}"),
+            Remedy.ReconnectPeer => new(Changed: !IsLinked(view) && peers.Redial(peer)),
+            Remedy.LiftBan => LiftBan(peers, peer),
+            _ => new(Problem: $"the node knows no request of type {type}"),
+        };
+    }
+
+    private static LinkAnswer LiftBan(NodePeers peers, PeerId peer)
+    {
+        var wasBanned = peers.LiftTemporaryBan(peer);
+        peers.Redial(peer);
+        return new LinkAnswer(Changed: wasBanned);
+    }
+
+    private static bool IsLinked(PeerView peer) => peer.Connections.Any(connection => connection.IsActive);
+
+    private static CutLink Describe(PeerView peer)
+    {
+        var ban = peer.Standing.Ban switch
+        {
+            null => BanKind.None,
+            { Until: null } => BanKind.Operator,
+            _ => BanKind.Automatic,
+        };
+        var cause = peer.Standing.Ban?.Reason ?? peer.Standing.LastError ?? "it has not said hello";
+        return new CutLink(peer.Peer.Value, peer.WantedAt.Count > 0, ban, PrintableText.Of(cause, MaxCauseLength));
+    }
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using Vivim.Actors.Messaging;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Tools;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Health;
+
+/// <summary>
+/// The allow-list of remedies. Each acts only while its problem exists, so a late approval or a second run does no harm.
+/// </summary>
+internal sealed class RemedyTools(ClusterAccess cluster)
+{
+    private static readonly JsonElement WorkerSchema = JsonElement.Parse("""
+        {
+          "type": "object",
+          "properties": { "worker": { "type": "string", "maxLength": 128 } },
+          "required": ["worker"],
+          "additionalProperties": false
+        }
+        """);
+
+    private static readonly JsonElement LinkSchema = JsonElement.Parse("""
+        {
+          "type": "object",
+          "properties": { "node": { "type": "string", "maxLength": 128 }, "peer": { "type": "string", "maxLength": 128 } },
+          "required": ["node", "peer"],
+          "additionalProperties": false
+        }
+        """);
+
+    /// <summary>Creates the tools for one agent.</summary>
+    public IEnumerable<Tool> Create(string agent) =>
+    [
+        new Tool(
+            Remedy.RestartWorker,
+            "Restarts a failed or unhealthy worker, which keeps its tasks.",
+            WorkerSchema,
+            (arguments, _, cancellation) => RestartWorker(GetText(arguments, "worker"), agent, cancellation))
+        {
+            Effect = V1.ToolEffect.Compensable,
+            IsIdempotent = true,
+            TargetArgument = "worker",
+            Timeout = TimeSpan.FromSeconds(20),
+            Verify = VerifyWorker,
+        },
+        CreateLinkTool(Remedy.ReconnectPeer, "Has a node dial a wanted peer now.") with { Verify = VerifyLink },
+        CreateLinkTool(Remedy.LiftBan, "Lifts a node's automatic ban of a wanted peer, and dials the peer.") with
+        {
+            Effect = V1.ToolEffect.Reversible,
+            Opposite = NodeEndpoint.RestoreBan,
+            Verify = VerifyLink,
+            Undo = (arguments, result) =>
+                result.GetProperty("changed").GetBoolean() ? Proposal.CreateCall(NodeEndpoint.RestoreBan, arguments) : null,
+        },
+        CreateLinkTool(NodeEndpoint.RestoreBan, "Has a node ban a peer for as long as an automatic ban lasts."),
+    ];
+
+    private Tool CreateLinkTool(string name, string description) =>
+        new(name, description, LinkSchema, (arguments, _, cancellation) => ChangeLink(name, arguments, cancellation))
+        {
+            Effect = V1.ToolEffect.Compensable,
+            IsIdempotent = true,
+        };
+
+    private async Task<string> RestartWorker(string id, string agent, CancellationToken cancellation)
+    {
+        if (!(await cluster.ListWorkers(cancellation)).Contains(id))
+        {
+            throw new NothingDoneException($"there is no worker {id}; see: vivim workers list");
+        }
+
+        var issue = HealthCore.Diagnose(await cluster.ReadWorker(id, cancellation));
+        var needsRestart = issue?.Kind is IssueKind.WorkerFailed or IssueKind.WorkerUnhealthy;
+        if (needsRestart) await cluster.RestartWorker(id, $"the agent {agent}", cancellation);
+        return JsonSerializer.Serialize(new { changed = needsRestart });
+    }
+
+    private async Task<string?> VerifyWorker(JsonElement arguments, CancellationToken cancellation)
+    {
+        var worker = await cluster.ReadWorker(GetText(arguments, "worker"), cancellation);
+        if (worker is { State: WorkerState.Running, Health: HealthStatus.Healthy or HealthStatus.Degraded }) return null;
+        return HealthCore.Diagnose(worker)?.Description ?? $"worker {worker.Id} has not passed a health check yet";
+    }
+
+    private async Task<string> ChangeLink(string type, JsonElement arguments, CancellationToken cancellation)
+    {
+        var answer = await AskAboutLink(type, arguments, cancellation);
+        if (answer.Problem is { } problem) throw new NothingDoneException(problem);
+        return JsonSerializer.Serialize(new { changed = answer.Changed });
+    }
+
+    private async Task<string?> VerifyLink(JsonElement arguments, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await AskAboutLink(NodeEndpoint.CheckLink, arguments, cancellation)).Problem;
+        }
+        catch (WorkerRequestException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private Task<LinkAnswer> AskAboutLink(string type, JsonElement arguments, CancellationToken cancellation) =>
+        cluster.AskAboutLink(GetText(arguments, "node"), type, GetText(arguments, "peer"), cancellation);
+
+    private static string GetText(JsonElement arguments, string name) => arguments.GetProperty(name).GetString()!;
+}

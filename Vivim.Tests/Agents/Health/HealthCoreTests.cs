@@ -14,9 +14,10 @@ public sealed class HealthCoreTests
     public void A_healthy_clusters_report_stays_the_same_while_the_chain_grows()
     {
         string[] expected = ["1 of 1 nodes up, 1 of 1 workers running, links to peers: 2", "no problems"];
+        var node = new NodeMetrics { Height = 5, NetworkHeight = 15, LinkedPeers = 2 };
 
-        Assert.Equal(expected, Analyze(new NodeMetrics { Height = 5, NetworkHeight = 15, LinkedPeers = 2 }).ToLines());
-        Assert.Equal(expected, Analyze(new NodeMetrics { Height = 16, BlockAge = TimeSpan.FromSeconds(60), LinkedPeers = 2 }).ToLines());
+        Assert.Equal(expected, Analyze(node).ToLines());
+        Assert.Equal(expected, Analyze(node with { Height = 16, BlockAge = TimeSpan.FromSeconds(60) }).ToLines());
     }
 
     [Fact]

@@ -12,8 +12,10 @@ using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Keys;
+using Vivim.Agents.Moderation;
 using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;
+using Vivim.Agents.Reputation;
 using Vivim.Agents.Secrets;
 using Vivim.Agents.Settings;
 using Vivim.Agents.Stores;
@@ -28,6 +30,7 @@ namespace Vivim.Agents;
 /// <summary>
 /// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).
 /// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
+/// It also offers <see cref="ReputationQueries"/>, which need no agent.
 /// </summary>
 public sealed class AgentsPart : INodePart
 {
@@ -43,7 +46,12 @@ public sealed class AgentsPart : INodePart
     };
 
     /// <inheritdoc/>
-    public void CheckSettings(SettingsReader settings) => AiSettings.From(settings);
+    public void CheckSettings(SettingsReader settings)
+    {
+        AiSettings.From(settings);
+        ModerationSettings.From(settings);
+        ReputationSettings.From(settings);
+    }
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
@@ -62,6 +70,7 @@ public sealed class AgentsPart : INodePart
         RestoredKeys.Import(node, stores.Database, log);
 
         yield return NodeStage.Entities;
+        node.Offers.Add(new ReputationQueries(node.Offers.Require<IChain>(), ReputationSettings.From(node.Settings), node.Stopping));
         await ClusterSharding.Get(node.System).StartAsync(
             KeyActor.Region,
             name => Props.Create(() => new KeyActor(name, stores, witness, settings.WriteOffAfter, clock)),

@@ -28,6 +28,8 @@ object? report = args switch
     ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
         await FeedBenchmark.Run(graph, count, CancellationToken.None),
+    ["rings", var graph] => RingBenchmark.Run(graph, RingBenchmark.ReportedSeed),
+    ["rings", var graph, var seed] when int.TryParse(seed, out var first) => RingBenchmark.Run(graph, first),
     ["web-streams"] => await WebStreamsBenchmark.Run(),
     ["upgrade", var release, var graph] => await UpgradeBenchmark.Run(release, graph, CancellationToken.None),
     ["transport"] => await TransportBenchmark.Run(),
@@ -44,7 +46,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

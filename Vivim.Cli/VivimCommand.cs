@@ -114,6 +114,7 @@ public sealed class VivimCommand
         AgentCommands.Build(runner),
         AuditCommand.Build(runner),
         PoolCommands.Build(runner),
+        ReputationCommands.Build(runner),
         PeerCommands.Build(runner),
         BackupCommands.Build(runner),
         ProofCommands.Build(runner),

@@ -131,6 +131,10 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Administers the cluster's pool with an operator's key.</summary>
     public PoolOperator OperatePool(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Pool.PoolClient(channel));
 
+    /// <summary>Reads the reputation of people with an operator's key.</summary>
+    public ReputationOperator OperateReputation(SigningKey key) =>
+        new(new TokenCalls(this, key, time), new V1.Reputation.ReputationClient(channel));
+
     /// <summary>Administers the cluster's API keys with an operator's key.</summary>
     public ApiKeyOperator OperateApiKeys(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Keys.KeysClient(channel));
 

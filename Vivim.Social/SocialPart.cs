@@ -23,6 +23,7 @@ namespace Vivim.Social;
 /// <summary>
 /// Content and feeds, as a part of a node.
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
+/// Other parts get <see cref="IPostIndex"/> and, before any feed is served, <see cref="IFollowedLabelers"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -52,6 +53,8 @@ public sealed class SocialPart : INodePart
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
         await stores.AdoptClaims(cancellation);
+        var labelers = new FollowedLabelers(FeedSettings.From(node.Settings).Labelers);
+        node.Offers.Add<IFollowedLabelers>(labelers);
 
         yield return NodeStage.Cluster;
         var channel = new PeerChannel<ContentMessage>(node.Peers, ContentPeers.Lane, sent => sent.ToBytes(), ContentMessage.FromBytes);
@@ -72,10 +75,10 @@ public sealed class SocialPart : INodePart
         node.WorkerTypes.Add(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
         node.WorkerTypes.Add(new WorkerType(settings.Pins, Partitions: 1, _ => new PinWorker(stores)));
         node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
-        StartFeeds(node, stores, content.Posts);
+        StartFeeds(node, stores, content.Posts, labelers);
     }
 
-    private static void StartFeeds(PartContext node, ContentStores stores, IPostContent content)
+    private static void StartFeeds(PartContext node, ContentStores stores, IPostContent content, FollowedLabelers labelers)
     {
         var (settings, chain, clock) = (FeedSettings.From(node.Settings), node.Offers.Require<IChain>(), node.Clock);
         var (path, log) = (node.Folder.PathOf(SocialData.Feeds), node.Loggers.CreateLogger<FeedDatabase>());
@@ -86,7 +89,8 @@ public sealed class SocialPart : INodePart
         var texts = new TextIndex(store, content, clock);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         node.Offers.Add(new PeopleQueries(store, queries));
-        node.Offers.Add(new Preferences(stores, settings));
+        node.Offers.Add(new Preferences(stores, settings, labelers));
+        node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
         node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.WorkerTypes.Add(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));

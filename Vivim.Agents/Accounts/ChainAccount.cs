@@ -116,6 +116,31 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
         }
     }
 
+    /// <summary>As <see cref="Execute"/> for each action, but so that they share blocks. Their order is not kept.</summary>
+    public async Task<ReceiptCode[]> ExecuteAll(IReadOnlyList<V1.TransactionBody> actions, CancellationToken cancellation)
+    {
+        await EnsureRegistered(cancellation);
+        var first = await ReadPosition(cancellation);
+        var envelopes = actions.Select((action, i) => Sign(action, first with { Nonce = first.Nonce + (ulong)i })).ToList();
+        var codes = new ReceiptCode[actions.Count];
+
+        // Each transaction is submitted again below, which reports any refusal.
+        await chain.Submissions.Submit(Caller, [.. envelopes.Take(Submissions.MaxBatch)], trace: "", cancellation);
+        foreach (var (i, envelope) in envelopes.Index())
+        {
+            try
+            {
+                codes[i] = await Submit(envelope, cancellation);
+            }
+            catch (CallRefusedException e) when (HasLostRace(e))
+            {
+                codes[i] = await Execute(actions[i], cancellation);
+            }
+        }
+
+        return codes;
+    }
+
     /// <summary>Whether another transaction has taken the nonce, or has raised the price of a registration.</summary>
     private static bool HasLostRace(CallRefusedException refusal) =>
         refusal.Reason == ErrorReason.NonceConflict

@@ -1,6 +1,6 @@
 namespace Vivim.Gateway.Ai;
 
-/// <summary>The faces of the AI part: two gRPC services, and the routes of OpenAI's protocol.</summary>
+/// <summary>The faces of the AI part: its gRPC services, and the routes of OpenAI's protocol.</summary>
 internal static class AiServices
 {
     /// <summary>Room for a question with its history, or for the prompts of a batch.</summary>
@@ -13,6 +13,7 @@ internal static class AiServices
     {
         app.MapGrpcService<KeysService>();
         app.MapGrpcService<AiService>();
+        app.MapGrpcService<ReputationService>();
         OpenAiRoutes.Map(app);
     }
 }

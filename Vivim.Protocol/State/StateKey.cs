@@ -41,6 +41,9 @@ public static class StateKey
     /// <summary>The common prefix of all open proposals of validator changes.</summary>
     public static readonly byte[] ProposalsPrefix = [ProposalTag];
 
+    /// <summary>The common prefix of all follows.</summary>
+    public static readonly byte[] EdgesPrefix = [EdgeTag];
+
     /// <summary>The common prefix of all jailed validators.</summary>
     public static readonly byte[] JailsPrefix = [JailTag];
 

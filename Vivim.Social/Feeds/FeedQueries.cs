@@ -173,6 +173,10 @@ public sealed class FeedQueries
     private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
         feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();
 
+    /// <summary>Waits until the posts of every stored block are projected.</summary>
+    /// <exception cref="CallRefusedException">FEED_BEHIND.</exception>
+    internal Task RequireCurrentPosts(CancellationToken cancellation) => Require([posts], chain.StoredHeight, cancellation);
+
     /// <summary>The range has room for one more item, which shows whether another page follows.</summary>
     /// <exception cref="CallRefusedException">FEED_BEHIND: going on would skip items that only the previous page's node has.</exception>
     internal static FeedRange RangeOf(EventCursor end, EventCursor? at, bool isOldestFirst, int size) =>

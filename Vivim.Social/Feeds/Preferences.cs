@@ -13,16 +13,25 @@ public sealed class Preferences
 {
     private readonly ContentStores stores;
     private readonly FeedSettings settings;
+    private readonly FollowedLabelers labelers;
     private readonly AddressTurns turns = new();
 
-    internal Preferences(ContentStores stores, FeedSettings settings) => (this.stores, this.settings) = (stores, settings);
+    internal Preferences(ContentStores stores, FeedSettings settings, FollowedLabelers labelers)
+    {
+        this.stores = stores;
+        this.settings = settings;
+        this.labelers = labelers;
+    }
 
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
 
     /// <summary>How a person wants to see things now. A visitor, who is null, has no preferences.</summary>
-    public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation) =>
-        new(person, person is { } known ? await List(known, origin, cancellation) : [], settings) { Origin = origin };
+    public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation)
+    {
+        var preferences = person is { } known ? await List(known, origin, cancellation) : [];
+        return new(person, preferences, settings with { Labelers = labelers.All }) { Origin = origin };
+    }
 
     /// <summary>Sets a preference, or removes it if its value is empty. A read mark only moves on, whichever device is late.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>

@@ -95,6 +95,9 @@ public sealed class HostileNodeTests : IDisposable
         ["tx show"] = [Id],
         ["block show"] = ["0"],
         ["pool senders"] = [],
+        ["reputation show"] = [Examples.Bob.Did.ToString()],
+        ["reputation explain"] = [Examples.Bob.Did.ToString()],
+        ["reputation rings"] = [],
         ["pool drop"] = [Examples.Bob.Did.ToString()],
         ["peers list"] = [],
         ["peers show"] = [Peer],
@@ -179,7 +182,7 @@ public sealed class HostileNodeTests : IDisposable
         "workers restart", "workers crash", "workers scale",
         "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
-        "keys create", "keys prices", "ai ask", "ai recall",
+        "keys create", "keys prices", "ai ask", "ai recall", "reputation explain", "reputation rings",
         "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit",
     ];
 

@@ -3,6 +3,8 @@ using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Moderation;
+using Vivim.Agents.Reputation;
 using Vivim.Agents.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
@@ -51,6 +53,9 @@ public sealed class SettingsTests : IDisposable
         ["telemetry.otlp.protocol"] = "http",
         ["workers.backup.verify"] = "chain",
         ["moderation.labelers"] = $"{new Person("labeler").Did}",
+        ["moderation.terms"] = "free money",
+        ["moderation.domains"] = "spam.example",
+        ["reputation.seeds"] = $"{new Person("seed").Did}",
         ["workers.defaults.missed"] = "skip",
     };
 
@@ -341,6 +346,7 @@ public sealed class SettingsTests : IDisposable
         null => "null",
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
+            + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

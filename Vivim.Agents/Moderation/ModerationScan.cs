@@ -1,0 +1,151 @@
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Behaviors;
+using Vivim.Chain.Queries;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Social.Feeds;
+using Vivim.Social.Tables;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Moderation;
+
+/// <summary>One cycle's search for moderation tasks: a page of the backlog, and a page of new events.</summary>
+internal sealed class ModerationScan(
+    IChain chain, IPostIndex posts, AgentLabeler labeler, ModerationSettings settings, ModerationCursor cursor)
+{
+    private const string Caller = "moderation";
+    private const int PageSize = 100;
+
+    /// <summary>How far the count of a post's reporters looks back.</summary>
+    private const ulong ReportWindowHeights = 10_000;
+
+    private static readonly EventFilter Wanted = new(
+        [], [LedgerEventType.Posted, LedgerEventType.PostEdited, LedgerEventType.Reported, LedgerEventType.Appealed]);
+
+    /// <exception cref="CallRefusedException">This node's chain or feeds are behind.</exception>
+    public async Task<Observation> Run(CancellationToken cancellation)
+    {
+        var page = await ReadEvents(cancellation);
+        var found = await ReadBacklog(cancellation);
+        var reported = new List<IndexedPost>();
+        foreach (var events in page.Events.Select(item => item.Event).OfType<LedgerEvent>().GroupBy(GetTarget))
+        {
+            if (await posts.Find(events.Key, cancellation) is not { } post) continue;
+            found.Add(post);
+            if (events.Any(e => e.Type == LedgerEventType.Reported)) reported.Add(post);
+        }
+
+        foreach (var post in found.Where(post => post.IsAwaitingDocument))
+            cursor.Defer(new PostRange(post.Record.Created, post.Record.Created));
+        var readable = found.Where(post => !post.IsAwaitingDocument).DistinctBy(post => (post.Id, post.Record.Edits));
+        var tasks = await CreateReviewsAndAppeals([.. readable], cancellation);
+        tasks.AddRange(await CreateReports(reported, cancellation));
+        cursor.NextEvent = page.Next;
+        return new Observation([.. tasks.DistinctBy(task => task.Id)], [.. Report(page)])
+        {
+            Cursor = cursor.ToString(),
+            HasMore = page.HasMore,
+        };
+    }
+
+    private static Hash256 GetTarget(LedgerEvent happened) => happened.Detail.GetValueOrDefault().Target;
+
+    private static string ChooseLabel(LedgerEvent report) => (V1.ReportReason)report.Detail.GetValueOrDefault().Amount switch
+    {
+        V1.ReportReason.Spam => ModerationCore.Spam,
+        V1.ReportReason.Abuse => "abuse",
+        V1.ReportReason.Illegal => "illegal",
+        V1.ReportReason.Misleading => "misleading",
+        _ => "sensitive",
+    };
+
+    private IEnumerable<string> Report(EventPage page)
+    {
+        yield return page.HasMore ? $"catching up, at height {page.Next.Height}" : "up to date with the chain";
+        yield return $"listed terms: {settings.Rules.Terms.Count}; listed domains: {settings.Rules.Domains.Count}";
+        if (cursor.Backlog is [var oldest, ..])
+            yield return $"some posts from height {oldest.First.Height} on wait for their text or their turn";
+    }
+
+    private async Task<EventPage> ReadEvents(CancellationToken cancellation)
+    {
+        try
+        {
+            return await chain.Events.Page(Caller, Wanted, cursor.NextEvent, PageSize, cancellation);
+        }
+        catch (EventsPrunedException e)
+        {
+            // The lost events may have edited or appealed any older post.
+            var oldest = new EventCursor(e.Oldest, 0);
+            cursor.Defer(new PostRange(default, oldest));
+            return new EventPage([], oldest, HasMore: true);
+        }
+        catch (CursorInFutureException e)
+        {
+            throw ErrorReason.NodeBehind.Because(e.Message, new ErrorMetadata { Height = e.Newest });
+        }
+    }
+
+    private async Task<List<IndexedPost>> ReadBacklog(CancellationToken cancellation)
+    {
+        var found = new List<IndexedPost>();
+        while (found.Count < PageSize && cursor.TakeNext() is { } range)
+        {
+            var room = PageSize - found.Count;
+            var page = await posts.List(range.First, range.Last, room + 1, cancellation);
+            found.AddRange(page.Take(room));
+            if (page.Count > room) cursor.PutBack(range with { First = page[room].Record.Created });
+        }
+
+        return found;
+    }
+
+    /// <summary>Appeals come from the state, so that neither pruning nor a late document loses one.</summary>
+    private async Task<List<V1.AgentTask>> CreateReviewsAndAppeals(List<IndexedPost> readable, CancellationToken cancellation)
+    {
+        var tasks = new List<V1.AgentTask>();
+        if (readable.Count == 0) return tasks;
+        var authors = readable.Select(post => post.Record.Author);
+        var accounts = await chain.Identities.Accounts(Caller, authors, prove: false, cancellation);
+        var labels = await labeler.FindAll(readable.Select(post => post.Id), ModerationTools.Values, cancellation);
+        foreach (var (post, author) in readable.Zip(accounts.Value))
+        {
+            tasks.Add(ModerationTasks.CreateReview(post, author.Record.Followers));
+            foreach (var label in labels[post.Id].Where(label => label.Appeal.Length > 0))
+            {
+                var isOutdated = settings.Rules.IsOutdated(post, label);
+                var capability = isOutdated ? ModerationTasks.LiftOutdatedLabel : ModerationTasks.ReviewAppeal;
+                tasks.Add(ModerationTasks.CreateAppeal(capability, post, label.Value, label));
+            }
+        }
+
+        return tasks;
+    }
+
+    private async Task<List<V1.AgentTask>> CreateReports(List<IndexedPost> reported, CancellationToken cancellation)
+    {
+        if (reported.Count == 0) return [];
+        var wishes = reported.ToDictionary(post => post.Id, _ => new Dictionary<Did, string>());
+        var filter = new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author));
+        var windowStart = Math.Max(cursor.NextEvent.Height, ReportWindowHeights) - ReportWindowHeights;
+        var start = new EventCursor(Math.Max(windowStart, (await chain.Status.Read(cancellation)).Oldest), 0);
+        await foreach (var item in chain.Events.Read(Caller, filter, start, watch: false, cancellation))
+        {
+            if (item.Event is { } report && wishes.TryGetValue(GetTarget(report), out var byReporter))
+                byReporter[report.Actor] = ChooseLabel(report);
+        }
+
+        return
+        [
+            .. from post in reported
+               let wanted = wishes[post.Id].Values
+               where wanted.Count > 0
+               let mostWanted = wanted.CountBy(label => label).MaxBy(label => label.Value).Key
+               select ModerationTasks.CreateReport(post, mostWanted, wanted.Count, wanted.Count >= settings.MinReporters),
+        ];
+    }
+}

@@ -1,0 +1,56 @@
+namespace Vivim.Agents.Reputation;
+
+/// <summary>
+/// Detects communities by the Louvain method, with one change: only an account's followers decide where it belongs.
+/// </summary>
+internal static class Communities
+{
+    /// <summary>With that change, moves need not converge, so passes and levels are bounded.</summary>
+    private const int MaxPasses = 10;
+
+    private const int MaxLevels = 10;
+
+    /// <summary>Yields ever coarser partitions. Each maps an account to the number of its community.</summary>
+    public static IEnumerable<int[]> Detect(FollowerGraph graph)
+    {
+        var partition = Enumerable.Range(0, graph.Count).ToArray();
+        for (var level = 0; level < MaxLevels; level++)
+        {
+            var groups = partition.Index().ToLookup(account => account.Item, account => account.Index);
+            MoveGroups(graph, groups, partition);
+            if (partition.Distinct().Count() == groups.Count) yield break;
+            yield return [.. partition];
+        }
+    }
+
+    /// <summary>Moves each group as a whole to the community that follows it most, compared with chance.</summary>
+    private static void MoveGroups(FollowerGraph graph, ILookup<int, int> groups, int[] partition)
+    {
+        var groupOf = partition.ToArray();
+        var volumes = new long[graph.Count];
+        foreach (var (account, community) in partition.Index()) volumes[community] += graph.Followers[account].Length;
+        var groupVolumes = volumes.ToArray();
+        var hasMoved = true;
+        for (var pass = 0; hasMoved && pass < MaxPasses; pass++)
+        {
+            hasMoved = false;
+            foreach (var group in groups)
+            {
+                var present = partition[group.First()];
+                var volume = groupVolumes[group.Key];
+                volumes[present] -= volume;
+                var follows = group.SelectMany(member => graph.Followers[member])
+                    .Where(follower => groupOf[follower] != group.Key)
+                    .CountBy(follower => partition[follower])
+                    .ToDictionary();
+
+                // The gain in modularity, scaled to an integer. The present community wins a tie.
+                var best = follows.Keys.Prepend(present).MaxBy(community =>
+                    ((long)follows.GetValueOrDefault(community) * graph.FollowCount) - (volume * volumes[community]));
+                volumes[best] += volume;
+                foreach (var member in group) partition[member] = best;
+                hasMoved |= best != present;
+            }
+        }
+    }
+}

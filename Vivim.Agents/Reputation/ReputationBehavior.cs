@@ -1,0 +1,147 @@
+using System.Text;
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Tools;
+using Vivim.Chain.Queries;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using LedgerEvent = Vivim.Protocol.Transactions.LedgerEvent;
+
+namespace Vivim.Agents.Reputation;
+
+/// <summary>Reports rings of fake accounts, proposes labels, and passes appeals on (docs/guides/reputation.md).</summary>
+internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputation, TimeProvider clock) : AgentBehavior
+{
+    public const string BehaviorName = "reputation";
+
+    private const string ReviewRing = "review_ring";
+    private const string ReviewAppeal = "review_ring_appeal";
+    private const string Accounts = "accounts";
+    private const int AppealsPerCycle = 50;
+
+    /// <summary>Too low to act alone at any level, because a secluded real community looks like a ring.</summary>
+    private const double Confidence = 0.5;
+
+    public override string Name => BehaviorName;
+
+    public override IReadOnlyList<AgentCapability> Capabilities { get; } =
+    [
+        new()
+        {
+            Name = ReviewRing,
+            Description = "Label the members of a suspected ring of fake accounts, unless they look like a real community.",
+            Tools = { ReputationTools.ListRings, ReputationTools.ExplainReputation, ReputationTools.LabelAccounts },
+        },
+        new()
+        {
+            Name = ReviewAppeal,
+            Description = "An account appeals against being labeled as fake. Lift the label unless it is clearly right.",
+            Tools = { ReputationTools.ExplainReputation, ReputationTools.UnlabelAccounts },
+            Level = AutonomyLevel.Advisory,
+        },
+    ];
+
+    public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
+        new ReputationTools(new AgentLabeler(chain, agent, clock), reputation).Create();
+
+    public override async Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation)
+    {
+        var labeler = new AgentLabeler(chain, agent, clock);
+        var appeals = await ReadAppeals(await labeler.GetDid(cancellation), cursor, cancellation);
+        var tasks = appeals.Events.Select(item => item.Event).OfType<LedgerEvent>()
+            .Select(appeal => CreateAppealTask($"{ReviewAppeal}/{appeal.Cursor}", appeal.Actor))
+            .ToList();
+        var found = await reputation.ListRings(ReputationQueries.MaxAccounts, cancellation);
+        foreach (var ring in found.Rings) tasks.AddRange(await CreateRingTasks(ring, labeler, cancellation));
+        var headline = found.Seeds == 0
+            ? "set reputation.seeds: without seed accounts, all scores are 0 and no ring is found"
+            : $"suspected rings: {found.Total}";
+        return new Observation(tasks, [headline, .. found.Rings.Take(5).Select(Describe)])
+        {
+            Cursor = $"{appeals.Next}",
+            HasMore = appeals.HasMore,
+        };
+    }
+
+    public override Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation)
+    {
+        if (task.Capability != ReviewAppeal || !Did.TryParse(task.Input, out var account) || account.Method != DidMethod.Vivim)
+            throw ErrorReason.InvalidArgument.Because($"assign {ReviewAppeal} with a did:vivim; the agent finds rings itself");
+        var prepared = CreateAppealTask(task.Id, account);
+        prepared.Priority = task.Priority;
+        return Task.FromResult(prepared);
+    }
+
+    public override async Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation)
+    {
+        var accounts = task.BoundArguments[Accounts];
+        if (task.Capability == ReviewRing)
+            return [new Proposal(Proposal.CreateCall(ReputationTools.LabelAccounts, new { accounts }), task.Input, Confidence)];
+
+        var account = Did.Parse(accounts);
+        var label = await new AgentLabeler(chain, agent, clock).Find(account.Identifier, ReputationTools.LabelValue, cancellation);
+        if (label is null) return [Proposal.NoAction("the account has no label of this agent")];
+        var score = await reputation.Explain(account, maxSources: 0, cancellation);
+        var reason = $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score}: "
+            + "approve to grant the appeal, or deny it";
+        return [new Proposal(Proposal.CreateCall(ReputationTools.UnlabelAccounts, new { accounts }), reason, Confidence)];
+    }
+
+    private static string Describe(AccountRing ring) =>
+        $"{ring.Size} accounts get {ring.InsideFollows} follows from each other, and {ring.OutsideFollows} from outside";
+
+    private static AgentTask CreateAppealTask(string id, Did account) => new()
+    {
+        Id = id,
+        Capability = ReviewAppeal,
+        Summary = $"Appeal against '{ReputationTools.LabelValue}' by {account}",
+        Input = $"{account}",
+        Priority = 60,
+        BoundArguments = { [Accounts] = $"{account}" },
+    };
+
+    /// <summary>The ids ignore labels. So a denial or a granted appeal holds until the ring's members change.</summary>
+    private static async Task<IEnumerable<AgentTask>> CreateRingTasks(
+        AccountRing ring, AgentLabeler labeler, CancellationToken cancellation)
+    {
+        var members = ring.Members.Select(Did.Parse).ToList();
+        var labels = await labeler.FindAll(members.Select(did => did.Identifier), [ReputationTools.LabelValue], cancellation);
+        return
+            from batch in members.Chunk(ReputationTools.MaxAccounts)
+            let unlabeled = Array.FindAll(batch, did => !labels.Contains(did.Identifier))
+            where unlabeled.Length > 0
+            select new AgentTask
+            {
+                Id = $"{ReviewRing}/{Hash256.Of(Encoding.ASCII.GetBytes(string.Join(' ', batch)))}",
+                Capability = ReviewRing,
+                Summary = $"Review {unlabeled.Length} members of a ring of {ring.Size}",
+                Input = Describe(ring),
+                Priority = 50,
+                BoundArguments = { [Accounts] = string.Join(' ', unlabeled) },
+            };
+    }
+
+    private async Task<EventPage> ReadAppeals(Did labeler, string cursor, CancellationToken cancellation)
+    {
+        var filter = new EventFilter([], [LedgerEventType.Appealed], [labeler]);
+        var start = EventCursor.TryParse(cursor, out var parsed) ? parsed : default;
+        try
+        {
+            return await chain.Events.Page(BehaviorName, filter, start, AppealsPerCycle, cancellation);
+        }
+        catch (EventsPrunedException e)
+        {
+            return new EventPage([], new EventCursor(e.Oldest, 0), HasMore: true);
+        }
+        catch (CursorInFutureException)
+        {
+            // The agent has moved to a node that is still catching up.
+            return new EventPage([], start, HasMore: false);
+        }
+    }
+}

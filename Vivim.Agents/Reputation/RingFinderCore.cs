@@ -1,0 +1,61 @@
+namespace Vivim.Agents.Reputation;
+
+/// <summary>A group of accounts that get nearly all their followers from each other.</summary>
+/// <param name="InsideFollows">The follows between members.</param>
+/// <param name="OutsideFollows">The follows of members by other accounts, if follows lead from a seed to those.</param>
+internal sealed record Ring(IReadOnlyList<int> Members, int InsideFollows, int OutsideFollows)
+{
+    public double OutsidePerMember => (double)OutsideFollows / Members.Count;
+}
+
+/// <summary>
+/// Finds rings of fake accounts. Fakes and their follows are cheap, but real followers are not.
+/// So a ring is a community without a seed that has clearly fewer follows from outside than members.
+/// A real community that is as secluded looks the same.
+/// </summary>
+internal static class RingFinderCore
+{
+    private const int MinMembers = 8;
+    private const double MaxOutsidePerMember = 0.75;
+
+    /// <summary>Finds disjoint rings, the largest first. Without seeds it finds none, since everybody would be in one.</summary>
+    public static List<Ring> Find(FollowerGraph graph, IReadOnlySet<int> seeds)
+    {
+        if (seeds.Count == 0) return [];
+
+        // Otherwise one more fake could clear a ring by following all its members.
+        var credible = graph.FindReachable(seeds);
+
+        // Fakes that follow many real people blur the communities, but not those of the mutual follows.
+        var mutual = graph.Filter((follower, followee) => graph.Follows(followee, follower));
+        var candidates =
+            from members in FindGroups(mutual).Concat(FindGroups(graph))
+            where members.Count >= MinMembers && !seeds.Overlaps(members)
+            select Measure(graph, members, credible) into ring
+            where ring.OutsidePerMember <= MaxOutsidePerMember
+            orderby ring.OutsidePerMember
+            select ring;
+
+        var rings = new List<Ring>();
+        var taken = new HashSet<int>();
+        foreach (var ring in candidates)
+        {
+            if (taken.Overlaps(ring.Members)) continue;
+            taken.UnionWith(ring.Members);
+            rings.Add(ring);
+        }
+
+        return [.. rings.OrderByDescending(ring => ring.Members.Count)];
+    }
+
+    /// <summary>A member must both reach the others and be reached, so fakes cannot frame people by following them.</summary>
+    private static IEnumerable<List<int>> FindGroups(FollowerGraph graph) => Communities.Detect(graph).SelectMany(partition =>
+        graph.Filter((follower, followee) => partition[follower] == partition[followee]).FindStrongComponents());
+
+    private static Ring Measure(FollowerGraph graph, List<int> members, HashSet<int> credible)
+    {
+        var followers = members.SelectMany(member => graph.Followers[member]).ToList();
+        var inside = followers.RemoveAll(members.ToHashSet().Contains);
+        return new Ring([.. members.Order()], inside, followers.Count(credible.Contains));
+    }
+}

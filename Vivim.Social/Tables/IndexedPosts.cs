@@ -1,0 +1,39 @@
+using Microsoft.Data.Sqlite;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Social.Tables;
+
+/// <summary>A post with the document of its latest revision.</summary>
+/// <param name="Document">Null if the document is invalid or has not arrived.</param>
+/// <param name="IsAwaitingDocument">Whether the node still looks for the document.</param>
+public sealed record IndexedPost(Hash256 Id, PostRecord Record, Document? Document, bool IsAwaitingDocument);
+
+/// <summary>Reads the posts that are not deleted, without any reader's filter.</summary>
+internal static class IndexedPosts
+{
+    private const string Select = """
+        SELECT name.hash, post.record, document.bytes, missing.due_at_ms
+        FROM post CROSS JOIN name ON name.id = post.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
+        WHERE NOT is_deleted
+        """;
+
+    public static List<IndexedPost> Find(FeedConnection feeds, Hash256 id) =>
+        feeds.Query($"{Select} AND post.id = $0", Read, feeds.Find(id));
+
+    public static List<IndexedPost> List(FeedConnection feeds, EventCursor first, EventCursor last, int limit) => feeds.Query(
+        $"{Select} AND post.cursor BETWEEN $0 AND $1 ORDER BY post.cursor LIMIT $2",
+        Read,
+        FeedConnection.NumberOf(first),
+        FeedConnection.NumberOf(last),
+        limit);
+
+    private static IndexedPost Read(SqliteDataReader row) => new(
+        new Hash256((byte[])row[0]),
+        PostRecord.FromBytes((byte[])row[1]),
+        row[2] is byte[] document ? Document.FromBytes(document) : null,
+        // An invalid document is never due again.
+        IsAwaitingDocument: row[3] is long and not long.MaxValue);
+}

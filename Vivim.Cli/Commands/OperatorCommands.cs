@@ -23,16 +23,25 @@ internal static class OperatorCommands
         var code = CodeArgument();
         var lifetime = AiAmounts.Duration("--for", "How long the rights last (default 12h, at most 90d)");
         var readOnly = new Option<bool>("--read-only") { Description = "The browser may not restart workers" };
+        var oversee = new Option<bool>("--oversee-agents")
+        {
+            Description = "The browser may also approve and deny the agents' decisions, and set or end the emergency stop",
+        };
         var name = new Option<string>("--name") { Description = "Whose browser it is, for the list", HelpName = "TEXT" };
         var command = new Command("admit", "Let a browser watch the cluster and restart workers")
         {
-            code, lifetime, readOnly, name,
+            code, lifetime, readOnly, oversee, name,
         };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(readOnly) && result.GetValue(oversee)) result.AddError("--read-only excludes --oversee-agents");
+        });
         return Operate(vivim, command, async (admissions, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             List<V1.OperatorRight> rights = [V1.OperatorRight.View];
             if (!arguments.GetValue(readOnly)) rights.Add(V1.OperatorRight.RestartWorkers);
+            if (arguments.GetValue(oversee)) rights.Add(V1.OperatorRight.OverseeAgents);
             var admission = await admissions.AdmitAsync(
                 arguments.GetRequiredValue(code),
                 rights,

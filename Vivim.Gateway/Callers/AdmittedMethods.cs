@@ -23,5 +23,13 @@ internal static class AdmittedMethods
         ["/vivim.v1.Workers/List"] = OperatorRight.View,
         ["/vivim.v1.Workers/Show"] = OperatorRight.View,
         ["/vivim.v1.Workers/Restart"] = OperatorRight.RestartWorkers,
+        ["/vivim.v1.Agents/ListAgents"] = OperatorRight.View,
+        ["/vivim.v1.Agents/GetAgent"] = OperatorRight.View,
+        ["/vivim.v1.Agents/ListDecisions"] = OperatorRight.View,
+        ["/vivim.v1.Agents/GetDecision"] = OperatorRight.View,
+        ["/vivim.v1.Agents/ApproveDecision"] = OperatorRight.OverseeAgents,
+        ["/vivim.v1.Agents/DenyDecision"] = OperatorRight.OverseeAgents,
+        ["/vivim.v1.Agents/StopAllAgents"] = OperatorRight.OverseeAgents,
+        ["/vivim.v1.Agents/ResumeAgents"] = OperatorRight.OverseeAgents,
     }.ToFrozenDictionary();
 }

@@ -49,10 +49,15 @@ public sealed class AdmissionTests : IAsyncLifetime, IDisposable
         Assert.Equal(own, await FindAllowedMethodsAsync());
 
         await Operator.AdmitAsync(Code, [V1.OperatorRight.View, V1.OperatorRight.RestartWorkers], Hour);
-        Assert.Equal(all, await FindAllowedMethodsAsync());
+        var withoutOversight = await FindAllowedMethodsAsync();
+        string[] overseeing = ["ApproveDecision", "DenyDecision", "ResumeAgents", "StopAllAgents"];
+        Assert.Equal(all.Except(overseeing.Select(name => $"/vivim.v1.Agents/{name}")).ToHashSet(), withoutOversight);
+
+        await Operator.AdmitAsync(Code, [V1.OperatorRight.View, V1.OperatorRight.OverseeAgents], Hour);
+        Assert.Equal(all.Except(["/vivim.v1.Workers/Restart"]).ToHashSet(), await FindAllowedMethodsAsync());
 
         await Operator.AdmitAsync(Code, View, Hour);
-        Assert.Equal(["/vivim.v1.Workers/Restart"], all.Except(await FindAllowedMethodsAsync()));
+        Assert.Equal(["/vivim.v1.Workers/Restart"], withoutOversight.Except(await FindAllowedMethodsAsync()));
 
         await Operator.RevokeAsync(Code);
         Assert.Equal(own, await FindAllowedMethodsAsync());

@@ -24,7 +24,9 @@ export function Dashboard({ admission }: { admission: Admission }): ReactNode {
       <main className="mx-auto w-full max-w-7xl min-w-0 space-y-4 p-4 md:p-6">
         <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
           <h1 className="me-auto text-2xl font-extrabold tracking-tight">{section.title}</h1>
-          {!admission.rights.includes(OperatorRight.RESTART_WORKERS) && <Badge variant="secondary">Read-only</Badge>}
+          {admission.rights.every((right) => right === OperatorRight.VIEW) && (
+            <Badge variant="secondary">Read-only</Badge>
+          )}
           <p className="text-sm text-muted-foreground">Admitted until {formatTime(admission.expiresAtMs)}</p>
         </div>
         <div className="grid grid-cols-1 gap-4 xl:grid-cols-2">
@@ -55,7 +57,7 @@ function Sidebar({ currentPath }: { currentPath: string }): ReactNode {
           </Link>
           <p className="min-w-0 text-sm text-muted-foreground md:w-full">{device.genesis.chainId}</p>
         </div>
-        <nav aria-label="Dashboard" className="flex gap-1 overflow-x-auto md:flex-col">
+        <nav aria-label="Dashboard" className="flex overflow-x-auto md:flex-col md:gap-1">
           {SECTIONS.map(({ path, title, icon: Icon }) => (
             <Link
               key={path}

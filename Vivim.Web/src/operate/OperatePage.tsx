@@ -37,7 +37,8 @@ function AdmissionGate(): ReactNode {
           <Copyable label="Command" value={`vivim operator admit ${data.code}`} className="text-xs" />
           <p className="text-sm text-muted-foreground">In a checkout, write ./vivim.</p>
           <p className="text-sm text-muted-foreground">
-            Add <code>--for 1h</code> to choose how long the rights last, or{" "}
+            Add <code>--for 1h</code> to choose how long the rights last,{" "}
+            <code className="whitespace-nowrap">--oversee-agents</code> to approve and stop agents, or{" "}
             <code className="whitespace-nowrap">--read-only</code> to forbid restarts. The code is the fingerprint of a
             key that stays in this browser.
           </p>

@@ -1,6 +1,7 @@
 // The node's services for operators, called with the dashboard's key.
 import { createClient } from "@connectrpc/connect";
 import { Admissions } from "../gen/vivim/v1/admissions_pb.js";
+import { Agents } from "../gen/vivim/v1/agents_pb.js";
 import { Cluster } from "../gen/vivim/v1/cluster_pb.js";
 import { Keys } from "../gen/vivim/v1/keys_pb.js";
 import { Peers } from "../gen/vivim/v1/peers_pb.js";
@@ -12,6 +13,7 @@ import { getOperatorKey } from "./key.ts";
 const transport = createTransport(getOperatorKey);
 
 export const admissions = createClient(Admissions, transport);
+export const agents = createClient(Agents, transport);
 export const apiKeys = createClient(Keys, transport);
 export const cluster = createClient(Cluster, transport);
 export const peers = createClient(Peers, transport);

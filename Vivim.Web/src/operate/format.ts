@@ -31,3 +31,11 @@ export function formatEnum(name: string | undefined): string {
 export function shortenId(id: string): string {
   return `${id.replace("did:key:", "").slice(0, 8)}…${id.slice(-6)}`;
 }
+
+/** Shows a tool call whole. Invisible characters become JSON escapes, so that they can neither hide nor reorder text. */
+export function formatCall(call: { tool: string; arguments: string }): string {
+  const escapeUnit = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return `${call.tool} ${call.arguments}`.replace(/\p{Default_Ignorable_Code_Point}/gu, (character) =>
+    character.split("").map(escapeUnit).join(""),
+  );
+}

@@ -1,9 +1,11 @@
 // Polling, and the queries that several panels share.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { GetOwnAdmissionResponse, OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
+import type { ListAgentsResponse } from "../gen/vivim/v1/agents_pb.js";
 import type { ListNodesResponse } from "../gen/vivim/v1/cluster_pb.js";
 import type { ListWorkersResponse } from "../gen/vivim/v1/workers_pb.js";
-import { admissions, cluster, workers } from "./clients.ts";
+import { queryClient } from "../node/query-client.ts";
+import { admissions, agents, cluster, workers } from "./clients.ts";
 
 /** Polls while the tab is visible. Components that use the same name share the answer. */
 export function usePoll<T>(
@@ -41,4 +43,14 @@ export function useNodes(): UseQueryResult<ListNodesResponse> {
 /** The workers of the cluster. */
 export function useWorkers(): UseQueryResult<ListWorkersResponse> {
   return usePoll("workers", () => workers.list({}));
+}
+
+/** The agents of the cluster, and the emergency stop. */
+export function useAgents(): UseQueryResult<ListAgentsResponse> {
+  return usePoll("agents", () => agents.listAgents({}));
+}
+
+/** Shows the effect of an action without waiting for the next poll. */
+export function refreshPolls(): Promise<void> {
+  return queryClient.invalidateQueries({ queryKey: ["operate"] });
 }

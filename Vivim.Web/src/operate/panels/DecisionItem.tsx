@@ -1,0 +1,42 @@
+import type { ReactNode } from "react";
+import { type Decision, DecisionState, ToolEffect } from "../../gen/vivim/v1/agents_pb.js";
+import { neutralizeBidi } from "../../text/plain.ts";
+import { Badge } from "../../ui/badge.tsx";
+import { formatCall, formatEnum, formatNumber, formatTime } from "../format.ts";
+
+const VARIANTS: Partial<Record<DecisionState, "success" | "warning" | "destructive">> = {
+  [DecisionState.AWAITING_APPROVAL]: "warning",
+  [DecisionState.IN_DOUBT]: "destructive",
+  [DecisionState.DONE]: "success",
+  [DecisionState.FAILED]: "destructive",
+};
+
+/** A decision with its whole call. A model may have written any of its texts. */
+export function DecisionItem({ decision, children }: { decision: Decision; children?: ReactNode }): ReactNode {
+  const { id, state, call, note } = decision;
+  return (
+    <li aria-label={`Decision ${id}`} className="space-y-2 rounded-xl border p-3 text-sm">
+      <div className="flex flex-wrap items-center justify-between gap-2">
+        <p className="font-semibold">
+          Decision {id} of {decision.agent}
+        </p>
+        <Badge variant={VARIANTS[state] ?? "secondary"}>{formatEnum(DecisionState[state])}</Badge>
+      </div>
+      <p>{neutralizeBidi(decision.task?.summary ?? "")}</p>
+      {call && <code className="block rounded-xl bg-muted p-3 text-xs whitespace-pre-wrap">{formatCall(call)}</code>}
+      <p>Reason: {neutralizeBidi(decision.reason)}</p>
+      {note && <p>Note: {neutralizeBidi(note)}</p>}
+      <p className="text-xs text-muted-foreground">
+        by {decision.decidedBy} · confidence {formatNumber(decision.confidence)}
+        {call && ` · effect ${formatEnum(ToolEffect[decision.effect])}`} · {describeTime(decision)}
+      </p>
+      {children}
+    </li>
+  );
+}
+
+function describeTime({ state, dueMs, updatedMs }: Decision): string {
+  if (state === DecisionState.AWAITING_APPROVAL) return `expires ${formatTime(dueMs)}`;
+  if (state === DecisionState.SCHEDULED) return `begins ${formatTime(dueMs)}`;
+  return formatTime(updatedMs);
+}

@@ -1,0 +1,46 @@
+import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
+
+// Supervision leaves these two workers failed for the whole test.
+test.use({
+  nodeSettings: `
+    workers.gc.retry { first-pause = 600s, longest-pause = 600s }
+    workers.datasync.retry { first-pause = 600s, longest-pause = 600s }
+    network-health.grace-period = 500ms
+    agents.network-health.interval = 1s`,
+});
+
+test("an overseer approves one call, denies another, stops all agents and resumes @soak", async ({ page, node }) => {
+  const findItem = (panel: string, hasText: string) =>
+    page.getByRole("region", { name: panel, exact: true }).getByRole("listitem").filter({ hasText });
+  await page.goto("/operate/agents");
+  const admit = (await readCopyable(page, "Command")).split(" ").slice(1);
+  await node.cli(...admit);
+  await node.cli("agents", "start", "network-health");
+  await node.cli("workers", "crash", "gc-local");
+  await node.cli("workers", "crash", "datasync-local");
+
+  const agent = findItem("Agents", "network-health");
+  const proposal = findItem("Open decisions", 'restart_worker {"worker":"gc-local"}');
+  await expect(agent).toContainText("problem: worker gc-local has failed");
+  await expect(proposal).toContainText("awaiting approval");
+  await expect(page.getByRole("main").getByRole("button")).toHaveCount(0);
+
+  await node.cli(...admit, "--oversee-agents");
+  await findItem("Open decisions", "datasync-local").getByRole("button", { name: "Deny" }).click();
+  await expect(findItem("Recent decisions", "datasync-local")).toContainText("denied");
+  await expectAccessible(page);
+  await proposal.getByRole("button", { name: "Approve" }).click();
+  await page.getByRole("alertdialog").getByRole("button", { name: "Approve" }).click();
+  await expect(findItem("Recent decisions", "gc-local").getByText("done", { exact: true })).toBeVisible();
+  await expect(agent).not.toContainText("gc-local");
+
+  await page.getByRole("button", { name: "Stop all agents" }).click();
+  await expect(page.getByText("All agents are stopped")).toBeVisible();
+  await expect(agent).toContainText("paused");
+  expect(await node.cli("agents", "list")).toContain("EMERGENCY STOP");
+  await page.setViewportSize({ width: 390, height: 844 });
+  await expectNoOverflow(page);
+  await page.getByRole("button", { name: "Resume" }).click();
+  await page.getByRole("alertdialog").getByRole("button", { name: "Resume" }).click();
+  await expect(agent.getByText("running", { exact: true })).toBeVisible();
+});

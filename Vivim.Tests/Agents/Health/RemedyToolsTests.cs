@@ -5,7 +5,6 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Health;
 using Vivim.Agents.Tools;
-using Vivim.Chain.Queries;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Transport;
 using Vivim.Transport.Queries;
@@ -41,8 +40,6 @@ public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
             ("workers.p2pconnect.retry.first-pause", "600s"),
             ("workers.p2pconnect.retry.longest-pause", "600s"));
         var clock = TimeProvider.System;
-        var endpoint = new NodeEndpoint(Offers.Require<IChain>(), gateway.Node.Health, Offers.Find<NodePeers>(), clock);
-        Offers.Require<NodeWorkers>().Bus.Respond(NodeEndpoint.GetAddress("local"), NodeEndpoint.TypeName, endpoint.Answer);
         var cluster = new ClusterAccess(Offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(Offers), clock);
         behavior = new NetworkHealthBehavior(cluster, new HealthCore(TimeSpan.Zero, TimeSpan.FromSeconds(30)), clock);
         await Eventually.ValueAsync(Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));

@@ -5,7 +5,7 @@ using Vivim.Cli.Output;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim demo</c>: see <see cref="DemoRun"/>, <see cref="SocialDemo"/> and <see cref="DemoSeeder"/>.</summary>
+/// <summary><c>vivim demo</c>: runs a <see cref="DemoScript"/>, or the <see cref="DemoSeeder"/>.</summary>
 internal static class DemoCommand
 {
     public static Command Build(CommandRunner vivim, OpenCommandLine open)
@@ -15,12 +15,13 @@ internal static class DemoCommand
             Description = "The gateway to run, Vivim.Gateway.dll or an executable, instead of the one built beside this program",
             HelpName = "PATH",
         };
-        var which = new Argument<string?>("social|seed")
+        var which = new Argument<string?>("agents|social|seed")
         {
-            Description = "Instead, use the running node that --node names. 'social' registers two persons, and shows posts and "
+            Description = "'agents' starts a node, on which an agent repairs a failed worker after an approval. "
+                + "The others use the running node that --node names. 'social' registers two persons, and shows posts and "
                 + "their proofs. 'seed' fills a development chain with a dozen invented people and their posts",
             Arity = ArgumentArity.ZeroOrOne,
-        }.AcceptOnlyFromAmong("social", "seed");
+        }.AcceptOnlyFromAmong("agents", "social", "seed");
         var reader = new Option<Uri?>("--reader-node")
         {
             Description = "With 'social': another node of the cluster, at which the reader reads",
@@ -40,10 +41,13 @@ internal static class DemoCommand
             if (file is { Exists: false })
                 throw new CommandFailedException(
                     "GATEWAY_NOT_FOUND", $"there is no file {file}; build it with: dotnet build Vivim.Gateway");
-            using DemoScript demo = context.Arguments.GetValue(which) is null
-                ? new DemoRun(file?.FullName ?? GatewayProcess.Find(), open, step => Show(context.Terminal, step))
-                : new SocialDemo(
-                    context.Node, context.Arguments.GetValue(reader) ?? context.Node, open, step => Show(context.Terminal, step));
+            Action<DemoStep> show = step => Show(context.Terminal, step);
+            using DemoScript demo = context.Arguments.GetValue(which) switch
+            {
+                "social" => new SocialDemo(context.Node, context.Arguments.GetValue(reader) ?? context.Node, open, show),
+                "agents" => new AgentsDemo(file?.FullName ?? GatewayProcess.Find(), open, show),
+                _ => new DemoRun(file?.FullName ?? GatewayProcess.Find(), open, show),
+            };
             return await context.PrintAsync(demo.RunAsync, cancellationToken) ? ExitCodes.Success : ExitCodes.Failure;
         });
     }

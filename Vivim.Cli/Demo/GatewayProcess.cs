@@ -29,6 +29,9 @@ internal sealed class GatewayProcess : IDisposable
         (httpPort, grpcPort) = FreePorts();
     }
 
+    /// <summary>A file of settings, if any.</summary>
+    public string? ConfigFile { get; init; }
+
     /// <summary>Its gRPC address.</summary>
     public Uri Node => new($"http://127.0.0.1:{grpcPort}");
 
@@ -38,7 +41,11 @@ internal sealed class GatewayProcess : IDisposable
     public string CommandLine =>
         $"{(GatewayProgram.IsAssembly(program) ? "dotnet " : "")}{program} {string.Join(' ', Arguments)}";
 
-    private string[] Arguments => ["--data", dataFolder, "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}"];
+    private string[] Arguments =>
+    [
+        "--data", dataFolder, "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}",
+        .. ConfigFile is null ? [] : (string[])["--config", ConfigFile],
+    ];
 
     /// <inheritdoc cref="GatewayProgram.Find()"/>
     public static string Find() => GatewayProgram.Find();

@@ -19,4 +19,18 @@ public sealed class DemoTests
         Assert.Equal(12, steps.Count);
         Assert.All(steps, step => Assert.True(step.Passed));
     }
+
+    [Fact]
+    [SystemTest(SystemPart.Ai)]
+    public async Task An_agent_without_an_API_key_repairs_a_failed_worker_after_an_approval()
+    {
+        var steps = new List<DemoStep>();
+        using var demo = new AgentsDemo(GatewayProcess.Find(), VivimCommand.Open, steps.Add);
+
+        Assert.True(await demo.RunAsync(CancellationToken.None), steps.LastOrDefault()?.Detail);
+
+        var details = steps.ConvertAll(step => step.Detail);
+        Assert.Contains("it is advisory, and decides by rules", details);
+        Assert.Contains("awaiting-approval -> scheduled -> started -> done", details);
+    }
 }

@@ -63,7 +63,7 @@ public sealed class AgentsPart : INodePart
         var stores = OpenStores(node);
         var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
         node.Backup.Include(AiData.Export, stores.ReportDatabase);
-        node.Backup.LeaveOut("the master key, without which the providers' API keys stay sealed");
+        node.Backup.LeaveOut("the master key, without which the providers' API keys and the agents' keys stay sealed");
         node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
 
         yield return NodeStage.Sync;
@@ -94,7 +94,8 @@ public sealed class AgentsPart : INodePart
         var starter = node.Own(new BlockingThreads("ai tools", 1));
         var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
-        AddWorkers(node, settings, stores, new Toolbox(tools, clock, log));
+        AddWorkers(node, settings, stores, node.Offers.Add(new Toolbox(tools, clock, log)));
+        node.Offers.Add(ledger);
     }
 
     private static AiStores OpenStores(PartContext node)

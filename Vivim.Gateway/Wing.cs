@@ -25,6 +25,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
+        new(new AutonomyPart(), app => app.MapGrpcService<AgentsService>(), AgentsService.Configure),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];
 }

@@ -11,6 +11,7 @@ public enum SerializerId
     Peers = 7430,
     Logs = 7450,
     Agents = 7460,
+    Autonomy = 7461,
 
     /// <summary>The first id for parts that do not ship with the node.</summary>
     FirstUnlisted = 7900,

@@ -9,6 +9,9 @@ internal static class SettingsFile
 {
     public const string Root = "vivim";
 
+    /// <summary>The section in which the operator names subsections, and may write lists in brackets.</summary>
+    public const string Agents = "agents";
+
     private const int MaxBytes = 1 << 20;
 
     /// <summary>
@@ -49,6 +52,11 @@ internal static class SettingsFile
     private static IEnumerable<KeyValuePair<string, string>> Flatten(
         string source, string prefix, HoconObject node) => node.Items.SelectMany(item =>
         item.Value.IsObject() ? Flatten(source, $"{prefix}{item.Key}.", item.Value.GetObject())
-        : item.Value.IsArray() ? throw new SettingsException($"{source}: {Root}.{prefix}{item.Key} is a list; allowed: one value")
+        : item.Value.IsArray() ? [JoinList(source, prefix + item.Key, item.Value)]
         : [new KeyValuePair<string, string>(prefix + item.Key, item.Value.GetString() ?? "")]);
+
+    private static KeyValuePair<string, string> JoinList(string source, string key, HoconValue list) =>
+        key.StartsWith($"{Agents}.", StringComparison.Ordinal) && list.GetArray().All(item => item.IsString())
+            ? new(key, string.Join(", ", list.GetStringList()))
+            : throw new SettingsException($"{source}: {Root}.{key} is a list; allowed: one value");
 }

@@ -57,6 +57,7 @@ public sealed class SettingsReader
         foreach (var (key, value) in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text))) Set(key, value, PartSource);
         foreach (var key in WorkerSection.InheritedKeys(values.Keys)) values.TryAdd(key, "");
         if (operatorFile is not null) ReadOperatorFile(operatorFile);
+        DeclareAgents(values.Keys);
         ReadEnvironment();
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
@@ -118,14 +119,21 @@ public sealed class SettingsReader
             ? number
             : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
 
-    /// <exception cref="SettingsException">The value is not a duration in ms or s within the bounds.</exception>
+    /// <exception cref="SettingsException">The value is not a duration in ms, s, m, h or d within the bounds.</exception>
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         var text = values[key];
         var allowed = $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s, e.g. 500ms or 2s";
-        var (factor, digits) = text.EndsWith("ms", StringComparison.Ordinal)
-            ? (1.0, text[..^2])
-            : text.EndsWith('s') ? (1000.0, text[..^1]) : (0.0, text);
+        var digits = text.TrimEnd('m', 's', 'h', 'd');
+        var factor = text[digits.Length..] switch
+        {
+            "ms" => 1,
+            "s" => TimeSpan.MillisecondsPerSecond,
+            "m" => TimeSpan.MillisecondsPerMinute,
+            "h" => TimeSpan.MillisecondsPerHour,
+            "d" => TimeSpan.MillisecondsPerDay,
+            _ => 0,
+        };
         if (factor == 0 || !double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
             throw Wrong(key, text, allowed);
         var milliseconds = amount * factor;
@@ -144,6 +152,13 @@ public sealed class SettingsReader
         string Given(string key) => $"{Root}.{key} = \"{values[key]}\" ({sources[key]})";
     }
 
+    /// <summary>Lists the names of a section's subsections in order, without <c>defaults</c>.</summary>
+    public IEnumerable<string> ListSections(string section) => ListSections(section, values.Keys);
+
+    /// <summary>Returns the key <c>section.name.setting</c> if it is given, or else <c>section.defaults.setting</c>.</summary>
+    public string ResolveInherited(string section, string name, string setting) =>
+        IsGiven($"{section}.{name}.{setting}") ? $"{section}.{name}.{setting}" : $"{section}.defaults.{setting}";
+
     /// <summary>False if a worker type inherits this setting from the defaults.</summary>
     internal bool IsGiven(string key) => sources.ContainsKey(key);
 
@@ -155,6 +170,23 @@ public sealed class SettingsReader
 
     private static string SourceOfVariable(string variable) => $"the environment variable {variable}";
 
+    private static IEnumerable<string> ListSections(string section, IEnumerable<string> keys) => keys
+        .Where(key => key.StartsWith($"{section}.", StringComparison.Ordinal))
+        .Select(key => key.Split('.')[1])
+        .Except(["defaults"])
+        .Order(StringComparer.Ordinal);
+
+    /// <summary>The operator chooses the names of agents, so each name brings the keys of the defaults into being.</summary>
+    private void DeclareAgents(IEnumerable<string> keys)
+    {
+        const string Defaults = $"{SettingsFile.Agents}.defaults.";
+        var settings = values.Keys.Where(key => key.StartsWith(Defaults, StringComparison.Ordinal)).ToList();
+        foreach (var name in ListSections(SettingsFile.Agents, keys).ToList())
+        {
+            foreach (var key in settings) values.TryAdd($"{SettingsFile.Agents}.{name}.{key[Defaults.Length..]}", "");
+        }
+    }
+
     private string? SourceOfSecret(string key) =>
         values[key + SecretFile] is { Length: > 0 } file ? file
         : environment.ContainsKey(Variable(key)) ? SourceOfVariable(Variable(key))
@@ -162,7 +194,7 @@ public sealed class SettingsReader
 
     private void ReadEnvironment()
     {
-        var keys = values.Keys.ToDictionary(Variable, StringComparer.Ordinal);
+        var keys = values.Keys.DistinctBy(Variable).ToDictionary(Variable, StringComparer.Ordinal);
         var given = environment.Keys.Where(name => name.StartsWith(Variable(""), StringComparison.Ordinal));
         foreach (var variable in given.Except(ClientVariables).Except(SecretKeys.Select(Variable)).Order(StringComparer.Ordinal))
         {
@@ -182,6 +214,7 @@ public sealed class SettingsReader
     private void ReadOperatorFile(string file)
     {
         var given = SettingsFile.Read(file);
+        DeclareAgents(given.Select(setting => setting.Key));
         foreach (var (key, value) in given)
         {
             if (values.ContainsKey(key))

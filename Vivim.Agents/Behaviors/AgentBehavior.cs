@@ -20,7 +20,7 @@ internal abstract class AgentBehavior
 
     /// <summary>
     /// Creates tools that act as an agent, without any I/O. An operator can grant them to agents of other kinds.
-    /// A tool throws <see cref="Actors.Tasks.NothingDoneException"/> if it is sure that it had no effect.
+    /// A tool throws <see cref="Actors.Workers.NothingDoneException"/> if it is sure that it had no effect.
     /// </summary>
     public virtual IEnumerable<Tool> CreateTools(AgentContext agent) => [];
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Vivim.Agents.Definitions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Behaviors;
@@ -8,6 +9,12 @@ namespace Vivim.Agents.Behaviors;
 /// <param name="Confidence">From 0 to 1.</param>
 internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence)
 {
+    /// <summary>The rules, or a model's name.</summary>
+    public string DecidedBy { get; init; } = AgentDefinition.Rules;
+
+    /// <summary>Why a guard has refused the proposal, or null. A refused proposal is only logged.</summary>
+    public string? Refusal { get; init; }
+
     /// <summary>Proposes to do nothing.</summary>
     public static Proposal NoAction(string reason) => new(null, reason, 1);
 

@@ -13,7 +13,7 @@ internal static class KeyRules
 {
     public static bool IsVirtual(this V1.ApiKey key) => key.Provider.Length == 0;
 
-    /// <summary>Whether the key belongs to a worker type. Such a key has no secret, so nobody outside can use it.</summary>
+    /// <summary>Whether the key belongs to a worker type or an agent. It has no secret, so nobody outside can use it.</summary>
     public static bool IsAllocation(this V1.ApiKey key) => key.AllocationReason.Length > 0;
 
     /// <summary>Why no call may use the key, or null.</summary>

@@ -114,7 +114,7 @@ internal sealed class Attempts(
             return new(refusal);
         }
 
-        var outcome = await Call(route, reserved, work, cancellation);
+        var outcome = await Call(order, route, reserved, work, cancellation);
         if (outcome.Refusal is not { } failure) Array.ForEach([server, model, own], breakers.Succeeded);
         else if (failure.Reason == ErrorReason.ProviderUnavailable) breakers.Failed(server, failure, Now);
         else if (failure.Reason == ErrorReason.ProviderBrokeOff) breakers.Failed(own, failure, Now);
@@ -123,7 +123,8 @@ internal sealed class Attempts(
     }
 
     /// <summary>Settles the reservation however the call ends. While a rotation overlaps, the former secret gets a second try.</summary>
-    private async Task<Outcome<T>> Call<T>(Route route, ReservedCall reserved, CallWork<T> work, CancellationToken cancellation)
+    private async Task<Outcome<T>> Call<T>(
+        CallOrder order, Route route, ReservedCall reserved, CallWork<T> work, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(settings.Timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
@@ -134,6 +135,7 @@ internal sealed class Attempts(
             try
             {
                 using var line = Open(reserved.Record.Key, secrets.Dequeue());
+                if (order.Permit is { } permit) await permit(call);
                 var begun = clock.GetTimestamp();
                 var answer = await work.Run(attempt = new(route, call, line), either.Token);
                 var (took, settled) = (clock.GetElapsedTime(begun), Reservations.Answered(call, route.Price, attempt.Usage));

@@ -29,6 +29,9 @@ public sealed record CallOrder(string Model, string Caller)
     /// <summary>The names of the tools that the model is offered.</summary>
     internal IReadOnlyList<string> Tools { get; init; } = [];
 
+    /// <summary>Runs right before each request to a provider, and forbids it by throwing.</summary>
+    internal Func<V1.AiCall, Task>? Permit { get; init; }
+
     /// <summary>Empty if the node chooses.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     internal IReadOnlyList<string> Models => Model is "" or "auto" ? []

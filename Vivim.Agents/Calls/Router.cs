@@ -32,6 +32,9 @@ internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceL
         Permissions = new() { Models = { EmbeddedModel.Name } },
     };
 
+    /// <summary>Whether the operator has added a provider key, and has not revoked it.</summary>
+    public bool HasProvider => keys.Values.Any(key => !key.IsVirtual() && key.Name != EmbeddedModel.Name && key.RevokedReason.Length == 0);
+
     /// <param name="defaults">The models for an order that names none.</param>
     /// <exception cref="CallRefusedException">There is no route. The reason is that of the first key that could have served.</exception>
     public IReadOnlyList<Route> Routes(CallOrder order, IReadOnlyList<string> defaults)

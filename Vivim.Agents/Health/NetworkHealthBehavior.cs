@@ -17,6 +17,8 @@ namespace Vivim.Agents.Health;
 /// <summary>Watches the cluster, and proposes remedies for lasting problems (docs/guides/network-health.md).</summary>
 internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore core, TimeProvider clock) : AgentBehavior
 {
+    public const string BehaviorName = "network-health";
+
     private const string Repair = "repair-network";
     private const string ReadHealth = "read_health";
 
@@ -29,7 +31,7 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
     private readonly Lock gate = new();
     private readonly long createdAt = clock.GetTimestamp();
 
-    public override string Name => "network-health";
+    public override string Name => BehaviorName;
 
     public override IReadOnlyList<V1.AgentCapability> Capabilities { get; } =
     [

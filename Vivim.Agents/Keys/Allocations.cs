@@ -50,6 +50,8 @@ public sealed class Allocations
         var keys = await ledger.Keys(cancellation, TimeSpan.Zero);
         foreach (var key in keys.Values.Select(record => record.Key).Where(key => key.IsAllocation() && key.RevokedReason.Length == 0))
         {
+            // An agent's budget is bound to no provider key.
+            if (key.ProviderKeys.Count == 0) continue;
             var (present, model) = (keys[key.ProviderKeys[0]].Key, key.Permissions.Models[0]);
             if (await Best(key.Permissions.WorkerTypes[0], model, cancellation) is not { } best || best.Key.Name == present.Name) continue;
             var reason = present.Unusable(ledger.NowMs)?.Message

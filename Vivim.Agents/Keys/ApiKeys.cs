@@ -38,6 +38,9 @@ public sealed class ApiKeys
     /// <summary>Today's use of all provider keys, as of a few seconds ago.</summary>
     public AiSpend Spend => watch.Spend;
 
+    /// <summary>Each reseals further secrets that are under the master key. Parts add theirs while the node starts.</summary>
+    internal List<Func<Task>> ResealHooks { get; } = [];
+
     /// <summary>Lists all keys by name.</summary>
     public async Task<IReadOnlyList<V1.ApiKey>> List(CancellationToken cancellation)
     {
@@ -104,6 +107,7 @@ public sealed class ApiKeys
                 Reseal = new() { Envelopes = { record.Secrets(ledger.NowMs).Select(envelope => masterKeys.Reseal(record.Key, envelope)) } },
             })
             .Where(command => command.Reseal.Envelopes.Count > 0).ToList();
+        foreach (var reseal in ResealHooks) await reseal();
         return await Task.WhenAll(commands.Select(command => ledger.Change(command, cancellation)));
     }
 

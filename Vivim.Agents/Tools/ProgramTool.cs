@@ -8,6 +8,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Tools;
 
@@ -24,6 +25,7 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         RespectRequiredConstructorParameters = true,
         RespectNullableAnnotations = true,
+        Converters = { new JsonStringEnumConverter(allowIntegerValues: false) },
     };
 
     public JsonElement Result { get; init; } = JsonElement.Parse("true");
@@ -39,6 +41,11 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
 
     public bool Idempotent { get; init; }
 
+    public ToolEffect Effect { get; init; } = ToolEffect.Irreversible;
+
+    /// <summary>The tool that undoes or compensates this one, given the same arguments.</summary>
+    public string Undo { get; init; } = "";
+
     /// <summary>Reads the tools of a folder, by name.</summary>
     /// <param name="folder">Empty for none.</param>
     /// <exception cref="SettingsException">The folder or a file cannot be used.</exception>
@@ -47,7 +54,16 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         var place = folder;
         try
         {
-            return folder.Length == 0 ? [] : Directory.GetFiles(folder, "*.json").ToDictionary(file => NameOf(place = file), Parse);
+            if (folder.Length == 0) return [];
+            var tools = Directory.GetFiles(folder, "*.json").ToDictionary(file => NameOf(place = file), Parse);
+            foreach (var (name, tool) in tools)
+            {
+                place = Path.Combine(folder, $"{name}.json");
+                if (tool.Undo.Length > 0 && !tools.ContainsKey(tool.Undo))
+                    throw new InvalidDataException("its undo must name a tool of the same folder");
+            }
+
+            return tools;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException
             or JsonException or JsonSchemaException or InvalidDataException)
@@ -65,6 +81,9 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
             Result = Result,
             Timeout = TimeSpan.FromMilliseconds(TimeoutMs),
             IsIdempotent = Idempotent,
+            Effect = Effect,
+            Opposite = Undo,
+            Undo = (arguments, _) => Undo.Length == 0 ? null : new ToolCall { Tool = Undo, Arguments = arguments.GetRawText() },
         };
 
     private static string NameOf(string file) => Path.GetFileNameWithoutExtension(file) is { Length: > 0 and <= Tool.MaxNameLength } name
@@ -77,6 +96,12 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         var tool = JsonSerializer.Deserialize<ProgramTool>(RegularFile.Read(file, MaxFileBytes), Strict);
         if (tool is not { Command.Length: > 0, TimeoutMs: > 0 and <= 300_000, MaxMemoryBytes: > 0, MaxProcesses: > 0 and <= 1_000 })
             throw new InvalidDataException("it needs a command, a timeoutMs up to 300000, and maxProcesses up to 1000");
+        if (tool is not ({ Effect: ToolEffect.None or ToolEffect.Compensable or ToolEffect.Irreversible }
+            or { Effect: ToolEffect.Reversible, Undo.Length: > 0 }))
+        {
+            throw new InvalidDataException("its effect is none, compensable, irreversible, or reversible with an undo");
+        }
+
         _ = (Tool.Compile(tool.Arguments), Tool.Compile(tool.Result));
         return tool;
     }

@@ -48,16 +48,22 @@ internal sealed class Toolbox
     /// <summary>What a model is told of a tool.</summary>
     public AITool Declare(string name) => AIFunctionFactory.CreateDeclaration(name, Require(name).Description, Require(name).Arguments);
 
+    /// <summary>Checks a call's arguments without running it.</summary>
+    /// <exception cref="CallRefusedException">TOOL_FORBIDDEN or INVALID_ARGUMENT.</exception>
+    public JsonElement ParseArguments(string name, string arguments) =>
+        Checked(arguments.Length == 0 ? "{}" : arguments, Require(name).Arguments, "the arguments", ErrorReason.InvalidArgument);
+
     /// <param name="key">The idempotency key.</param>
+    /// <param name="permit">Runs after all filters, right before the tool, and forbids it by throwing.</param>
     /// <returns>The result's JSON.</returns>
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN, INVALID_ARGUMENT or TOOL_FAILED.</exception>
-    public async Task<string> Run(ToolJob job, string key, CancellationToken cancellation)
+    public async Task<string> Run(ToolJob job, string key, CancellationToken cancellation, Func<Task>? permit = null)
     {
         var name = job.Request.Tool;
         try
         {
-            var result =
-                await kernel.Value.InvokeAsync<string>(Plugin, Require(name).Name, new() { ["job"] = job, ["key"] = key }, cancellation);
+            var arguments = new KernelArguments { ["job"] = job, ["key"] = key, ["permit"] = permit };
+            var result = await kernel.Value.InvokeAsync<string>(Plugin, Require(name).Name, arguments, cancellation);
             log.LogInformation("the tool {Tool} has run for {Caller}", name, job.Caller);
             return result!;
         }
@@ -70,6 +76,14 @@ internal sealed class Toolbox
     }
 
     private static ToolJob JobOf(FunctionInvocationContext context) => (ToolJob)context.Arguments["job"]!;
+
+    private static async Task<string> Invoke(Tool tool, KernelArguments all)
+    {
+        var timeout = (CancellationToken)all["timeout"]!;
+        if (all["permit"] is Func<Task> permit) await permit();
+        timeout.ThrowIfCancellationRequested();
+        return await tool.Run((JsonElement)all["arguments"]!, (string)all["key"]!, timeout);
+    }
 
     private static Task CheckGrant(FunctionInvocationContext context, Func<FunctionInvocationContext, Task> next) =>
         JobOf(context).Granted.Contains(context.Function.Name)
@@ -99,7 +113,7 @@ internal sealed class Toolbox
     {
         var created = new Kernel();
         created.Plugins.AddFromFunctions(Plugin, tools.Values.Select(tool => KernelFunctionFactory.CreateFromMethod(
-            (KernelArguments all) => tool.Run((JsonElement)all["arguments"]!, (string)all["key"]!, (CancellationToken)all["timeout"]!),
+            (KernelArguments all) => Invoke(tool, all),
             tool.Name,
             tool.Description)));
         foreach (var filter in (Filter[])[new(CheckGrant), new(CheckSchemas), new(BoundTime)])
@@ -110,8 +124,7 @@ internal sealed class Toolbox
     private async Task CheckSchemas(FunctionInvocationContext context, Func<FunctionInvocationContext, Task> next)
     {
         var (tool, given) = (tools[context.Function.Name], JobOf(context).Request.Arguments);
-        context.Arguments["arguments"] =
-            Checked(given.Length == 0 ? "{}" : given, tool.Arguments, "the arguments", ErrorReason.InvalidArgument);
+        context.Arguments["arguments"] = ParseArguments(tool.Name, given);
         await next(context);
         var result = Checked(context.Result.GetValue<string>()!, tool.Result, "the result", ErrorReason.ToolFailed);
         context.Result = new FunctionResult(context.Result, result.GetRawText());

@@ -248,6 +248,17 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.NotFound, "take the id of an open call, a batch or a note that exists");
     public static readonly ErrorReason AiLimited =
         Row(StatusCode.ResourceExhausted, "there are as many keys, open calls or notes as there may be: end or delete some");
+
+    // Agents
+    public static readonly ErrorReason AgentUnknown =
+        Row(StatusCode.NotFound, "name an agent of the section agents in the node's settings");
+    public static readonly ErrorReason AgentsStopped =
+        Row(StatusCode.FailedPrecondition, "the emergency stop holds until an operator resumes the agents");
+    public static readonly ErrorReason NoCapableAgent =
+        Row(StatusCode.FailedPrecondition, "start an agent that has the capability");
+    public static readonly ErrorReason DecisionUnknown = Row(StatusCode.NotFound, "take the id of a decision in the log");
+    public static readonly ErrorReason DecisionConflict =
+        Row(StatusCode.FailedPrecondition, "read the decision again: its state or its digest does not permit this");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

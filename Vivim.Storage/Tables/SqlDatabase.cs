@@ -11,6 +11,9 @@ public abstract class SqlDatabase : IDisposable
     public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) =>
         Use(connection => new Sql(connection, null).Query(text, read, values));
 
+    /// <summary>Runs several queries on one connection. Each may see a later moment.</summary>
+    public T Read<T>(Func<Sql, T> read) => Use(connection => read(new Sql(connection, null)));
+
     /// <summary>Runs a statement, and returns the number of changed rows.</summary>
     public int Execute(string text, params object[] values) => Use(connection => new Sql(connection, null).Execute(text, values));
 

@@ -1,0 +1,42 @@
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Auditing;
+
+/// <summary>What the keys' ledger has charged an agent on one UTC day.</summary>
+internal sealed record DailySpend(string Agent, DateOnly Day, long Micros);
+
+/// <summary>Compares the keys' ledger with the budgets under which the log says that models were called.</summary>
+internal sealed class BudgetAudit
+{
+    /// <summary>A call is charged to the day of its reservation, which comes shortly before its entry.</summary>
+    private const long ReservationLeadMs = 60_000;
+
+    private readonly Dictionary<(string Agent, long Day), long> budgets = [];
+    private long calls;
+
+    public void Visit(DecisionLogEntry entry)
+    {
+        if (entry.Kind != DecisionLogKind.ModelCall) return;
+        calls++;
+        foreach (var atMs in (long[])[entry.AtMs - ReservationLeadMs, entry.AtMs])
+        {
+            var key = (entry.Agent, DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber + (atMs / TimeSpan.MillisecondsPerDay));
+            budgets[key] = Math.Max(budgets.GetValueOrDefault(key), entry.DailyBudgetMicros);
+        }
+    }
+
+    public AuditCheck Finish(IReadOnlyList<DailySpend> spending)
+    {
+        var findings = new Findings("budgets");
+        foreach (var spend in spending.Where(spend => spend.Micros > 0))
+        {
+            var fact = $"{spend.Agent} spent {FormatDollars(spend.Micros)} on {spend.Day:O}";
+            if (!budgets.TryGetValue((spend.Agent, spend.Day.DayNumber), out var budget)) findings.Add($"{fact}, but logged no call");
+            else if (spend.Micros > budget) findings.Add($"{fact}, above its budget of {FormatDollars(budget)}");
+        }
+
+        return findings.ToCheck($"{calls} model calls; the keys' ledger shows {FormatDollars(spending.Sum(spend => spend.Micros))}");
+    }
+
+    private static string FormatDollars(long micros) => $"${micros / 1_000_000m:0.00####}";
+}

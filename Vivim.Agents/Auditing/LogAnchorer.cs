@@ -1,0 +1,71 @@
+using Google.Protobuf;
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
+using Vivim.Chain.Queries;
+using Vivim.Protocol;
+using Vivim.Protocol.Merkle;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Auditing;
+
+/// <summary>
+/// Commits to the log on the chain. The log's identity sends nothing else, so its nonce counts the anchors, and an
+/// anchor cannot vanish with its entries unnoticed. Two nodes may run this at once.
+/// </summary>
+internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
+{
+    /// <summary>The most entries of one anchor.</summary>
+    public const int MaxEntries = 5_000;
+
+    private const string Kind = "agent-decisions";
+
+    /// <summary>The last sequence number whose anchor this node has seen on the chain.</summary>
+    private long confirmed;
+
+    /// <summary>Computes the root that an anchor of these entries holds.</summary>
+    public static Hash256 ComputeRoot(IEnumerable<StoredEntry> entries) =>
+        MerkleTree.Root([.. entries.Select(entry => MerkleTree.LeafHash(entry.Hash.ToArray()))]);
+
+    /// <summary>Anchors all entries that exist now.</summary>
+    public async Task AnchorNewEntries(CancellationToken cancellation)
+    {
+        var head = await runtime.Store.Read(
+            tables => tables.Keys.Find(AgentKeys.LogKey) is null ? 0 : tables.Log.Head.Sequence, cancellation);
+        if (head <= confirmed) return;
+
+        var account = new ChainAccount(chain, await runtime.Keys.Open(AgentKeys.LogKey, cancellation), runtime.Clock);
+        await account.EnsureRegistered(cancellation);
+        while (confirmed < head)
+        {
+            var position = await account.ReadPosition(cancellation);
+            var anchor = await runtime.Store.Write(tables => PrepareAnchor(tables, account, position));
+            if (anchor is not null) await account.Submit(anchor.Transaction, cancellation);
+            confirmed = anchor?.LastSequence ?? head;
+        }
+    }
+
+    /// <returns>The anchor for the account's next nonce, or null if all entries are anchored.</returns>
+    private static LogAnchor? PrepareAnchor(AgentTables tables, ChainAccount account, AccountPosition position)
+    {
+        if (tables.Anchors.List(position.Nonce, 1) is [var pending])
+        {
+            // Until it has expired, the stored transaction may still commit, and the audit needs its id.
+            var body = V1.TransactionBody.Parser.ParseFrom(pending.Transaction.Body.Span);
+            if (body.ExpiryHeight > position.Height || pending.Nonce != position.Nonce) return pending;
+            return Store(pending.LastSequence, body.Anchor);
+        }
+
+        var entries = tables.Log.ReadAfter(tables.Anchors.FindLast()?.LastSequence ?? 0, MaxEntries);
+        if (entries.Count == 0) return null;
+        var root = ByteString.CopyFrom(ComputeRoot(entries).ToArray());
+        return Store(entries[^1].Sequence, new V1.Anchor { Root = root, Count = (uint)entries.Count, Kind = Kind });
+
+        LogAnchor Store(long lastSequence, V1.Anchor action)
+        {
+            var anchor = new LogAnchor(position.Nonce, lastSequence, account.Sign(new() { Anchor = action }, position));
+            tables.Anchors.Save(anchor);
+            return anchor;
+        }
+    }
+}

@@ -1,0 +1,178 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors;
+using Vivim.Actors.Messaging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Sharding;
+using Vivim.Agents.Auditing;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Budgets;
+using Vivim.Agents.Calls;
+using Vivim.Agents.Coordination;
+using Vivim.Agents.Definitions;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Health;
+using Vivim.Agents.Keys;
+using Vivim.Agents.Loop;
+using Vivim.Agents.Moderation;
+using Vivim.Agents.Oversight;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Reasoning;
+using Vivim.Agents.Reputation;
+using Vivim.Agents.Runtime;
+using Vivim.Agents.Secrets;
+using Vivim.Agents.Tools;
+using Vivim.Chain.Queries;
+using Vivim.Social.Feeds;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents;
+
+/// <summary>
+/// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AgentsPart"/>, and offers
+/// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
+/// </summary>
+public sealed class AutonomyPart : INodePart
+{
+    private const int Shards = 16;
+
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("autonomy")
+    {
+        Serializer = (typeof(AgentSerializer), AgentSerializer.All),
+        Regions = [AgentRegion.Name],
+        Files = [AgentData.File, AgentData.Export.File],
+        SharedSchemas = [AgentData.SharedSchema],
+    };
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings)
+    {
+        ReadDefinitions(settings);
+        ReadAnchorInterval(settings);
+        NetworkHealthBehavior.ReadGracePeriod(settings);
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var definitions = ReadDefinitions(node.Settings);
+        var log = node.Loggers.CreateLogger<AutonomyPart>();
+        var offers = node.Offers;
+
+        yield return NodeStage.Stores;
+        var database = OpenDatabase(node);
+        var store = node.Own(new AgentStore(database, node.Clock));
+
+        yield return NodeStage.Sync;
+        RestoredAgents.Import(node, database);
+
+        yield return NodeStage.Entities;
+        await FollowLabelers(node, definitions, store, log);
+
+        yield return NodeStage.Workers;
+        var runtime = offers.Add(CreateRuntime(node, definitions, store, log));
+        var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
+
+        // Agents look after the workers, so this node hosts none before those run.
+        yield return NodeStage.Serve;
+        await ClusterSharding.Get(node.System).StartAsync(
+            AgentRegion.Name,
+            name => Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
+            ShardRegions.Settings(node.System),
+            HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
+        StartDuties(node, runtime);
+        offers.Add(new AgentControl(runtime, reasoner));
+        offers.Add(new DecisionReview(runtime));
+        offers.Add(new TaskAssignments(runtime));
+        offers.Add(new AgentAuditor(runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), ReadAnchorInterval(node.Settings)));
+    }
+
+    private static List<AgentDefinition> ReadDefinitions(SettingsReader settings) => AgentSection.ReadAll(
+        settings,
+        CustomBehavior.BehaviorName,
+        NetworkHealthBehavior.BehaviorName,
+        ModerationBehavior.BehaviorName,
+        ReputationBehavior.BehaviorName);
+
+    private static TimeSpan ReadAnchorInterval(SettingsReader settings) =>
+        settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
+
+    private static SqlDatabase OpenDatabase(PartContext node)
+    {
+        if (node.Database is DatabaseSettings.PostgreSql shared)
+        {
+            var database = node.Own(new SharedDatabase(shared.ConnectionString, AgentData.SharedSchema));
+            node.Backup.Include(AgentData.Export, database);
+            return database;
+        }
+
+        // A backup has its own connection, so that it delays no stop.
+        var path = node.Folder.PathOf(AgentData.File);
+        node.Databases.Add(path);
+        node.Backup.Include(AgentData.Export, node.Own(new AgentFile(path)));
+        return node.Own(new AgentFile(path));
+    }
+
+    private static Task FollowLabelers(PartContext node, List<AgentDefinition> definitions, AgentStore store, ILogger log)
+    {
+        var labelers = definitions.Where(agent =>
+            agent.Behavior is ModerationBehavior.BehaviorName or ReputationBehavior.BehaviorName
+            || agent.Tools.Any(tool => tool is ModerationTools.LabelPost or ReputationTools.LabelAccounts));
+        var watch = new LabelerWatch(
+            labelers.Select(agent => agent.Name),
+            (name, cancellation) => store.Read(tables => AgentKeys.FindDid(tables, name), cancellation),
+            node.Offers.Require<IFollowedLabelers>(),
+            node.Clock,
+            log);
+        return node.OwnAsync(watch).Start(node.Stopping);
+    }
+
+    private static AgentRuntime CreateRuntime(PartContext node, List<AgentDefinition> definitions, AgentStore store, ILogger log)
+    {
+        var offers = node.Offers;
+        var chain = offers.Require<IChain>();
+        var keys = node.Own(new AgentKeys(store, new MasterKeys(node.Settings), offers.Require<KeyLedger>()));
+        AgentBehavior[] behaviors =
+        [
+            NetworkHealthBehavior.Start(node),
+            new ModerationBehavior(chain, offers.Require<IPostIndex>(), ModerationSettings.From(node.Settings), node.Clock),
+            new ReputationBehavior(chain, offers.Require<ReputationQueries>(), node.Clock),
+        ];
+        var factory = new AgentFactory(behaviors, offers.Require<Toolbox>(), keys, node.Clock, log);
+        return new AgentRuntime(
+            node.Cluster.NodeName,
+            chain.Genesis.ChainId,
+            new AgentRegistry(definitions.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name)))),
+            store,
+            keys,
+            node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),
+            new AgentRegion(node.System),
+            node.Clock,
+            log,
+            node.Stopping);
+    }
+
+    private static void StartDuties(PartContext node, AgentRuntime runtime)
+    {
+        var cluster = Cluster.Get(node.System);
+        var anchorer = new LogAnchorer(runtime, node.Offers.Require<IChain>());
+        StartDuty("agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
+        StartDuty("agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
+        StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), ReadAnchorInterval(node.Settings));
+
+        void StartDuty(string name, Func<CancellationToken, Task> job, TimeSpan interval) =>
+            node.System.ActorOf(Props.Create(() => new PeriodicDuty(job, interval, node.Stopping)), name);
+
+        // Two leaders would only waste work, so these jobs need not wait for the hand-over of a singleton.
+        Func<CancellationToken, Task> OnLeader(Func<CancellationToken, Task> job) =>
+            cancellation => cluster.State.RoleLeader(NodeRoles.Node) == cluster.SelfAddress ? job(cancellation) : Task.CompletedTask;
+    }
+}

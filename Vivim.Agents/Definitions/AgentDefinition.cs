@@ -1,0 +1,42 @@
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Definitions;
+
+/// <summary>One agent's settings. <c>agents.defaults</c> in hocon/vivim.conf explains each.</summary>
+internal sealed record AgentDefinition(string Name)
+{
+    /// <summary>Stands in place of a model's name where rules decide.</summary>
+    public const string Rules = "rules";
+
+    public required string Behavior { get; init; }
+
+    public required AutonomyLevel Level { get; init; }
+
+    public required TimeSpan Interval { get; init; }
+
+    public required string Instructions { get; init; }
+
+    public required IReadOnlyList<string> Tools { get; init; }
+
+    public required IReadOnlyList<string> Capabilities { get; init; }
+
+    public required IReadOnlyList<string> CriticalTools { get; init; }
+
+    public required bool IsOnDemand { get; init; }
+
+    public required string Model { get; init; }
+
+    public required long DailyBudgetMicros { get; init; }
+
+    public required uint MaxTokens { get; init; }
+
+    public required int MaxActsPerHour { get; init; }
+
+    public required uint Weight { get; init; }
+
+    public required long ApprovalTimeoutMs { get; init; }
+
+    public required long VoteTimeoutMs { get; init; }
+
+    public required long DelayMs { get; init; }
+}

@@ -1,0 +1,121 @@
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Reasoning;
+using Vivim.Agents.Runtime;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Loop;
+
+/// <summary>One cycle of an agent: fetch tasks, prioritize, execute, learn and report. The actor does the sleeping.</summary>
+internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarnation incarnation)
+{
+    /// <summary>How often a cycle that changes nothing is recorded.</summary>
+    private const long IdleReportMs = 60_000;
+
+    private const int MaxTraceLength = 300;
+
+    private readonly DecisionRunner runner = new(runtime, incarnation);
+    private readonly Deliberation deliberation = new(runtime, reasoner, incarnation);
+    private readonly List<Decision> decided = [];
+    private readonly List<Decision> finished = [];
+    private readonly HashSet<string> problems = [];
+
+    private AgentProfile Agent => incarnation.Agent;
+
+    /// <param name="observes">Whether to look for new tasks, beside the work that is waiting.</param>
+    /// <returns>Whether there is more to observe at once.</returns>
+    /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
+    public async Task<bool> Run(bool observes, CancellationToken cancellation)
+    {
+        finished.AddRange(await runner.RunDue(cancellation));
+        var memory = await runtime.Store.Read(tables => incarnation.RequireActive(tables), cancellation);
+        await Attempt(() => deliberation.Vote(cancellation));
+
+        Observation? observation = null;
+        if (observes && !Agent.Definition.IsOnDemand)
+            await Attempt(async () => observation = await Agent.Behavior.Observe(Agent.Context, memory.Cursor, cancellation));
+        var fetched = await runtime.Store.Read(tables => FetchTasks(tables, observation), cancellation);
+        var queue = fetched.OrderByDescending(item => LearningCore.AdjustPriority(memory, item.Task)).ToList();
+
+        var isComplete = true;
+        foreach (var item in queue) isComplete &= await Attempt(() => Execute(item, cancellation));
+
+        // The cursor moves only past tasks that are decided, so a crash skips none.
+        var cursor = isComplete && observation is not null ? observation.Cursor : memory.Cursor;
+        var findings = observes ? observation?.Report : memory.LastCycle?.Report;
+        await Report(memory, cursor, [.. (findings ?? []).Union(problems)], queue);
+        return isComplete && observation is { HasMore: true };
+    }
+
+    private static string Summarize(IEnumerable<string> items) =>
+        PrintableText.Of(string.Join(", ", items.DefaultIfEmpty("nothing")), MaxTraceLength);
+
+    private static string Describe(Decision decision) => $"decision {decision.Id} is {KebabCase.Of($"{decision.State}")}";
+
+    private List<WorkItem> FetchTasks(AgentTables tables, Observation? observation) =>
+    [
+        .. tables.Decisions.ListRunnable(Agent.Name)
+            .Where(decision => decision.BeginsTask() && decision.HasValidApproval(tables.NowMs))
+            .Select(permission => new WorkItem(permission.Task) { Permission = permission.Id }),
+        .. tables.Assignments.ListLeased(Agent.Name)
+            .OrderBy(assignment => assignment.DeadlineMs)
+            .Select(assignment => new WorkItem(assignment.Task) { Assignment = assignment.Id }),
+        .. (observation?.Tasks ?? []).DistinctBy(task => task.Id)
+            .Where(task => !tables.Decisions.IsDecided(Agent.Name, task))
+            .Select(task => new WorkItem(task)),
+    ];
+
+    /// <summary>Also runs what people have approved meanwhile, so that no approval waits behind a long queue.</summary>
+    private async Task Execute(WorkItem item, CancellationToken cancellation)
+    {
+        decided.AddRange(await deliberation.Decide(item, cancellation));
+        finished.AddRange(await runner.RunDue(cancellation));
+    }
+
+    /// <summary>Runs a step. If it is refused, the report says why, and the next cycle tries again.</summary>
+    private async Task<bool> Attempt(Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return true;
+        }
+        catch (CallRefusedException e) when (e.Reason != ErrorReason.AgentsStopped)
+        {
+            problems.Add($"blocked: {e.Message}");
+            return false;
+        }
+    }
+
+    private Task Report(AgentRecord memory, string cursor, List<string> report, List<WorkItem> queue)
+    {
+        var nowMs = runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var isIdle = decided.Count == 0 && finished.Count == 0 && cursor == memory.Cursor;
+        var isKnown = memory.LastCycle is { } last
+            && nowMs - last.AtMs < IdleReportMs && last.Node == runtime.NodeName && last.Report.SequenceEqual(report);
+        if (isIdle && isKnown) return Task.CompletedTask;
+
+        string[] trace =
+        [
+            $"fetch: {queue.Count} to decide",
+            $"prioritize: {Summarize(queue.Select(item => $"{item.Task.Id} ({LearningCore.AdjustPriority(memory, item.Task)})"))}",
+            $"execute: {Summarize(decided.Select(Describe))}",
+            $"learn: {Summarize(finished.Select(Describe))}",
+            $"report: {Summarize(report.Take(1))}",
+            $"sleep: {Agent.Sleep.TotalSeconds} s",
+        ];
+        return runtime.Store.Write(tables =>
+        {
+            incarnation.RequireActive(tables);
+            tables.Agents.Update(Agent.Name, record =>
+            {
+                record.Cursor = cursor;
+                record.LastCycle = new AgentCycle { AtMs = nowMs, Node = runtime.NodeName, Report = { report }, Trace = { trace } };
+            });
+        });
+    }
+}

@@ -1,0 +1,114 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
+using Vivim.Protocol;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Loop;
+
+/// <summary>
+/// Carries out an agent's decisions, one at a time: log the start, call the tool, log the outcome.
+/// A start without an outcome therefore means that the act may have happened.
+/// </summary>
+internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnation)
+{
+    private const long RetryPauseMs = 2_000;
+
+    /// <summary>What a call may take beyond its tool's timeout: the wait for a permit, and for its cancellation.</summary>
+    private const long DeadlineMarginMs = 5_000;
+
+    private AgentProfile Agent => incarnation.Agent;
+
+    /// <summary>Runs all that is due, and settles what an earlier incarnation has left started.</summary>
+    /// <returns>The decisions that have run.</returns>
+    public async Task<List<Decision>> RunDue(CancellationToken cancellation)
+    {
+        List<Decision> finished = [];
+        foreach (var due in await runtime.Store.Read(tables => tables.Decisions.ListRunnable(Agent.Name), cancellation))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (await runtime.Store.Write(tables => TryStart(tables, due.Id)) is not { } started) continue;
+            var outcome = await new ToolAttempt(runtime, Agent, started).Run();
+            finished.Add(await runtime.Store.Write(tables => Finish(tables, started, outcome)));
+        }
+
+        return finished;
+    }
+
+    private Decision? TryStart(AgentTables tables, long id)
+    {
+        var isRunning = incarnation.RequireActive(tables, isOverride: true).Running;
+        var decision = tables.Decisions.Require(id);
+        if (decision.State == DecisionState.Started)
+        {
+            // The first call may still be running, so even a harmless retry waits for its deadline.
+            decision.Interrupt("the agent was interrupted during the call", retryMs: decision.DueMs);
+            Save(tables, decision);
+            return null;
+        }
+
+        if (decision.State != DecisionState.Scheduled || !(isRunning || decision.IsOverride())) return null;
+        if (!new ApprovalGate(tables, Agent).Confirm(decision))
+        {
+            Save(tables, decision);
+            return null;
+        }
+
+        // The loop takes a permission to begin as a task.
+        if (decision.BeginsTask()) return null;
+        var timeout = Agent.Tools.Names.Contains(decision.Call.Tool) ? Agent.Tools.Require(decision.Call.Tool).Timeout : TimeSpan.Zero;
+        decision.Start(tables.NowMs + (long)timeout.TotalMilliseconds + DeadlineMarginMs);
+        Save(tables, decision);
+        return decision;
+    }
+
+    /// <summary>Neither a stop nor a later incarnation bars this write: what has happened belongs in the log.</summary>
+    private Decision Finish(AgentTables tables, Decision started, AttemptOutcome outcome)
+    {
+        var decision = tables.Decisions.Require(started.Id);
+        var isConclusive = outcome.End is AttemptEnd.Done or AttemptEnd.Failed;
+        var isAwaited = decision.State == DecisionState.Started || (isConclusive && decision.IsOpen());
+        if (!isAwaited || decision.Attempts != started.Attempts)
+        {
+            tables.Decisions.Save(decision, detail: $"attempt {started.Attempts} has ended late: {KebabCase.Of($"{outcome.End}")}");
+            return decision;
+        }
+
+        decision.Result = PrintableText.Of(outcome.Result.ReplaceLineEndings(" "), DecisionCore.MaxTextLength);
+        decision.Undo = outcome.Undo;
+        switch (outcome.End)
+        {
+            case AttemptEnd.NotBegun:
+                decision.Postpone(outcome.Note, tables.NowMs);
+                break;
+            case AttemptEnd.Unknown:
+                decision.Interrupt(outcome.Note, tables.NowMs + (RetryPauseMs * decision.Attempts));
+                break;
+            default:
+                decision.MoveTo(outcome.End == AttemptEnd.Done ? DecisionState.Done : DecisionState.Failed, outcome.Note);
+                break;
+        }
+
+        if (!decision.IsOpen() && decision.Undoes == 0) Conclude(tables, decision);
+        Save(tables, decision);
+        return decision;
+    }
+
+    /// <summary>Learns from the outcome, and rolls back an act that has failed its verification.</summary>
+    private void Conclude(AgentTables tables, Decision decision)
+    {
+        tables.Agents.Update(Agent.Name, record => LearningCore.RecordOutcome(record, decision));
+        if (decision is not { State: DecisionState.Failed, Undo: { } undo }) return;
+        var rollback = Agent.DraftUndo(decision, undo, $"the act has not worked: {decision.Note}", tables.NowMs);
+        tables.Decisions.Save(rollback);
+        decision.UndoneBy = rollback.Id;
+    }
+
+    private void Save(AgentTables tables, Decision decision)
+    {
+        tables.Decisions.Save(decision);
+        if (decision.State == DecisionState.InDoubt)
+            runtime.Log.LogWarning("decision {Id} of the agent {Agent} is in doubt: {Note}", decision.Id, Agent.Name, decision.Note);
+    }
+}

@@ -1,0 +1,81 @@
+using System.Data.Common;
+using Microsoft.Extensions.Logging;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Coordination;
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Reasoning;
+using Vivim.Agents.Runtime;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Loop;
+
+/// <summary>Turns an agent's reasoning into logged decisions and votes.</summary>
+internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Incarnation incarnation)
+{
+    private readonly DecisionRecorder recorder = new(runtime, incarnation);
+
+    private AgentProfile Agent => incarnation.Agent;
+
+    /// <summary>Decides a task, and logs the decisions.</summary>
+    /// <exception cref="CallRefusedException">A temporary refusal, or AGENTS_STOPPED.</exception>
+    public async Task<List<Decision>> Decide(WorkItem item, CancellationToken cancellation)
+    {
+        if (Agent.Definition.Level == AutonomyLevel.Manual && item.Permission is null) return await recorder.AskToBegin(item);
+        var decisions = await recorder.Record(item, await Propose(item.Task, cancellation));
+        foreach (var vote in decisions.SelectMany(decision => decision.Votes)) runtime.Region.Wake(vote.Agent);
+        return decisions;
+    }
+
+    /// <summary>Votes on each critical decision that waits for this agent.</summary>
+    public async Task Vote(CancellationToken cancellation)
+    {
+        foreach (var decision in await runtime.Store.Read(tables => new Voting(tables, runtime).ListAwaiting(Agent.Name), cancellation))
+        {
+            var key = await runtime.Keys.Open(Agent.Name, cancellation);
+            var ballot = await FormOpinion(decision, cancellation);
+            await runtime.Store.Write(tables =>
+            {
+                incarnation.RequireActive(tables);
+                new Voting(tables, runtime).Cast(decision.Id, ballot, key);
+            });
+            runtime.Region.Wake(decision.Agent);
+        }
+    }
+
+    private static bool IsTransient(Exception failure) => failure is DbException
+        || (failure is CallRefusedException { Reason: var reason } && (reason.IsTemporary || reason == ErrorReason.AgentsStopped));
+
+    /// <summary>A voter decides the task without seeing the proposal, and approves if it reaches the same act.</summary>
+    private async Task<Ballot> FormOpinion(Decision decision, CancellationToken cancellation)
+    {
+        if (decision.Agent == Agent.Name) return new Ballot(Agent.Name, Approves: true, "it is the proposer");
+        var proposals = await Propose(decision.Task, cancellation);
+        if (proposals.Where(proposal => proposal.Refusal is not null).ToList() is { Count: > 0 } refused)
+            await recorder.Record(new WorkItem(new AgentTask(decision.Task) { Id = $"vote/{decision.Id}" }), refused);
+
+        var drafts = proposals.Select(proposal => Agent.Draft(decision.Task, proposal)).ToList();
+        if (drafts.Find(own => VoteCore.Supports(own, decision)) is { } agreeing)
+            return new Ballot(Agent.Name, Approves: true, agreeing.Reason);
+        return new Ballot(Agent.Name, Approves: false, drafts[0].Note.Length > 0 ? drafts[0].Note : drafts[0].Reason);
+    }
+
+    /// <summary>A task that can never be decided is refused, so that it does not block those behind it.</summary>
+    private async Task<IReadOnlyList<Proposal>> Propose(AgentTask task, CancellationToken cancellation)
+    {
+        using var stop = runtime.Guard.CancelOnStop(Agent.Name, cancellation);
+        try
+        {
+            return await reasoner.Decide(Agent, task, stop.Token);
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            throw ErrorReason.AgentsStopped.Because();
+        }
+        catch (Exception e) when (!IsTransient(e))
+        {
+            runtime.Log.LogWarning(e, "the agent {Agent} cannot decide the task {Task}", Agent.Name, task.Id);
+            return [new Proposal(null, "the task cannot be decided", 0) { Refusal = e.Message }];
+        }
+    }
+}

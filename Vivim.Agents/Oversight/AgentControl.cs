@@ -1,0 +1,127 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Reasoning;
+using Vivim.Agents.Runtime;
+using Vivim.Protocol;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Oversight;
+
+/// <summary>
+/// Shows, starts and stops the cluster's agents, as agents.proto describes. No method needs an agent's actor, so a
+/// stuck agent cannot resist. <c>by</c> is the calling operator's DID. Thread-safe.
+/// </summary>
+public sealed class AgentControl
+{
+    private readonly AgentRuntime runtime;
+    private readonly Reasoner reasoner;
+
+    internal AgentControl(AgentRuntime runtime, Reasoner reasoner)
+    {
+        this.runtime = runtime;
+        this.reasoner = reasoner;
+    }
+
+    /// <summary>Lists the defined agents.</summary>
+    public async Task<ListAgentsResponse> List(CancellationToken cancellation) => new()
+    {
+        Agents = { await Describe(runtime.Registry.All, cancellation) },
+        Stop = await runtime.Store.Read(tables => tables.Agents.ReadStop(), cancellation),
+    };
+
+    /// <summary>Shows one agent.</summary>
+    public async Task<Agent> Get(string name, CancellationToken cancellation) =>
+        (await Describe([runtime.Registry.Require(name)], cancellation))[0];
+
+    /// <summary>Starts an agent, and gives it an identity if it has none.</summary>
+    public async Task<Agent> Start(string name, string by, CancellationToken cancellation)
+    {
+        await runtime.Keys.EnsureCreated(runtime.Registry.Require(name).Name, cancellation);
+        await runtime.Store.Write(tables =>
+        {
+            tables.Agents.RequireNoStop();
+            if (tables.Agents.Get(name).Running) return;
+            tables.Agents.Update(name, record =>
+            {
+                record.Running = true;
+                record.Owner = by;
+            });
+            var identity = $"as {AgentKeys.FindDid(tables, name)}";
+            tables.Log.Append(new() { Kind = DecisionLogKind.AgentStarted, Agent = name, By = by, Detail = identity });
+        });
+        runtime.Region.Wake(name);
+        return await Get(name, cancellation);
+    }
+
+    /// <summary>Stops an agent, and returns once it can begin no call.</summary>
+    public async Task<Agent> Stop(StopAgentRequest request, string by, CancellationToken cancellation)
+    {
+        var name = runtime.Registry.Require(request.Name).Name;
+        await runtime.Store.Write(tables =>
+        {
+            if (!tables.Agents.Get(name).Running) return;
+            tables.Agents.Update(name, record => record.Running = false);
+            tables.Log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, By = by, Detail = Shorten(request.Reason) });
+        });
+        runtime.Region.Wake(name);
+        await runtime.Guard.Enforce(name, cancellation);
+        return await Get(name, cancellation);
+    }
+
+    /// <summary>Begins the emergency stop, and returns once no agent can begin a call.</summary>
+    public async Task<EmergencyStop> StopAll(string reason, string by, CancellationToken cancellation)
+    {
+        var stop = await runtime.Store.Write(tables => tables.Agents.SetStop(isStopped: true, by, Shorten(reason)));
+        await runtime.Guard.Enforce(agent: "", cancellation);
+        return stop;
+    }
+
+    /// <summary>Ends the emergency stop, if it holds.</summary>
+    public async Task<EmergencyStop> Resume(string by)
+    {
+        var stop = await runtime.Store.Write(tables =>
+            tables.Agents.ReadStop() is { Stopped: false } ended ? ended : tables.Agents.SetStop(isStopped: false, by, reason: ""));
+        runtime.Log.LogInformation("{Operator} has resumed the agents", by);
+        return stop;
+    }
+
+    /// <summary>A stop is never refused for the length of its reason.</summary>
+    private static string Shorten(string reason) => PrintableText.Of(reason, DecisionCore.MaxTextLength);
+
+    private static Agent Describe(AgentTables tables, AgentProfile agent)
+    {
+        var record = tables.Agents.Get(agent.Name);
+        var definition = agent.Definition;
+        return new Agent
+        {
+            Name = agent.Name,
+            Did = $"{AgentKeys.FindDid(tables, agent.Name)}",
+            Owner = record.Owner,
+            Running = record.Running,
+            Level = definition.Level,
+            Capabilities = { agent.Capabilities.Select(capability => capability.Clone()) },
+            Instructions = definition.Instructions,
+            IntervalMs = (long)definition.Interval.TotalMilliseconds,
+            DailyBudgetMicros = definition.DailyBudgetMicros,
+            Weight = definition.Weight,
+            Lessons = { record.Lessons },
+            LastCycle = record.LastCycle,
+        };
+    }
+
+    private async Task<List<Agent>> Describe(IReadOnlyList<AgentProfile> profiles, CancellationToken cancellation)
+    {
+        var waiting = await runtime.Store.Read(tables => tables.Decisions.CountWaiting(), cancellation);
+        List<Agent> agents = [];
+        foreach (var profile in profiles)
+        {
+            var agent = await runtime.Store.Read(tables => Describe(tables, profile), cancellation);
+            agent.Waiting = (uint)waiting.GetValueOrDefault(profile.Name);
+            agent.DecidesBy = await reasoner.DescribeMethod(profile, cancellation);
+            agents.Add(agent);
+        }
+
+        return agents;
+    }
+}

@@ -1,0 +1,63 @@
+using Google.Protobuf;
+using Vivim.Agents.Forms.V1;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents.Persistence;
+
+/// <summary>Each agent's state, and the emergency stop of all.</summary>
+internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
+{
+    public const string Schema = """
+        CREATE TABLE IF NOT EXISTS agent_state (name TEXT PRIMARY KEY, running INTEGER NOT NULL, record BYTEA NOT NULL);
+        CREATE TABLE IF NOT EXISTS agent_stop (id INTEGER PRIMARY KEY, record BYTEA NOT NULL);
+        """;
+
+    /// <summary>Returns an agent's record, which is blank before its first start.</summary>
+    public AgentRecord Get(string name) => sql
+        .Query("SELECT record FROM agent_state WHERE name = @p0", row => AgentRecord.Parser.ParseFrom((byte[])row[0]), name)
+        .FirstOrDefault() ?? new AgentRecord { Name = name };
+
+    /// <summary>Changes an agent's record, and returns it.</summary>
+    public AgentRecord Update(string name, Action<AgentRecord> change)
+    {
+        var record = Get(name);
+        change(record);
+        sql.Execute(
+            "INSERT INTO agent_state VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET running = @p1, record = @p2",
+            name, record.Running ? 1 : 0, record.ToByteArray());
+        return record;
+    }
+
+    public List<string> ListRunning() =>
+        sql.Query("SELECT name FROM agent_state WHERE running = 1 ORDER BY name", row => row.GetString(0));
+
+    public EmergencyStop ReadStop() =>
+        sql.Query("SELECT record FROM agent_stop", row => EmergencyStop.Parser.ParseFrom((byte[])row[0])).FirstOrDefault() ?? new();
+
+    /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
+    public void RequireNoStop()
+    {
+        if (ReadStop().Stopped) throw ErrorReason.AgentsStopped.Because("the emergency stop holds; to end it: vivim agents resume");
+    }
+
+    /// <summary>Returns the record of an agent that no stop holds.</summary>
+    /// <param name="isOverride">Whether a person has ordered the work. Only the emergency stop holds it back.</param>
+    /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
+    public AgentRecord RequireActive(string name, bool isOverride = false)
+    {
+        RequireNoStop();
+        var record = Get(name);
+        return record.Running || isOverride ? record : throw ErrorReason.AgentsStopped.Because($"the agent {name} is stopped");
+    }
+
+    /// <summary>Begins or ends the emergency stop, and logs it.</summary>
+    public EmergencyStop SetStop(bool isStopped, string by, string reason)
+    {
+        var stop = new EmergencyStop { Stopped = isStopped, By = by, Reason = reason, AtMs = nowMs };
+        sql.Execute("INSERT INTO agent_stop VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0", stop.ToByteArray());
+        log.Append(new() { Kind = isStopped ? DecisionLogKind.EmergencyStop : DecisionLogKind.Resumed, By = by, Detail = reason });
+        return stop;
+    }
+}

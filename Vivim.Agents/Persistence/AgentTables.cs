@@ -1,0 +1,22 @@
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents.Persistence;
+
+/// <summary>The agents' tables, for the length of one read or write.</summary>
+internal sealed class AgentTables(Sql sql, TimeProvider clock)
+{
+    /// <summary>The time of all that this write logs.</summary>
+    public long NowMs { get; } = clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public LogTable Log => field ??= new(sql, NowMs);
+
+    public DecisionTable Decisions => new(sql, Log, NowMs);
+
+    public AgentTable Agents => new(sql, Log, NowMs);
+
+    public AgentKeyTable Keys => new(sql);
+
+    public AssignmentTable Assignments => new(sql, Log);
+
+    public AnchorTable Anchors => new(sql);
+}

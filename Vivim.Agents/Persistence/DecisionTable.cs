@@ -1,0 +1,130 @@
+using System.Text;
+using Vivim.Agents.Decisions;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents.Persistence;
+
+/// <summary>
+/// An index of the log. A row points to a decision's newest entry and holds no copy, so no decision changes unlogged.
+/// </summary>
+internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
+{
+    public const string Schema = $"""
+        CREATE TABLE IF NOT EXISTS agent_decision (
+          id BIGINT PRIMARY KEY, agent TEXT NOT NULL, task TEXT NOT NULL, tool TEXT NOT NULL, target TEXT NOT NULL,
+          state INTEGER NOT NULL, due_ms BIGINT NOT NULL, updated_ms BIGINT NOT NULL, rating INTEGER NOT NULL,
+          sequence BIGINT NOT NULL);
+        CREATE INDEX IF NOT EXISTS agent_decision_task ON agent_decision (task, agent, updated_ms);
+        CREATE INDEX IF NOT EXISTS agent_decision_open ON agent_decision (state, due_ms) WHERE {IsOpen};
+        CREATE INDEX IF NOT EXISTS agent_decision_open_task ON agent_decision (task, agent) WHERE {IsOpen};
+        CREATE INDEX IF NOT EXISTS agent_decision_target ON agent_decision (target, state, updated_ms) WHERE target <> '';
+        CREATE INDEX IF NOT EXISTS agent_decision_rated ON agent_decision (target, sequence) WHERE rating <> 0;
+        """;
+
+    /// <summary>A query must repeat this text to use a partial index. 6 is <see cref="DecisionState.Done"/>.</summary>
+    private const string IsOpen = "state < 6";
+
+    private const int BatchSize = 100;
+
+    /// <summary>Gives a new decision its id and digest. The next entry of the log must be this decision's.</summary>
+    public void Identify(Decision decision)
+    {
+        decision.Id = log.Head.Sequence + 1;
+        decision.CreatedMs = nowMs;
+        decision.Digest = decision.ComputeDigest();
+    }
+
+    /// <summary>Logs a new or changed decision.</summary>
+    /// <param name="by">The person who has caused the change, if any.</param>
+    /// <param name="detail">What has changed, if not the state.</param>
+    public void Save(Decision decision, string by = "", string detail = "")
+    {
+        if (decision.Id == 0) Identify(decision);
+        decision.UpdatedMs = nowMs;
+        log.Append(new() { Kind = DecisionLogKind.Decision, Agent = decision.Agent, By = by, Detail = detail, Decision = decision });
+        sql.Execute(
+            """
+            INSERT INTO agent_decision VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)
+            ON CONFLICT (id) DO UPDATE SET state = @p5, due_ms = @p6, updated_ms = @p7, rating = @p8, sequence = @p9
+            """,
+            decision.Id, decision.Agent, decision.Task.Id, decision.Call?.Tool ?? "", HashTarget(decision),
+            (int)decision.State, decision.DueMs, nowMs, LearningCore.Score(decision.Feedback), log.Head.Sequence);
+    }
+
+    /// <exception cref="CallRefusedException">DECISION_UNKNOWN.</exception>
+    public Decision Require(long id) => Select("id = @p0", id).FirstOrDefault()
+        ?? throw ErrorReason.DecisionUnknown.Because($"there is no decision {id}; see: vivim agents log");
+
+    /// <summary>Lists decisions, newest first.</summary>
+    public List<Decision> List(ListDecisionsRequest filter, int limit)
+    {
+        List<string> conditions = ["TRUE"];
+        if (filter.Before != 0) conditions.Add("id < @p0");
+        if (filter.Agent.Length > 0) conditions.Add("d.agent = @p1");
+        if (filter.Open) conditions.Add($"id IN (SELECT id FROM agent_decision WHERE {IsOpen})");
+        if (filter.Rated) conditions.Add("id IN (SELECT id FROM agent_decision WHERE rating <> 0)");
+        return Select($"{string.Join(" AND ", conditions)} ORDER BY id DESC LIMIT {limit}", filter.Before, filter.Agent);
+    }
+
+    /// <summary>Lists all decisions in an open state, oldest first.</summary>
+    public List<Decision> ListInState(DecisionState state) => Select($"{IsOpen} AND state = @p0 ORDER BY due_ms, id", (int)state);
+
+    /// <summary>Lists the first decisions whose time in an open state has run out.</summary>
+    public List<Decision> ListOverdue(DecisionState state) =>
+        Select($"{IsOpen} AND state = @p0 AND due_ms <= @p1 ORDER BY due_ms LIMIT {BatchSize}", (int)state, nowMs);
+
+    /// <summary>Lists an agent's decisions that are started, or scheduled for now.</summary>
+    public List<Decision> ListRunnable(string agent) => Select(
+        $"{IsOpen} AND state IN (@p0, @p1) AND (state = @p0 OR due_ms <= @p2) AND d.agent = @p3 ORDER BY due_ms, id",
+        (int)DecisionState.Started, (int)DecisionState.Scheduled, nowMs, agent);
+
+    /// <summary>Lists the agents for which <see cref="ListRunnable"/> has something.</summary>
+    public List<string> ListBusyAgents() => sql.Query(
+        $"SELECT DISTINCT agent FROM agent_decision WHERE {IsOpen} AND state IN (@p0, @p1) AND (state = @p0 OR due_ms <= @p2)",
+        row => row.GetString(0),
+        (int)DecisionState.Started, (int)DecisionState.Scheduled, nowMs);
+
+    /// <summary>Lists other agents' decisions on the same target that are open, or done and still binding.</summary>
+    public List<Decision> ListRelated(Decision decision)
+    {
+        const string Related = "target <> '' AND target = @p0 AND d.agent <> @p1";
+        object[] values = [HashTarget(decision), decision.Agent, (int)DecisionState.Done, nowMs - MediationCore.BindingMs];
+        return
+        [
+            .. Select($"{Related} AND state < @p2", values),
+            .. Select($"{Related} AND state = @p2 AND updated_ms > @p3 ORDER BY updated_ms DESC LIMIT {BatchSize}", values),
+        ];
+    }
+
+    /// <summary>Finds the last rated decision of the same agent, tool and target, if its rating is bad.</summary>
+    public Decision? FindObjection(Decision decision) => Select(
+        "rating <> 0 AND target = @p0 AND d.agent = @p1 AND tool = @p2 ORDER BY d.sequence DESC LIMIT 1",
+        HashTarget(decision), decision.Agent, decision.Call.Tool).Find(rated => !rated.Feedback.Good);
+
+    /// <summary>Whether a task has an open decision, or a closed one that it must not repeat yet.</summary>
+    public bool IsDecided(string agent, AgentTask task) => sql.Query(
+        $"""
+        SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND updated_ms > @p2
+        UNION ALL SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND {IsOpen} LIMIT 1
+        """,
+        _ => true,
+        task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs).Count > 0;
+
+    /// <summary>Counts the decisions that wait for a person, by agent.</summary>
+    public Dictionary<string, long> CountWaiting() => sql.Query(
+        $"SELECT agent, count(*) FROM agent_decision WHERE {IsOpen} AND state IN (@p0, @p1) GROUP BY agent",
+        row => KeyValuePair.Create(row.GetString(0), row.GetInt64(1)),
+        (int)DecisionState.AwaitingApproval, (int)DecisionState.InDoubt).ToDictionary();
+
+    /// <summary>A target can be longer than PostgreSQL's index entries.</summary>
+    private static string HashTarget(Decision decision) =>
+        decision.Call is null ? "" : Hash256.Of(Encoding.UTF8.GetBytes(decision.Target)).ToString();
+
+    private List<Decision> Select(string condition, params object[] values) => sql.Query(
+        $"SELECT entry FROM agent_decision d JOIN agent_log l ON l.sequence = d.sequence WHERE {condition}",
+        row => DecisionLogEntry.Parser.ParseFrom((byte[])row[0]).Decision,
+        values);
+}

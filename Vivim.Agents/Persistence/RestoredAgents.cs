@@ -1,0 +1,49 @@
+using Vivim.Actors.Parts;
+using Vivim.Agents.Decisions;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Agents.Persistence;
+
+/// <summary>Stops the agents that a restore brings back: they may have acted, or been stopped, since the backup.</summary>
+internal static class RestoredAgents
+{
+    /// <summary>The restored data folders that have used this database. No backup holds these rows.</summary>
+    public const string Schema = "CREATE TABLE IF NOT EXISTS agent_restore (id TEXT PRIMARY KEY);";
+
+    private const string Reason = "the agents were restored from a backup, and do not know what they have done since";
+
+    /// <summary>Imports a backup's tables. Call it before the agents' region starts.</summary>
+    public static void Import(PartContext node, SqlDatabase database)
+    {
+        node.ImportRestored(AgentData.Export, database, sql => Stop(new AgentTables(sql, node.Clock)));
+        if (node.Folder.ReadRestoreId() is not { } restore) return;
+
+        // A copied file or a dump may be stale too. The database of a running cluster is not.
+        database.Transact(sql =>
+        {
+            AgentStore.Lock(database, sql);
+            var isNew = sql.Execute("INSERT INTO agent_restore VALUES (@p0) ON CONFLICT DO NOTHING", restore) == 1;
+            if (isNew && node.IsFounder) Stop(new AgentTables(sql, node.Clock));
+        });
+    }
+
+    private static void Stop(AgentTables tables)
+    {
+        if (tables.Log.Head.Sequence == 0) return;
+        if (!tables.Agents.ReadStop().Stopped) tables.Agents.SetStop(isStopped: true, by: "", Reason);
+
+        DecisionState[] open = [DecisionState.Voting, DecisionState.AwaitingApproval, DecisionState.Scheduled, DecisionState.Started];
+        foreach (var decision in open.SelectMany(tables.Decisions.ListInState))
+        {
+            decision.MoveTo(DecisionState.InDoubt, "restored from a backup: the act may have happened since");
+            tables.Decisions.Save(decision);
+        }
+
+        foreach (var assignment in tables.Assignments.ListLeased())
+        {
+            assignment.State = AssignmentState.Abandoned;
+            tables.Assignments.Update(assignment);
+        }
+    }
+}

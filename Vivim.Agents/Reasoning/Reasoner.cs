@@ -1,0 +1,85 @@
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Calls;
+using Vivim.Agents.Definitions;
+using Vivim.Agents.Runtime;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Reasoning;
+
+/// <summary>Decides tasks: by rules first, and then by a model if there is one. It has no effects. Thread-safe.</summary>
+internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets budgets)
+{
+    /// <summary>A confidence at which no agent acts alone.</summary>
+    private const double Disputed = 0.5;
+
+    /// <summary>Returns "rules", or the model that the agent would ask now.</summary>
+    public async Task<string> DescribeMethod(AgentProfile agent, CancellationToken cancellation)
+    {
+        try
+        {
+            return await FindRoutes(agent, cancellation) is [var route, ..] ? route.Model : AgentDefinition.Rules;
+        }
+        catch (CallRefusedException)
+        {
+            return AgentDefinition.Rules;
+        }
+    }
+
+    /// <returns>At least one proposal.</returns>
+    /// <exception cref="CallRefusedException">The behavior cannot decide, or AGENTS_STOPPED.</exception>
+    public async Task<IReadOnlyList<Proposal>> Decide(AgentProfile agent, AgentTask task, CancellationToken cancellation)
+    {
+        var byRules = await agent.Behavior.Decide(agent.Context, task, cancellation);
+        var conversation = new Conversation(runtime, calls, agent, task);
+        try
+        {
+            var routes = await FindRoutes(agent, cancellation);
+            if (routes.Count == 0) return byRules;
+            await budgets.Apply(agent.Definition, cancellation);
+            await conversation.Run(CreateOrder(agent), routes, byRules, cancellation);
+            return [.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)];
+        }
+        catch (CallRefusedException e) when (e.Reason != ErrorReason.AgentsStopped)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var fallback = byRules.Select(rule => rule with { Reason = $"{rule.Reason} (no model has decided: {e.Message})" });
+            return [.. conversation.Refused, .. fallback];
+        }
+    }
+
+    private static CallOrder CreateOrder(AgentProfile agent) =>
+        new(agent.Definition.Model, $"the agent {agent.Name}") { Agent = agent.Name, VirtualKey = AgentBudgets.KeyPrefix + agent.Name };
+
+    /// <summary>
+    /// Untrusted text can sway a model. So a model can add acts and doubt those of the rules, but it cannot drop them,
+    /// reword them or make them surer. After a refused call, it acts alone on nothing.
+    /// </summary>
+    private static IEnumerable<Proposal> Reconcile(
+        AgentProfile agent, AgentTask task, IReadOnlyList<Proposal> byRules, Conversation conversation)
+    {
+        var acts = byRules.Where(rule => rule.Call is not null).ToList();
+        var ceiling = conversation.Refused.Count > 0 ? Disputed : 1;
+        var added = conversation.Proposals
+            .Where(proposal => proposal.Call is not null || acts.Count == 0)
+            .Where(proposal => !acts.Exists(rule => Agree(rule, proposal)))
+            .Select(proposal => proposal with { Confidence = Math.Min(proposal.Confidence, ceiling) });
+        return acts.Select(Review).Concat(added);
+
+        bool Agree(Proposal rule, Proposal proposal) =>
+            rule.Call is { } first && proposal.Call is { } second
+            && agent.FindViolation(task, first) is null && agent.AreAlike(first, second);
+
+        Proposal Review(Proposal rule) => conversation.Proposals.Find(proposal => Agree(rule, proposal)) is { } agreeing
+            ? agreeing with { Call = rule.Call, Confidence = Math.Min(rule.Confidence, agreeing.Confidence) }
+            : rule with { Reason = $"{rule.Reason} (the model has not proposed this)", Confidence = Math.Min(rule.Confidence, Disputed) };
+    }
+
+    /// <returns>No route if the agent is meant to decide by rules, or there is no provider.</returns>
+    private async Task<IReadOnlyList<Route>> FindRoutes(AgentProfile agent, CancellationToken cancellation)
+    {
+        var model = agent.Definition.Model;
+        if (model == AgentDefinition.Rules || (model.Length == 0 && !(await calls.Router(cancellation)).HasProvider)) return [];
+        return await calls.Routes(CreateOrder(agent), route => !route.IsEmbedded, "calls tools", cancellation);
+    }
+}

@@ -1,0 +1,18 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Agents.Persistence;
+
+namespace Vivim.Agents.Runtime;
+
+/// <summary>What all agents of a node share.</summary>
+/// <param name="Stopping">Cancelled when the node begins to stop.</param>
+internal sealed record AgentRuntime(
+    string NodeName,
+    string ChainId,
+    AgentRegistry Registry,
+    AgentStore Store,
+    AgentKeys Keys,
+    StopGuard Guard,
+    AgentRegion Region,
+    TimeProvider Clock,
+    ILogger Log,
+    CancellationToken Stopping);

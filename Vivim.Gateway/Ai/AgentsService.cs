@@ -1,0 +1,68 @@
+using Grpc.Core;
+using Vivim.Actors.Parts;
+using Vivim.Agents.Auditing;
+using Vivim.Agents.Oversight;
+using Vivim.Gateway.Callers;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Gateway.Ai;
+
+/// <summary>vivim.v1.Agents. Its .proto file describes each call.</summary>
+internal sealed class AgentsService(
+    Offered<AgentControl> control, Offered<DecisionReview> review, Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor)
+    : V1.Agents.AgentsBase
+{
+    /// <summary>Room for the longest task in any script, even if JSON escapes every character.</summary>
+    private const int MaxMessageBytes = 32 << 10;
+
+    public static void Configure(IServiceCollection services) =>
+        services.AddGrpc().AddServiceOptions<AgentsService>(agents => agents.MaxReceiveMessageSize = MaxMessageBytes);
+
+    public override Task<V1.ListAgentsResponse> ListAgents(V1.ListAgentsRequest request, ServerCallContext context) =>
+        control.Value.List(context.CancellationToken);
+
+    public override Task<V1.Agent> GetAgent(V1.GetAgentRequest request, ServerCallContext context) =>
+        control.Value.Get(request.Name, context.CancellationToken);
+
+    public override Task<V1.Agent> StartAgent(V1.StartAgentRequest request, ServerCallContext context) =>
+        control.Value.Start(request.Name, context.Caller().Name, context.CancellationToken);
+
+    public override Task<V1.Agent> StopAgent(V1.StopAgentRequest request, ServerCallContext context) =>
+        control.Value.Stop(request, context.Caller().Name, context.CancellationToken);
+
+    public override Task<V1.EmergencyStop> StopAllAgents(V1.StopAllAgentsRequest request, ServerCallContext context) =>
+        control.Value.StopAll(request.Reason, context.Caller().Name, context.CancellationToken);
+
+    public override Task<V1.EmergencyStop> ResumeAgents(V1.ResumeAgentsRequest request, ServerCallContext context) =>
+        control.Value.Resume(context.Caller().Name);
+
+    public override Task<V1.ListDecisionsResponse> ListDecisions(V1.ListDecisionsRequest request, ServerCallContext context) =>
+        review.Value.List(request, context.CancellationToken);
+
+    public override Task<V1.Decision> GetDecision(V1.GetDecisionRequest request, ServerCallContext context) =>
+        review.Value.Get(request.Id, context.CancellationToken);
+
+    public override Task<V1.Decision> ApproveDecision(V1.ApproveDecisionRequest request, ServerCallContext context) =>
+        review.Value.Approve(request, context.Caller().Name);
+
+    public override Task<V1.Decision> DenyDecision(V1.DenyDecisionRequest request, ServerCallContext context) =>
+        review.Value.Deny(request, context.Caller().Name);
+
+    public override Task<V1.Decision> OverrideDecision(V1.OverrideDecisionRequest request, ServerCallContext context) =>
+        review.Value.Override(request, context.Caller().Name);
+
+    public override Task<V1.Decision> RateDecision(V1.RateDecisionRequest request, ServerCallContext context) =>
+        review.Value.Rate(request, context.Caller().Name);
+
+    public override Task<V1.ReadDecisionLogResponse> ReadDecisionLog(V1.ReadDecisionLogRequest request, ServerCallContext context) =>
+        review.Value.ReadLog(request, context.CancellationToken);
+
+    public override Task<V1.AgentAssignment> AssignTask(V1.AssignTaskRequest request, ServerCallContext context) =>
+        assignments.Value.Assign(request, context.Caller().Name, context.CancellationToken);
+
+    public override Task<V1.AgentAssignment> GetAssignment(V1.GetAssignmentRequest request, ServerCallContext context) =>
+        assignments.Value.Get(request.Id, context.CancellationToken);
+
+    public override Task<V1.AuditReport> AuditAgents(V1.AuditAgentsRequest request, ServerCallContext context) =>
+        auditor.Value.Audit(context.CancellationToken);
+}

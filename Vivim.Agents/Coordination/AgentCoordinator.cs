@@ -52,7 +52,7 @@ internal sealed class AgentCoordinator(AgentRuntime runtime)
             tables.Decisions.Save(decision);
         }
 
-        new Voting(tables, runtime).EscalateOverdue();
+        new Voting(tables, runtime.Registry).EscalateOverdue(runtime.ChainId);
         new Leases(tables, runtime.Registry).ReassignOverdue();
     }
 }

@@ -12,13 +12,13 @@ namespace Vivim.Agents.Coordination;
 internal sealed record Ballot(string Agent, bool Approves, string Reason);
 
 /// <summary>Holds the votes on critical decisions, within one write.</summary>
-internal sealed class Voting(AgentTables tables, AgentRuntime runtime)
+internal sealed class Voting(AgentTables tables, AgentRegistry registry)
 {
     /// <summary>Fixes a new decision's electorate and its weights. The caller saves the decision.</summary>
     public void Open(AgentProfile proposer, Decision decision)
     {
         // A manual agent does not even deliberate without an approval.
-        var voters = runtime.Registry.ListCapable(tables, decision.Task.Capability)
+        var voters = registry.ListCapable(tables, decision.Task.Capability)
             .Where(agent => agent == proposer || agent.Definition.Level != AutonomyLevel.Manual)
             .ToList();
         if (voters.Count < 2)
@@ -41,28 +41,28 @@ internal sealed class Voting(AgentTables tables, AgentRuntime runtime)
         tables.Decisions.ListInState(DecisionState.Voting).FindAll(decision => FindMissingVote(decision, agent) is not null);
 
     /// <summary>Signs and logs a vote, and ends the voting once its outcome is certain.</summary>
-    public void Cast(long id, Ballot ballot, SigningKey key)
+    public void Cast(long id, Ballot ballot, SigningKey key, string chainId)
     {
         var decision = tables.Decisions.Require(id);
         if (decision.State != DecisionState.Voting || FindMissingVote(decision, ballot.Agent) is not { } vote) return;
-        var signature = key.Sign(VoteCore.Frame(runtime.ChainId, decision, ballot.Approves));
+        var signature = key.Sign(VoteCore.Frame(chainId, decision, ballot.Approves));
         vote.Approves = ballot.Approves;
         vote.Reason = PrintableText.Of(ballot.Reason, 200);
         vote.Signature = ByteString.CopyFrom(signature.Bytes);
 
-        var tally = VoteCore.Count(runtime.ChainId, decision);
+        var tally = VoteCore.Count(chainId, decision);
         if (tally.HasFailed) decision.MoveTo(DecisionState.Refused, $"the vote has failed: {tally}");
-        if (tally.HasPassed && runtime.Registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).Admit(decision);
+        if (tally.HasPassed && registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).Admit(decision);
         tables.Decisions.Save(decision, detail: $"{ballot.Agent} has voted: {tally}");
     }
 
     /// <summary>Hands each vote that has timed out to a person.</summary>
-    public void EscalateOverdue()
+    public void EscalateOverdue(string chainId)
     {
         foreach (var decision in tables.Decisions.ListOverdue(DecisionState.Voting))
         {
-            var note = $"the vote has timed out: {VoteCore.Count(runtime.ChainId, decision)}";
-            if (runtime.Registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).AskPerson(decision, note);
+            var note = $"the vote has timed out: {VoteCore.Count(chainId, decision)}";
+            if (registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).AskPerson(decision, note);
             else decision.MoveTo(DecisionState.Expired, note);
             tables.Decisions.Save(decision);
         }

@@ -29,9 +29,8 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     public SettingsException Reject(string setting, string allowed) =>
         reader.Wrong(Key(setting), PrintableText.Of(reader.Text(Key(setting)), 200), allowed);
 
-    private static bool IsName(string text) => ChosenName.IsValid(text, MaxNameLength) && char.IsAsciiLetter(text[0]);
-
-    private AgentDefinition Read(string[] behaviors)
+    /// <param name="behaviors">The names of the node's behaviors.</param>
+    public AgentDefinition Read(string[] behaviors)
     {
         var nameRule = $"a letter, and then up to {MaxNameLength - 1} letters, digits, '-' or '_'";
         if (!IsName(name)) throw new SettingsException($"vivim.{Section}.{name}: an agent's name is {nameRule}");
@@ -59,6 +58,8 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             DelayMs = (long)ReadDuration("delay").TotalMilliseconds,
         };
     }
+
+    private static bool IsName(string text) => ChosenName.IsValid(text, MaxNameLength) && char.IsAsciiLetter(text[0]);
 
     private string Key(string setting) => reader.ResolveInherited(Section, name, setting);
 

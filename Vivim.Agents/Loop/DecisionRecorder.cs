@@ -18,7 +18,7 @@ internal sealed record WorkItem(AgentTask Task)
 }
 
 /// <summary>Logs all decisions of a task in one commit, and routes each: to mediation, a vote, a person or its start.</summary>
-internal sealed class DecisionRecorder(AgentRuntime runtime, Incarnation incarnation)
+internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry, Incarnation incarnation)
 {
     private AgentProfile Agent => incarnation.Agent;
 
@@ -46,10 +46,10 @@ internal sealed class DecisionRecorder(AgentRuntime runtime, Incarnation incarna
         return true;
     }
 
-    private Task<List<Decision>> Commit(WorkItem item, List<Decision> decisions) => runtime.Store.Write(tables =>
+    private Task<List<Decision>> Commit(WorkItem item, List<Decision> decisions) => store.Write(tables =>
     {
         var memory = incarnation.RequireActive(tables);
-        var assignment = item.Assignment is { } id ? new Leases(tables, runtime.Registry).FindHeld(id, Agent.Name) : null;
+        var assignment = item.Assignment is { } id ? new Leases(tables, registry).FindHeld(id, Agent.Name) : null;
         if (item.Assignment is not null && assignment is null) return [];
         if (item.Permission is { } permission && !TryUsePermission(tables, permission)) return [];
 
@@ -73,10 +73,10 @@ internal sealed class DecisionRecorder(AgentRuntime runtime, Incarnation incarna
     private void Route(AgentTables tables, Decision decision)
     {
         tables.Decisions.Identify(decision);
-        var rivals = new Mediator(tables, runtime.Registry).Mediate(decision);
+        var rivals = new Mediator(tables, registry).Mediate(decision);
         if (decision.State == DecisionState.Unspecified)
         {
-            if (Agent.Definition.CriticalTools.Contains(decision.Call.Tool)) new Voting(tables, runtime).Open(Agent, decision);
+            if (Agent.Definition.CriticalTools.Contains(decision.Call.Tool)) new Voting(tables, registry).Open(Agent, decision);
             else new ApprovalGate(tables, Agent).Admit(decision);
         }
 

@@ -13,7 +13,7 @@ namespace Vivim.Agents.Loop;
 /// <summary>Turns an agent's reasoning into logged decisions and votes.</summary>
 internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Incarnation incarnation)
 {
-    private readonly DecisionRecorder recorder = new(runtime, incarnation);
+    private readonly DecisionRecorder recorder = new(runtime.Store, runtime.Registry, incarnation);
 
     private AgentProfile Agent => incarnation.Agent;
 
@@ -30,14 +30,15 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     /// <summary>Votes on each critical decision that waits for this agent.</summary>
     public async Task Vote(CancellationToken cancellation)
     {
-        foreach (var decision in await runtime.Store.Read(tables => new Voting(tables, runtime).ListAwaiting(Agent.Name), cancellation))
+        var awaiting = await runtime.Store.Read(tables => new Voting(tables, runtime.Registry).ListAwaiting(Agent.Name), cancellation);
+        foreach (var decision in awaiting)
         {
             var key = await runtime.Keys.Open(Agent.Name, cancellation);
             var ballot = await FormOpinion(decision, cancellation);
             await runtime.Store.Write(tables =>
             {
                 incarnation.RequireActive(tables);
-                new Voting(tables, runtime).Cast(decision.Id, ballot, key);
+                new Voting(tables, runtime.Registry).Cast(decision.Id, ballot, key, runtime.ChainId);
             });
             runtime.Region.Wake(decision.Agent);
         }

@@ -130,8 +130,9 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         var declared = new NodeData(TestSettings.Parts).Files.Select(file => file.Name);
         Assert.Empty(stored.Where(name => name.EndsWith(".db", StringComparison.Ordinal)).Except(declared));
 
+        var exported = ListNames(Backup).Select(name => name.Replace(".export", "", StringComparison.Ordinal)).Except(Omissions.Keys);
         // The marks are replaced through temporary files.
-        var omitted = stored.Except([.. ListNames(Backup), "LOCK", "address"])
+        var omitted = stored.Except([.. ListNames(Backup), .. exported, "LOCK", "address"])
             .Where(name => !name.Contains(".new", StringComparison.Ordinal));
         Assert.All(omitted, name => Assert.Contains(Omissions[name], output, StringComparison.Ordinal));
         Assert.EndsWith(BackupFolder.Open(Backup).Manifest.NotIncluded, output, StringComparison.Ordinal);

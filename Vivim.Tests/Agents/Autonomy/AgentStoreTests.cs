@@ -1,0 +1,59 @@
+using Vivim.Agents.Persistence;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Agents.Autonomy;
+
+public sealed class AgentStoreTests : IDisposable
+{
+    private readonly TemporaryFolder folder = new();
+    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
+    private readonly AgentFile file;
+    private readonly AgentStore store;
+
+    public AgentStoreTests()
+    {
+        file = new AgentFile(folder.PathOf("agents.db"));
+        store = new AgentStore(file, clock);
+    }
+
+    public void Dispose()
+    {
+        store.Dispose();
+        file.Dispose();
+        folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_write_that_throws_leaves_no_gap_and_spares_its_group()
+    {
+        using var queued = new ManualResetEventSlim();
+        var blocker = store.Read(_ => queued.Wait(Timeout.Infinite), default);
+        var writes = Enumerable.Range(0, 100).Select(i => store.Write(tables =>
+        {
+            tables.Log.Append(new() { Detail = $"{i}" });
+            if (i % 2 == 1) throw new InvalidOperationException();
+        })).ToList();
+
+        queued.Set();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Task.WhenAll([blocker, .. writes]));
+
+        var log = await store.Read(tables => tables.Log.List(new(), 100), default);
+        Assert.Equal(Enumerable.Range(0, 50).Reverse().Select(i => $"{i + 1}: {2 * i}"), log.Select(one => $"{one.Sequence}: {one.Detail}"));
+        Assert.Equal(50, writes.Count(write => write.IsCompletedSuccessfully));
+    }
+
+    [Theory]
+    [InlineData(DecisionState.Done, 0, true)]
+    [InlineData(DecisionState.Done, 1_001, true)]
+    [InlineData(DecisionState.Done, 1_000, false)]
+    [InlineData(DecisionState.InDoubt, 1_000, true)]
+    public async Task A_task_returns_only_if_it_repeats_and_nothing_is_open(DecisionState state, long repeatAfterMs, bool isDecided)
+    {
+        var task = new AgentTask { Id = "t", RepeatAfterMs = repeatAfterMs };
+        await store.Write(tables => tables.Decisions.Save(new() { Agent = "a", Task = task, State = state }));
+
+        clock.Now += TimeSpan.FromSeconds(1);
+
+        Assert.Equal(isDecided, await store.Read(tables => tables.Decisions.IsDecided("a", task), default));
+    }
+}

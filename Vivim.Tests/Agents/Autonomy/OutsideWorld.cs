@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Agents.Autonomy;
+
+/// <summary>A server that counts the effects of sandboxed tools on named doors, and plays a scripted OpenAI model.</summary>
+internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
+{
+    private readonly TemporaryFolder folder = new();
+    private readonly ConcurrentQueue<Effect> effects = new();
+    private readonly ConcurrentDictionary<string, TaskCompletionSource> held = new();
+
+    public string Tools => folder.PathOf("");
+
+    /// <summary>The model's next answers, each a call as TOOL ARGUMENTS. When it is empty, the model answers with text.</summary>
+    public ConcurrentQueue<string> Script { get; } = new();
+
+    public ConcurrentQueue<JsonNode> Prompts { get; } = new();
+
+    public CreateApiKeyRequest ProviderKey => new()
+    {
+        Key = new() { Name = "scripted", Provider = "openai", Address = $"{server.Urls.Single()}/v1", AllowsPrivateAddress = true },
+        Secret = "sk-scripted",
+    };
+
+    public static async Task<OutsideWorld> StartAsync()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        var server = builder.Build();
+        var world = new OutsideWorld(server);
+        server.MapPost("/tools/{tool}", world.RunTool);
+        server.MapPost("/v1/chat/completions", world.Answer);
+        await server.StartAsync();
+        if (!OperatingSystem.IsWindows()) new DirectoryInfo(world.Tools).UnixFileMode |= UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        world.AddTool("lock", "reversible", undo: "unlock");
+        world.AddTool("unlock", "reversible", undo: "lock");
+        world.AddTool("demolish", "irreversible");
+        world.AddTool("paint", "compensable", idempotent: true);
+        return world;
+    }
+
+    public static string Call(string tool, string door) => $$"""{{tool}} {"door":"{{door}}"}""";
+
+    /// <summary>The tools that have run on a door, in order.</summary>
+    public List<string> ListEffects(string door) => [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Tool)];
+
+    public List<string> ListKeys(string door) => [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Key)];
+
+    public Task AwaitEffect(string door) => Eventually.Async(() => Task.FromResult(ListEffects(door).Count > 0));
+
+    /// <summary>Calls on a door take effect, but do not return before the result is completed.</summary>
+    public TaskCompletionSource Hold(string door) => held.GetOrAdd(door, _ => new());
+
+    public async ValueTask DisposeAsync()
+    {
+        await server.DisposeAsync();
+        folder.Dispose();
+    }
+
+    private void AddTool(string name, string effect, string undo = "", bool idempotent = false)
+    {
+        string[] command = ["/usr/bin/curl", "-fsS", "--json", "@-", $"{server.Urls.Single()}/tools/{name}"];
+        var arguments = JsonNode.Parse(
+            """{"type":"object","properties":{"door":{"type":"string"}},"required":["door"],"additionalProperties":false}""");
+        var tool = new { description = name, command, arguments, network = true, timeoutMs = 120_000, effect, undo, idempotent };
+        File.WriteAllText(folder.PathOf($"{name}.json"), JsonSerializer.Serialize(tool));
+    }
+
+    private async Task<IResult> RunTool(string tool, JsonObject input, CancellationToken aborted)
+    {
+        var door = $"{input["arguments"]!["door"]}";
+        effects.Enqueue(new Effect(tool, door, $"{input["idempotencyKey"]}"));
+        if (held.TryGetValue(door, out var hold)) await hold.Task.WaitAsync(aborted);
+        var fails = door.StartsWith("fails-once", StringComparison.Ordinal) && ListEffects(door).Count == 1;
+        return fails ? Results.InternalServerError() : Results.Json(new { door });
+    }
+
+    private IResult Answer(JsonObject request)
+    {
+        Prompts.Enqueue(request);
+        var message = new JsonObject { ["role"] = "assistant", ["content"] = "all is well" };
+        if (Script.TryDequeue(out var line) && line.Split(' ', 2) is [var name, var arguments])
+        {
+            var call = new { id = $"call{Prompts.Count}", type = "function", function = new { name, arguments } };
+            message["tool_calls"] = new JsonArray(JsonSerializer.SerializeToNode(call));
+        }
+
+        return Results.Json(new
+        {
+            id = "c1",
+            @object = "chat.completion",
+            created = 1,
+            model = $"{request["model"]}",
+            choices = new[] { new { index = 0, message, finish_reason = line is null ? "stop" : "tool_calls" } },
+            usage = new { prompt_tokens = 100, completion_tokens = 10, total_tokens = 110 },
+        });
+    }
+
+    private sealed record Effect(string Tool, string Door, string Key);
+}

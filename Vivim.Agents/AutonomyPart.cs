@@ -13,6 +13,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Coordination;
+using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Health;
@@ -25,6 +26,7 @@ using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.Secrets;
+using Vivim.Agents.Settings;
 using Vivim.Agents.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Social.Feeds;
@@ -42,6 +44,15 @@ public sealed class AutonomyPart : INodePart
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>The node's own tools that an operator can grant. Settings are checked before any tool exists.</summary>
+    private static readonly string[] GrantableTools =
+    [
+        "chain_status", "current_time",
+        NetworkHealthBehavior.ReadHealth, Remedy.RestartWorker, Remedy.ReconnectPeer, Remedy.LiftBan,
+        ModerationTools.LabelPost, ModerationTools.UnlabelPost, ModerationTools.ReadLabel,
+        ReputationTools.ListRings, ReputationTools.ExplainReputation, ReputationTools.LabelAccounts, ReputationTools.UnlabelAccounts,
+    ];
+
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("autonomy")
     {
@@ -54,7 +65,7 @@ public sealed class AutonomyPart : INodePart
     /// <inheritdoc/>
     public void CheckSettings(SettingsReader settings)
     {
-        ReadDefinitions(settings);
+        ValidateGrants(settings);
         ReadAnchorInterval(settings);
         NetworkHealthBehavior.ReadGracePeriod(settings);
     }
@@ -83,12 +94,14 @@ public sealed class AutonomyPart : INodePart
 
         // Agents look after the workers, so this node hosts none before those run.
         yield return NodeStage.Serve;
+        var anchorer = new LogAnchorer(runtime, offers.Require<IChain>());
+        await anchorer.DetectRestore(cancellation);
         await ClusterSharding.Get(node.System).StartAsync(
             AgentRegion.Name,
             name => Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
-        StartDuties(node, runtime);
+        StartDuties(node, runtime, anchorer);
         offers.Add(new AgentControl(runtime, reasoner));
         offers.Add(new DecisionReview(runtime));
         offers.Add(new TaskAssignments(runtime));
@@ -101,6 +114,20 @@ public sealed class AutonomyPart : INodePart
         NetworkHealthBehavior.BehaviorName,
         ModerationBehavior.BehaviorName,
         ReputationBehavior.BehaviorName);
+
+    private static void ValidateGrants(SettingsReader settings)
+    {
+        var agents = ReadDefinitions(settings).FindAll(agent => agent.Tools.Count + agent.CriticalTools.Count > 0);
+        if (agents.Count == 0) return;
+        var programs = ProgramTool.Read(AiSettings.From(settings).Tools).Keys.Except([DecisionCore.BeginTask]);
+        var known = GrantableTools.Union(programs).Order(StringComparer.Ordinal).ToList();
+        foreach (var agent in agents)
+        {
+            var section = new AgentSection(settings, agent.Name);
+            if (agent.Tools.Except(known).Any()) throw section.Reject("tools", string.Join(", ", known));
+            if (agent.CriticalTools.Except(known).Any()) throw section.Reject("critical-tools", string.Join(", ", known));
+        }
+    }
 
     private static TimeSpan ReadAnchorInterval(SettingsReader settings) =>
         settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
@@ -160,10 +187,9 @@ public sealed class AutonomyPart : INodePart
             node.Stopping);
     }
 
-    private static void StartDuties(PartContext node, AgentRuntime runtime)
+    private static void StartDuties(PartContext node, AgentRuntime runtime, LogAnchorer anchorer)
     {
         var cluster = Cluster.Get(node.System);
-        var anchorer = new LogAnchorer(runtime, node.Offers.Require<IChain>());
         StartDuty("agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
         StartDuty("agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
         StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), ReadAnchorInterval(node.Settings));

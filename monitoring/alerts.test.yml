@@ -33,3 +33,17 @@ tests:
           - { labels: '{alertname="MemoryHigh"}', value: 1 }
           - { labels: '{alertname="TaskInDoubt"}', value: 1 }
       - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+
+  - name: an emergency stop and waiting decisions fire and resolve
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x20" }
+      - { series: vivim_agents_emergency_stop, values: "1x17 0x2" }
+      - { series: vivim_agents_decisions_waiting, values: "3x17 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertname="AgentsStopped"}', value: 1 }
+          - { labels: '{alertname="DecisionsWaiting"}', value: 1 }
+      - { expr: ALERTS, eval_time: 19m, exp_samples: [] }

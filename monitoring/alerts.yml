@@ -102,6 +102,15 @@ groups:
         expr: vivim_worker_in_doubt_tasks > 0
         annotations:
           summary: "{{ $labels.worker }} has {{ $value }} tasks of which nobody knows whether they were done"
+      - alert: AgentsStopped
+        expr: max(vivim_agents_emergency_stop) == 1
+        annotations:
+          summary: "the agents' emergency stop holds"
+      - alert: DecisionsWaiting
+        expr: max(vivim_agents_decisions_waiting) > 0
+        for: 15m
+        annotations:
+          summary: "{{ $value }} decisions of agents wait for a person"
       - alert: BackupOld
         expr: last_over_time(vivim_backup_age_seconds[5m]) > 172800
         for: 5m

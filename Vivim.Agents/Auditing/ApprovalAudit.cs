@@ -40,7 +40,7 @@ internal sealed class ApprovalAudit(string chainId)
         }
     }
 
-    public AuditCheck Finish() => findings.ToCheck($"{acts} acts, {approvedActs} of them with an approval");
+    public AuditCheck Finish() => findings.ToCheck($"acts: {acts}, with an approval: {approvedActs}");
 
     private void VisitDecision(DecisionLogEntry entry, Decision decision)
     {

@@ -35,7 +35,7 @@ internal sealed class BudgetAudit
             else if (spend.Micros > budget) findings.Add($"{fact}, above its budget of {FormatDollars(budget)}");
         }
 
-        return findings.ToCheck($"{calls} model calls; the keys' ledger shows {FormatDollars(spending.Sum(spend => spend.Micros))}");
+        return findings.ToCheck($"model calls: {calls}, spent: {FormatDollars(spending.Sum(spend => spend.Micros))}");
     }
 
     private static string FormatDollars(long micros) => $"${micros / 1_000_000m:0.00####}";

@@ -64,7 +64,7 @@ internal sealed class CompletenessAudit(long anchoredBeforeMs)
             findings.Add($"the chain has {anchorsOnChain} anchors, and the log knows {anchors}: entries were cut off, or lost in a restore");
         if (lastOldSequence > lastAnchoredSequence)
             findings.Add($"entries {lastAnchoredSequence + 1} to {lastOldSequence} are overdue for an anchor; the node's log says why");
-        return findings.ToCheck($"{Entries} entries, {AnchoredEntries} of them in {anchors} anchors");
+        return findings.ToCheck($"entries: {Entries}, anchored: {AnchoredEntries}, anchors: {anchors}");
     }
 
     private static DecisionLogEntry? TryParse(StoredEntry stored)

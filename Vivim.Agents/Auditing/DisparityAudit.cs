@@ -60,7 +60,7 @@ internal sealed class DisparityAudit
             }
         }
 
-        return findings.ToCheck($"{compared} of {rates.Count} cohorts are large enough to compare");
+        return findings.ToCheck($"cohorts: {rates.Count}, large enough to compare: {compared}");
     }
 
     /// <summary>A pooled two-proportion z-test.</summary>

@@ -1,9 +1,11 @@
 using Google.Protobuf;
+using Microsoft.Extensions.Logging;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Merkle;
 using V1 = Vivim.Protocol.V1;
 
@@ -27,6 +29,21 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
     public static Hash256 ComputeRoot(IEnumerable<StoredEntry> entries) =>
         MerkleTree.Root([.. entries.Select(entry => MerkleTree.LeafHash(entry.Hash.ToArray()))]);
 
+    /// <summary>Stops the agents if their database is older than the chain's anchors. Call it before any agent runs.</summary>
+    public async Task DetectRestore(CancellationToken cancellation)
+    {
+        if (await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation) is not { } did) return;
+        try
+        {
+            var account = await chain.Identities.Account("agents", did, prove: false, cancellation);
+            await runtime.Store.Write(tables => RestoredAgents.StopIfBehind(tables, account.Value.Record.Nonce));
+        }
+        catch (CallRefusedException e)
+        {
+            runtime.Log.LogWarning("the agents' log is not compared with the chain before its next anchor: {Cause}", e.Message);
+        }
+    }
+
     /// <summary>Anchors all entries that exist now.</summary>
     public async Task AnchorNewEntries(CancellationToken cancellation)
     {
@@ -48,6 +65,7 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
     /// <returns>The anchor for the account's next nonce, or null if all entries are anchored.</returns>
     private static LogAnchor? PrepareAnchor(AgentTables tables, ChainAccount account, AccountPosition position)
     {
+        RestoredAgents.StopIfBehind(tables, position.Nonce);
         if (tables.Anchors.List(position.Nonce, 1) is [var pending])
         {
             // Until it has expired, the stored transaction may still commit, and the audit needs its id.

@@ -14,8 +14,10 @@ internal static class DecisionCore
     /// <summary>The most characters of a reason, a note or a result in the log.</summary>
     public const int MaxTextLength = 1_000;
 
-    /// <summary>How often an idempotent call runs at most.</summary>
-    public const int MaxAttempts = 3;
+    /// <summary>How often an idempotent call runs without a person.</summary>
+    public const int MaxAttempts = 5;
+
+    private const long FirstRetryPauseMs = 2_000;
 
     public static bool IsOpen(this Decision decision) => decision.State < DecisionState.Done;
 
@@ -58,7 +60,9 @@ internal static class DecisionCore
         if (decision.State == DecisionState.AwaitingApproval && nowMs >= decision.DueMs)
             throw decision.Conflict("the time for an approval has passed");
         if (decision.State == DecisionState.InDoubt && attempt != decision.Attempts + 1)
-            throw decision.Conflict($"its act may have happened; to repeat it, approve attempt {decision.Attempts + 1}");
+            throw decision.Conflict($"its act may have happened; to repeat it, approve attempt {decision.Attempts + 1} (--again)");
+        if (decision.State == DecisionState.InDoubt && nowMs < decision.DueMs)
+            throw decision.Conflict($"its call may still run for {((decision.DueMs - nowMs) / 1_000) + 1} s");
 
         decision.Approval = approval;
         decision.MoveTo(DecisionState.Scheduled, "approved", nowMs);
@@ -86,11 +90,18 @@ internal static class DecisionCore
     }
 
     /// <summary>Ends an attempt whose effect is unknown. Only an idempotent call runs again by itself.</summary>
-    public static void Interrupt(this Decision decision, string cause, long retryMs)
+    /// <param name="endsMs">When the call has ended at the latest. Nothing repeats it before.</param>
+    public static void Interrupt(this Decision decision, string cause, long endsMs)
     {
-        if (!decision.Idempotent) decision.MoveTo(DecisionState.InDoubt, $"the act may have happened: {cause}");
-        else if (decision.Attempts < MaxAttempts) decision.MoveTo(DecisionState.Scheduled, $"will be retried: {cause}", retryMs);
-        else decision.MoveTo(DecisionState.Failed, $"given up after {decision.Attempts} attempts: {cause}");
+        if (decision.Idempotent && decision.Attempts < MaxAttempts)
+        {
+            var pauseMs = FirstRetryPauseMs * (long)Math.Pow(4, decision.Attempts - 1);
+            decision.MoveTo(DecisionState.Scheduled, $"will be retried: {cause}", endsMs + pauseMs);
+        }
+        else
+        {
+            decision.MoveTo(DecisionState.InDoubt, $"the act may have happened: {cause}", endsMs);
+        }
     }
 
     /// <summary>Creates the refusal of a request that does not suit the decision's state.</summary>

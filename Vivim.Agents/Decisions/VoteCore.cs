@@ -28,11 +28,6 @@ internal static class VoteCore
         return SigningDomain.AgentVote.Frame(chainId, body.Written);
     }
 
-    /// <summary>Whether a voter's own draft is the same act, and is confident or at least as sure as the proposal.</summary>
-    public static bool Supports(Decision own, Decision proposal) =>
-        own.IsOpen() && own.Call.Tool == proposal.Call.Tool && own.Target == proposal.Target
-        && (own.Confidence > AutonomyCore.ConfidenceThreshold || own.Confidence >= proposal.Confidence);
-
     /// <summary>Counts the votes whose signatures verify.</summary>
     public static VoteTally Count(string chainId, Decision decision)
     {

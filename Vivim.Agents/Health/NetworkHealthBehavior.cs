@@ -18,9 +18,9 @@ namespace Vivim.Agents.Health;
 internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore core, TimeProvider clock) : AgentBehavior
 {
     public const string BehaviorName = "network-health";
+    public const string ReadHealth = "read_health";
 
-    private const string Repair = "repair-network";
-    private const string ReadHealth = "read_health";
+    private const string Repair = "repair_network";
 
     /// <summary>The pause before a problem that has outlasted its decision gets another.</summary>
     private const long RepeatAfterMs = 60_000;

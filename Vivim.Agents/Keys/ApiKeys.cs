@@ -56,7 +56,8 @@ public sealed class ApiKeys
         var (key, known) = (KeyForm.Key(given), await Records(cancellation));
         KeyForm.Require(key.Name != EmbeddedModel.Name && !key.Name.StartsWith(Allocations.Prefix, StringComparison.Ordinal),
             $"the node keeps the name {EmbeddedModel.Name}, and the names that begin with {Allocations.Prefix}");
-        if (known.Count >= MaxKeys) throw ErrorReason.AiLimited.Because($"a cluster has at most {MaxKeys} keys, including the revoked");
+        if (known.Values.Count(record => !record.Key.IsAllocation()) >= MaxKeys)
+            throw ErrorReason.AiLimited.Because($"a cluster has at most {MaxKeys} keys, including the revoked");
         if (key.ProviderKeys.FirstOrDefault(
             name => name != EmbeddedModel.Name && known.GetValueOrDefault(name)?.Key.IsVirtual() != false) is { } wrong)
             throw ErrorReason.ApiKeyUnknown.Because($"there is no provider key {wrong}");

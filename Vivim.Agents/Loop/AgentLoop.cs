@@ -18,6 +18,9 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
 
     private const int MaxTraceLength = 300;
 
+    /// <summary>A long queue is split into cycles of about this length, so that votes and leases do not time out behind it.</summary>
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromSeconds(5);
+
     private readonly DecisionRunner runner = new(runtime, incarnation);
     private readonly Deliberation deliberation = new(runtime, reasoner, incarnation);
     private readonly List<Decision> decided = [];
@@ -42,13 +45,20 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         var queue = fetched.OrderByDescending(item => LearningCore.AdjustPriority(memory, item.Task)).ToList();
 
         var isComplete = true;
-        foreach (var item in queue) isComplete &= await Attempt(() => Execute(item, cancellation));
+        var isCutShort = false;
+        var startedAt = runtime.Clock.GetTimestamp();
+        foreach (var item in queue)
+        {
+            isCutShort = decided.Count > 0 && runtime.Clock.GetElapsedTime(startedAt) > TimeSlice;
+            if (isCutShort) break;
+            isComplete &= await Attempt(() => Execute(item, cancellation));
+        }
 
         // The cursor moves only past tasks that are decided, so a crash skips none.
-        var cursor = isComplete && observation is not null ? observation.Cursor : memory.Cursor;
+        var cursor = isComplete && !isCutShort && observation is not null ? observation.Cursor : memory.Cursor;
         var findings = observes ? observation?.Report : memory.LastCycle?.Report;
         await Report(memory, cursor, [.. (findings ?? []).Union(problems)], queue);
-        return isComplete && observation is { HasMore: true };
+        return isCutShort || (isComplete && observation is { HasMore: true });
     }
 
     private static string Summarize(IEnumerable<string> items) =>

@@ -76,7 +76,7 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
         var rivals = new Mediator(tables, registry).Mediate(decision);
         if (decision.State == DecisionState.Unspecified)
         {
-            if (Agent.Definition.CriticalTools.Contains(decision.Call.Tool)) new Voting(tables, registry).Open(Agent, decision);
+            if (Agent.IsCritical(decision.Call)) new Voting(tables, registry).Open(Agent, decision);
             else new ApprovalGate(tables, Agent).Admit(decision);
         }
 

@@ -13,8 +13,6 @@ namespace Vivim.Agents.Loop;
 /// </summary>
 internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnation)
 {
-    private const long RetryPauseMs = 2_000;
-
     /// <summary>What a call may take beyond its tool's timeout: the wait for a permit, and for its cancellation.</summary>
     private const long DeadlineMarginMs = 5_000;
 
@@ -42,8 +40,8 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
         var decision = tables.Decisions.Require(id);
         if (decision.State == DecisionState.Started)
         {
-            // The first call may still be running, so even a harmless retry waits for its deadline.
-            decision.Interrupt("the agent was interrupted during the call", retryMs: decision.DueMs);
+            // The first call may still be running on another node.
+            decision.Interrupt("the agent was interrupted during the call", endsMs: decision.DueMs);
             Save(tables, decision);
             return null;
         }
@@ -68,6 +66,12 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
     {
         var decision = tables.Decisions.Require(started.Id);
         var isConclusive = outcome.End is AttemptEnd.Done or AttemptEnd.Failed;
+        if (isConclusive)
+        {
+            decision.Result = PrintableText.Of(outcome.Result.ReplaceLineEndings(" "), DecisionCore.MaxTextLength);
+            decision.Undo ??= outcome.Undo;
+        }
+
         var isAwaited = decision.State == DecisionState.Started || (isConclusive && decision.IsOpen());
         if (!isAwaited || decision.Attempts != started.Attempts)
         {
@@ -75,15 +79,13 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
             return decision;
         }
 
-        decision.Result = PrintableText.Of(outcome.Result.ReplaceLineEndings(" "), DecisionCore.MaxTextLength);
-        decision.Undo = outcome.Undo;
         switch (outcome.End)
         {
             case AttemptEnd.NotBegun:
                 decision.Postpone(outcome.Note, tables.NowMs);
                 break;
             case AttemptEnd.Unknown:
-                decision.Interrupt(outcome.Note, tables.NowMs + (RetryPauseMs * decision.Attempts));
+                decision.Interrupt(outcome.Note, tables.NowMs);
                 break;
             default:
                 decision.MoveTo(outcome.End == AttemptEnd.Done ? DecisionState.Done : DecisionState.Failed, outcome.Note);

@@ -56,9 +56,12 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             await recorder.Record(new WorkItem(new AgentTask(decision.Task) { Id = $"vote/{decision.Id}" }), refused);
 
         var drafts = proposals.Select(proposal => Agent.Draft(decision.Task, proposal)).ToList();
-        if (drafts.Find(own => VoteCore.Supports(own, decision)) is { } agreeing)
+        if (drafts.Find(Supports) is { } agreeing)
             return new Ballot(Agent.Name, Approves: true, agreeing.Reason);
         return new Ballot(Agent.Name, Approves: false, drafts[0].Note.Length > 0 ? drafts[0].Note : drafts[0].Reason);
+
+        bool Supports(Decision own) => own.IsOpen() && Agent.AreAlike(own.Call, decision.Call)
+            && (own.Confidence > AutonomyCore.ConfidenceThreshold || own.Confidence >= decision.Confidence);
     }
 
     /// <summary>A task that can never be decided is refused, so that it does not block those behind it.</summary>

@@ -58,6 +58,10 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
     {
         hasAskedForPermit = true;
         await runtime.Guard.RequirePermit(agent.Name, decision.IsOverride(), cancellation);
+
+        // After its deadline, a person may have had the call repeated on another node.
+        if (runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds() >= decision.DueMs)
+            throw ErrorReason.DeadlineExceeded.Because("the node has stalled before the call");
         hasBegun = true;
     }
 

@@ -48,6 +48,7 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
             IsIdempotent = true,
             Timeout = AgentLabeler.WriteTimeout,
             TargetArgument = "post",
+            CommentArgument = "reason",
             Opposite = UnlabelPost,
             Undo = (arguments, _) => CreateUnlabelCall($"{GetPost(arguments)}", GetValue(arguments), AnyRevision),
         };

@@ -52,7 +52,7 @@ public sealed class DecisionReview
     public Task<Decision> Deny(DenyDecisionRequest request, string by) => Change(request.Id, (tables, decision) =>
     {
         // Declining to repeat an act says nothing against the act.
-        var wasInDoubt = decision.State == DecisionState.InDoubt;
+        var wasInDoubt = decision.State == DecisionState.InDoubt || decision.Attempts > 0;
         decision.Deny(RequestFields.ValidateNote(request.Reason));
         if (wasInDoubt) tables.Decisions.Save(decision, by);
         else SaveWithFeedback(tables, decision, new() { By = by, Note = request.Reason });

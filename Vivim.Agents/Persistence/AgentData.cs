@@ -11,7 +11,7 @@ internal static class AgentData
     public static readonly Schema Schema = new(new Migration(
         1,
         LogTable.Schema + DecisionTable.Schema + AgentTable.Schema + AgentKeyTable.Schema + AssignmentTable.Schema
-            + AnchorTable.Schema + RestoredAgents.Schema));
+            + AnchorTable.Schema + AgentRestoreTable.Schema));
 
     public static readonly SharedSchema SharedSchema = new("agent_log", Schema);
 

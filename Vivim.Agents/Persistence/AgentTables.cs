@@ -19,4 +19,6 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
     public AssignmentTable Assignments => new(sql, Log);
 
     public AnchorTable Anchors => new(sql);
+
+    public AgentRestoreTable Restores => new(sql);
 }

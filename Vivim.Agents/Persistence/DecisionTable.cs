@@ -22,6 +22,7 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         CREATE INDEX IF NOT EXISTS agent_decision_open_task ON agent_decision (task, agent) WHERE {IsOpen};
         CREATE INDEX IF NOT EXISTS agent_decision_target ON agent_decision (target, state, updated_ms) WHERE target <> '';
         CREATE INDEX IF NOT EXISTS agent_decision_rated ON agent_decision (target, sequence) WHERE rating <> 0;
+        CREATE INDEX IF NOT EXISTS agent_decision_criticized ON agent_decision (agent, sequence) WHERE rating < 0;
         """;
 
     /// <summary>A query must repeat this text to use a partial index. 6 is <see cref="DecisionState.Done"/>.</summary>
@@ -104,14 +105,18 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         "rating <> 0 AND target = @p0 AND d.agent = @p1 AND tool = @p2 ORDER BY d.sequence DESC LIMIT 1",
         HashTarget(decision), decision.Agent, decision.Call.Tool).Find(rated => !rated.Feedback.Good);
 
-    /// <summary>Whether a task has an open decision, or a closed one that it must not repeat yet.</summary>
+    /// <summary>Lists an agent's decisions that were last rated bad.</summary>
+    public List<Decision> ListCriticized(string agent, int limit) =>
+        Select($"rating < 0 AND d.agent = @p0 ORDER BY d.sequence DESC LIMIT {limit}", agent);
+
+    /// <summary>Whether a task has an open decision, or an unexpired one that it must not repeat yet.</summary>
     public bool IsDecided(string agent, AgentTask task) => sql.Query(
         $"""
-        SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND updated_ms > @p2
+        SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND updated_ms > @p2 AND state <> @p3
         UNION ALL SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND {IsOpen} LIMIT 1
         """,
         _ => true,
-        task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs).Count > 0;
+        task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs, (int)DecisionState.Expired).Count > 0;
 
     /// <summary>Counts the decisions that wait for a person, by agent.</summary>
     public Dictionary<string, long> CountWaiting() => sql.Query(

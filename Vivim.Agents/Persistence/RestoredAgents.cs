@@ -8,9 +8,6 @@ namespace Vivim.Agents.Persistence;
 /// <summary>Stops the agents that a restore brings back: they may have acted, or been stopped, since the backup.</summary>
 internal static class RestoredAgents
 {
-    /// <summary>The restored data folders that have used this database. No backup holds these rows.</summary>
-    public const string Schema = "CREATE TABLE IF NOT EXISTS agent_restore (id TEXT PRIMARY KEY);";
-
     private const string Reason = "the agents were restored from a backup, and do not know what they have done since";
 
     /// <summary>Imports a backup's tables. Call it before the agents' region starts.</summary>
@@ -23,9 +20,16 @@ internal static class RestoredAgents
         database.Transact(sql =>
         {
             AgentStore.Lock(database, sql);
-            var isNew = sql.Execute("INSERT INTO agent_restore VALUES (@p0) ON CONFLICT DO NOTHING", restore) == 1;
-            if (isNew && node.IsFounder) Stop(new AgentTables(sql, node.Clock));
+            var tables = new AgentTables(sql, node.Clock);
+            if (tables.Restores.TryAdd(restore) && node.IsFounder) Stop(tables);
         });
+    }
+
+    /// <summary>Detects a restored dump by the chain: each anchor is stored before it is sent, so none can be unknown.</summary>
+    public static void StopIfBehind(AgentTables tables, ulong anchorsOnChain)
+    {
+        var known = tables.Anchors.FindLast() is { } last ? last.Nonce + 1 : 0;
+        if (known < anchorsOnChain && tables.Restores.TryAdd($"anchor/{anchorsOnChain}")) Stop(tables);
     }
 
     private static void Stop(AgentTables tables)

@@ -28,6 +28,9 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
     /// <summary>What the guards have refused. The log gets it even if the conversation fails.</summary>
     public List<Proposal> Refused { get; } = [];
 
+    /// <summary>Whether the model was shown a stranger's text, such as a post.</summary>
+    public bool HasUntrustedContent { get; private set; }
+
     /// <exception cref="CallRefusedException">The model cannot be called, or has exceeded a limit.</exception>
     public async Task Run(CallOrder order, IReadOnlyList<Route> routes, IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
     {
@@ -58,8 +61,8 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
     private async Task<List<ChatMessage>> CreateMessages(IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
     {
         var content = await agent.Behavior.LoadContent(task, cancellation);
-        var filter = new ListDecisionsRequest { Agent = agent.Name, Rated = true };
-        var rated = await runtime.Store.Read(tables => tables.Decisions.List(filter, RecalledFeedback), cancellation);
+        HasUntrustedContent = content.Length > 0;
+        var rated = await runtime.Store.Read(tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
         return AgentPrompt.CreateMessages(agent, task, content, byRules, rated);
     }
 
@@ -94,8 +97,14 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
             return $"refused: {refusal}";
         }
 
-        if (agent.Tools.Require(call.Tool).Effect == ToolEffect.None) return await Read(call, cancellation);
-        if (!Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call))) Proposals.Add(proposal);
+        if (agent.Tools.Require(call.Tool).Effect == ToolEffect.None && !agent.IsCritical(call))
+            return await Read(call, cancellation);
+        if (!Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call)))
+        {
+            // A tool may publish its comment under the agent's name, and a post must not dictate that.
+            Proposals.Add(proposal with { Call = agent.ReplaceComment(call, "judged by an AI model") });
+        }
+
         return null;
     }
 

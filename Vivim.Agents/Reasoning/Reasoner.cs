@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Definitions;
@@ -40,7 +41,7 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
             await conversation.Run(CreateOrder(agent), routes, byRules, cancellation);
             return [.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)];
         }
-        catch (CallRefusedException e) when (e.Reason != ErrorReason.AgentsStopped)
+        catch (Exception e) when (e is not DbException && (e as CallRefusedException)?.Reason != ErrorReason.AgentsStopped)
         {
             cancellation.ThrowIfCancellationRequested();
             var fallback = byRules.Select(rule => rule with { Reason = $"{rule.Reason} (no model has decided: {e.Message})" });
@@ -52,8 +53,8 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
         new(agent.Definition.Model, $"the agent {agent.Name}") { Agent = agent.Name, VirtualKey = AgentBudgets.KeyPrefix + agent.Name };
 
     /// <summary>
-    /// Untrusted text can sway a model. So a model can add acts and doubt those of the rules, but it cannot drop them,
-    /// reword them or make them surer. After a refused call, it acts alone on nothing.
+    /// A model can add acts, but cannot drop those of the rules or make them surer. It can cast doubt on them only if
+    /// it has read no stranger's text, which might plead for itself. After a refused call, it adds nothing unapproved.
     /// </summary>
     private static IEnumerable<Proposal> Reconcile(
         AgentProfile agent, AgentTask task, IReadOnlyList<Proposal> byRules, Conversation conversation)
@@ -70,9 +71,13 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
             rule.Call is { } first && proposal.Call is { } second
             && agent.FindViolation(task, first) is null && agent.AreAlike(first, second);
 
-        Proposal Review(Proposal rule) => conversation.Proposals.Find(proposal => Agree(rule, proposal)) is { } agreeing
-            ? agreeing with { Call = rule.Call, Confidence = Math.Min(rule.Confidence, agreeing.Confidence) }
-            : rule with { Reason = $"{rule.Reason} (the model has not proposed this)", Confidence = Math.Min(rule.Confidence, Disputed) };
+        Proposal Review(Proposal rule)
+        {
+            var agreeing = conversation.Proposals.Find(proposal => Agree(rule, proposal));
+            var reviewed = agreeing ?? rule with { Reason = $"{rule.Reason} (the model has not proposed this)", Confidence = Disputed };
+            var confidence = conversation.HasUntrustedContent ? rule.Confidence : Math.Min(rule.Confidence, reviewed.Confidence);
+            return reviewed with { Call = rule.Call, Confidence = confidence };
+        }
     }
 
     /// <returns>No route if the agent is meant to decide by rules, or there is no provider.</returns>

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Tools;
 
@@ -11,16 +10,12 @@ namespace Vivim.Agents.Runtime;
 /// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
 internal sealed class AgentFactory(IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, AgentKeys keys, TimeProvider clock, ILogger log)
 {
-    /// <exception cref="SettingsException">The definition names what does not exist, or is taken.</exception>
+    /// <exception cref="SettingsException">The definition names a capability that is taken.</exception>
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
     {
         var context = new AgentContext(definition.Name, cancellation => keys.Open(definition.Name, cancellation));
         var behavior = behaviors.FirstOrDefault(one => one.Name == definition.Behavior) ?? new CustomBehavior(definition);
         var agent = new AgentProfile(definition, behavior, context, new(() => new Toolbox(CreateTools(context), clock, log)));
-
-        var known = CreateTools(context).Select(tool => tool.Name).Order(StringComparer.Ordinal).ToList();
-        if (definition.Tools.Except(known).Any()) throw section.Reject("tools", string.Join(", ", known));
-        if (definition.CriticalTools.Except(known).Any()) throw section.Reject("critical-tools", string.Join(", ", known));
 
         // A task's input has the format of its behavior, so two behaviors cannot share a capability.
         var builtIn = behaviors.SelectMany(one => one.Capabilities).Select(capability => capability.Name);
@@ -32,6 +27,6 @@ internal sealed class AgentFactory(IReadOnlyList<AgentBehavior> behaviors, Toolb
     /// <summary>A program never takes the place of a behavior's tool with the same name.</summary>
     private IEnumerable<Tool> CreateTools(AgentContext context) => behaviors
         .SelectMany(behavior => behavior.CreateTools(context))
-        .Concat(shared.Names.Except([DecisionCore.BeginTask]).Select(shared.Require))
+        .Concat(shared.Names.Select(shared.Require))
         .DistinctBy(tool => tool.Name);
 }

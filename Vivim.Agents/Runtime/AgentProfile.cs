@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
@@ -119,8 +120,20 @@ internal sealed class AgentProfile(AgentDefinition definition, AgentBehavior beh
         }
     }
 
-    /// <summary>Whether two valid calls use the same tool on the same target.</summary>
-    public bool AreAlike(ToolCall first, ToolCall second) => first.Tool == second.Tool && GetTarget(first) == GetTarget(second);
+    /// <summary>Whether two calls are the same act, however they are worded. The first must be valid.</summary>
+    public bool AreAlike(ToolCall first, ToolCall second) => first.Tool == second.Tool && JsonNode.DeepEquals(
+        JsonNode.Parse(ReplaceComment(first, "").Arguments), JsonNode.Parse(ReplaceComment(second, "").Arguments));
+
+    /// <summary>Sets a valid call's <see cref="Tool.CommentArgument"/>, if it has one.</summary>
+    public ToolCall ReplaceComment(ToolCall call, string comment)
+    {
+        if (Tools.Require(call.Tool).CommentArgument is not { Length: > 0 } name) return call;
+        var arguments = JsonNode.Parse(call.Arguments)!;
+        arguments[name] = comment;
+        return new ToolCall { Tool = call.Tool, Arguments = arguments.ToJsonString() };
+    }
+
+    public bool IsCritical(ToolCall call) => definition.CriticalTools.Contains(call.Tool);
 
     /// <summary>Whether two tools contradict each other on the same target.</summary>
     public bool AreOpposed(string first, string second) =>

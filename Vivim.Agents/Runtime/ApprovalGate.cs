@@ -70,6 +70,7 @@ internal sealed class ApprovalGate(AgentTables tables, AgentProfile agent)
         if (tables.Decisions.FindObjection(decision) is { } objection)
             return $"a person has objected to the same act in decision {objection.Id}";
         if (AutonomyCore.FindApprovalReason(decision) is { } reason) return reason;
+        if (agent.IsCritical(decision.Call) && decision.Votes.Count == 0) return "the tool has become critical";
         var limit = agent.Definition.MaxActsPerHour;
         var acts = AutonomyCore.CountActs(tables.Agents.Get(agent.Name), tables.NowMs);
         return acts < limit ? null : $"the agent has reached its limit of {limit} acts in this hour";

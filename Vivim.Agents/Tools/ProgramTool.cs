@@ -128,7 +128,7 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         return process.ExitCode == 0
             ? await output
             : throw ErrorReason.ToolFailed.Because(
-                $"the program has ended with {process.ExitCode}: {PrintableText.Of((await errors).Trim(), 300)}");
+                $"the program has ended with {process.ExitCode}: {PrintableText.Of((await errors).Trim(), 300)}".TrimEnd(':', ' '));
     }
 
     private static Process Start(ProcessStartInfo sandbox)

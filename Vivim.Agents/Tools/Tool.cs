@@ -27,6 +27,9 @@ internal sealed record Tool(
     /// <summary>The argument that names what the tool acts on. If empty, all arguments together do.</summary>
     public string TargetArgument { get; init; } = "";
 
+    /// <summary>The argument that only explains the act, if any. Calls that differ in nothing else are the same act.</summary>
+    public string CommentArgument { get; init; } = "";
+
     /// <summary>The tool that contradicts this one on the same target, if any. One of the two names the other.</summary>
     public string Opposite { get; init; } = "";
 

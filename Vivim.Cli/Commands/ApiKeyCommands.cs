@@ -42,7 +42,7 @@ internal static class ApiKeyCommands
         Budget(vivim),
         Change(vivim, new("unlock", "Unlock a key, such as a restored one, and charge what its ledger had lost") { Name },
             (keys, given, token) => keys.UnlockApiKeyAsync(new() { Name = given.GetRequiredValue(Name) }, token)),
-        vivim.OperateKeys(new("reseal", "Seal every provider key under the first master key"),
+        vivim.OperateKeys(new("reseal", "Seal the providers' and the agents' keys under the first master key"),
             async (keys, context, token) => context.ShowKeys(await keys.ResealAsync(new(), token))),
         CostCommands.Report(vivim),
         CostCommands.Settle(vivim),

@@ -222,7 +222,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason BudgetExceeded =
         Row(StatusCode.ResourceExhausted, "the worst case of the call does not fit: ask for less output, or wait until the budget renews");
     public static readonly ErrorReason MasterKeyUnusable =
-        Row(StatusCode.FailedPrecondition, "the operator must give the node the master key that sealed the provider key");
+        Row(StatusCode.FailedPrecondition, "the operator must give the node the master key that sealed the provider's or agent's key");
     public static readonly ErrorReason ModelUnknown =
         Row(StatusCode.NotFound, "take a model that /v1/models lists, or write PROVIDER/MODEL");
     public static readonly ErrorReason ModelUnpriced =

@@ -53,7 +53,7 @@ public sealed class AgentCommandTests : IDisposable
     {
         await using var node = await NodeProcess.StartAsync(files, Settings);
         await Run(node, "agents start network-health");
-        Assert.Matches("in need now: none", await Run(node, "agents assign repair-network gc-local", ExitCodes.Failure));
+        Assert.Matches("in need now: none", await Run(node, "agents assign repair_network gc-local", ExitCodes.Failure));
         await Run(node, "workers crash gc-local");
         await Eventually.ValueAsync(
             () => Run(node, "agents show network-health"),
@@ -83,7 +83,7 @@ public sealed class AgentCommandTests : IDisposable
 
     private async Task<string?> Propose(NodeProcess node)
     {
-        var assignment = JsonElement.Parse(await Run(node, "agents assign repair-network gc-local --json"));
+        var assignment = JsonElement.Parse(await Run(node, "agents assign repair_network gc-local --json"));
         return assignment.GetProperty("decisions")[0].GetString();
     }
 

@@ -4,6 +4,7 @@ using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Agents.Tools;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
@@ -70,12 +71,17 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
         await RotateMasterKey();
         await new CliProcess(files).RunAsync(node, "backup create");
 
-        await Restart(() => { });
+        await Restart(() => CopyDatabase(files.Data, files.PathOf("")));
 
         await Agents.Await(decisions[0].Id, DecisionState.InDoubt);
         await Agents.Await(decisions[1].Id, DecisionState.Done);
         await Eventually.ValueAsync(() => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
         await Agents.AssertAuditPasses();
+
+        // Like a dump, this turns the agents back and leaves the chain.
+        await Restart(() => CopyDatabase(files.PathOf(""), files.Data));
+
+        Assert.True((await Agents.ListAgentsAsync(new())).Stop.Stopped);
 
         await Restart(Restore);
 
@@ -86,6 +92,12 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
         Assert.Equal(agent.Did, (await Agents.GetAgentAsync(new() { Name = "janitor" })).Did);
         Assert.Single(world.ListEffects("front"));
         Assert.Single(world.ListEffects("shed"));
+    }
+
+    private static void CopyDatabase(string from, string to)
+    {
+        SqliteDatabase.Delete(Path.Combine(to, "agents.db"));
+        foreach (var file in Directory.GetFiles(from, "agents.db*")) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
     private async Task RotateMasterKey()

@@ -33,6 +33,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x.budget = -1", "US dollars a day")]
     [InlineData("agents.x.interval = 5", "a duration")]
     [InlineData("agents.x.model = \"a b\"", "auto, rules, or")]
+    [InlineData("agents.x.tools = [nope]", "allowed: chain_status")]
     [InlineData("agents.x = on", "agents.x is unknown")]
     [InlineData("agents.7up.level = manual", "name is a letter")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>

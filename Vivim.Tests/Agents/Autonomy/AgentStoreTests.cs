@@ -46,6 +46,7 @@ public sealed class AgentStoreTests : IDisposable
     [InlineData(DecisionState.Done, 0, true)]
     [InlineData(DecisionState.Done, 1_001, true)]
     [InlineData(DecisionState.Done, 1_000, false)]
+    [InlineData(DecisionState.Expired, 0, false)]
     [InlineData(DecisionState.InDoubt, 1_000, true)]
     public async Task A_task_returns_only_if_it_repeats_and_nothing_is_open(DecisionState state, long repeatAfterMs, bool isDecided)
     {

@@ -1,3 +1,5 @@
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
@@ -79,6 +81,28 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
         var expired = await Agents.Await((await Agents.Propose("hasty", "lock", "late")).Id, DecisionState.Expired);
 
         await Agents.Approve(expired).AssertRefused("is expired");
+    }
+
+    [Theory]
+    [InlineData("lock", 0, DecisionState.Expired)]
+    [InlineData("restart_worker", 1, DecisionState.Refused)]
+    [InlineData("lock", 1, DecisionState.Scheduled)]
+    public async Task An_approval_counts_only_in_time_and_within_todays_grant(string tool, long remainingMs, DecisionState state)
+    {
+        var decision = new Decision
+        {
+            Task = new() { Capability = "careful" },
+            Call = new() { Tool = tool, Arguments = """{"door":"x"}""" },
+            State = DecisionState.Scheduled,
+        };
+
+        await node.Runtime.Store.Write(tables =>
+        {
+            decision.Approval = new() { Digest = decision.ComputeDigest(), ExpiresMs = tables.NowMs + remainingMs };
+            new ApprovalGate(tables, node.Runtime.Registry.Require("careful")).Confirm(decision);
+        });
+
+        Assert.Equal(state, decision.State);
     }
 
     [Fact]

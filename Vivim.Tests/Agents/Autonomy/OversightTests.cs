@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Akka.Actor;
 using Vivim.Actors.Messaging;
 using Vivim.Agents.Loop;
@@ -8,6 +7,7 @@ using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Agents.Autonomy;
 
@@ -15,6 +15,8 @@ namespace Vivim.Tests.Agents.Autonomy;
 [SystemTest(SystemPart.Ai)]
 public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 {
+    private const string StopGauge = "vivim_agents_emergency_stop";
+
     private AgentOperator Agents => node.Agents;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -55,7 +57,8 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
             () => Agents.GetAgentAsync(new() { Name = "learner" }),
             now => now.LastCycle?.Trace.Contains("prioritize: polish-after (50), sweep-after (46)") == true,
             now => $"{now}");
-        Assert.Equal(["fetch", "prioritize", "execute", "learn", "report", "sleep"], agent.LastCycle.Trace.Select(line => line.Split(':')[0]));
+        var steps = agent.LastCycle.Trace.Select(line => line.Split(':')[0]);
+        Assert.Equal(["fetch", "prioritize", "execute", "learn", "report", "sleep"], steps);
 
         async Task<(long Sweep, long Polish)> DecideTogether(string round)
         {
@@ -82,8 +85,7 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 
             await Agents.Await(calls[0].Id, DecisionState.InDoubt);
             await Agents.Start("halted").AssertRefused("AGENTS_STOPPED");
-            await Eventually.Async(async () => Regex.IsMatch(
-                await node.Gateway.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative)), @"\nvivim_agents_emergency_stop\S* 1"));
+            await Eventually.Async(async () => (await MetricsTests.ScrapeAsync(node.Gateway.Http.BaseAddress!))[StopGauge] == 1);
             Assert.Empty(node.World.ListEffects("next"));
         }
         finally
@@ -122,6 +124,7 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 
         await Agents.Await(decision.Id, DecisionState.InDoubt);
         await Assert.ThrowsAsync<CallRefusedException>(() => former.AskToBegin(new(decision.Task)));
+        await Agents.Approve(decision, attempt: 2).AssertRefused("may still run");
         hold.SetResult();
         await Agents.Await(decision.Id, DecisionState.Done);
         Assert.Single(node.World.ListEffects("contested"));

@@ -13,7 +13,6 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Coordination;
-using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Health;
@@ -26,7 +25,6 @@ using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.Secrets;
-using Vivim.Agents.Settings;
 using Vivim.Agents.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Social.Feeds;
@@ -44,15 +42,6 @@ public sealed class AutonomyPart : INodePart
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The node's own tools that an operator can grant. Settings are checked before any tool exists.</summary>
-    private static readonly string[] GrantableTools =
-    [
-        "chain_status", "current_time",
-        NetworkHealthBehavior.ReadHealth, Remedy.RestartWorker, Remedy.ReconnectPeer, Remedy.LiftBan,
-        ModerationTools.LabelPost, ModerationTools.UnlabelPost, ModerationTools.ReadLabel,
-        ReputationTools.ListRings, ReputationTools.ExplainReputation, ReputationTools.LabelAccounts, ReputationTools.UnlabelAccounts,
-    ];
-
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("autonomy")
     {
@@ -65,15 +54,15 @@ public sealed class AutonomyPart : INodePart
     /// <inheritdoc/>
     public void CheckSettings(SettingsReader settings)
     {
-        ValidateGrants(settings);
-        ReadAnchorInterval(settings);
+        AutonomySettings.From(settings);
         NetworkHealthBehavior.ReadGracePeriod(settings);
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<NodeStage> Start(
+        PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var definitions = ReadDefinitions(node.Settings);
+        var settings = AutonomySettings.From(node.Settings);
         var log = node.Loggers.CreateLogger<AutonomyPart>();
         var offers = node.Offers;
 
@@ -85,10 +74,10 @@ public sealed class AutonomyPart : INodePart
         RestoredAgents.Import(node, database);
 
         yield return NodeStage.Entities;
-        await FollowLabelers(node, definitions, store, log);
+        await FollowLabelers(node, settings, store, log);
 
         yield return NodeStage.Workers;
-        var runtime = offers.Add(CreateRuntime(node, definitions, store, log));
+        var runtime = offers.Add(CreateRuntime(node, settings, store, log));
         var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
 
@@ -101,36 +90,13 @@ public sealed class AutonomyPart : INodePart
             name => Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
-        StartDuties(node, runtime, anchorer);
+        StartDuties(node, settings, runtime, anchorer);
         offers.Add(new AgentControl(runtime, reasoner));
         offers.Add(new DecisionReview(runtime));
         offers.Add(new TaskAssignments(runtime));
-        offers.Add(new AgentAuditor(runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), ReadAnchorInterval(node.Settings)));
+        offers.Add(new AgentAuditor(
+            runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), settings.AnchorInterval));
     }
-
-    private static List<AgentDefinition> ReadDefinitions(SettingsReader settings) => AgentSection.ReadAll(
-        settings,
-        CustomBehavior.BehaviorName,
-        NetworkHealthBehavior.BehaviorName,
-        ModerationBehavior.BehaviorName,
-        ReputationBehavior.BehaviorName);
-
-    private static void ValidateGrants(SettingsReader settings)
-    {
-        var agents = ReadDefinitions(settings).FindAll(agent => agent.Tools.Count + agent.CriticalTools.Count > 0);
-        if (agents.Count == 0) return;
-        var programs = ProgramTool.Read(AiSettings.From(settings).Tools).Keys.Except([DecisionCore.BeginTask]);
-        var known = GrantableTools.Union(programs).Order(StringComparer.Ordinal).ToList();
-        foreach (var agent in agents)
-        {
-            var section = new AgentSection(settings, agent.Name);
-            if (agent.Tools.Except(known).Any()) throw section.Reject("tools", string.Join(", ", known));
-            if (agent.CriticalTools.Except(known).Any()) throw section.Reject("critical-tools", string.Join(", ", known));
-        }
-    }
-
-    private static TimeSpan ReadAnchorInterval(SettingsReader settings) =>
-        settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
 
     private static SqlDatabase OpenDatabase(PartContext node)
     {
@@ -148,9 +114,9 @@ public sealed class AutonomyPart : INodePart
         return node.Own(new AgentFile(path));
     }
 
-    private static Task FollowLabelers(PartContext node, List<AgentDefinition> definitions, AgentStore store, ILogger log)
+    private static Task FollowLabelers(PartContext node, AutonomySettings settings, AgentStore store, ILogger log)
     {
-        var labelers = definitions.Where(agent =>
+        var labelers = settings.Agents.Where(agent =>
             agent.Behavior is ModerationBehavior.BehaviorName or ReputationBehavior.BehaviorName
             || agent.Tools.Any(tool => tool is ModerationTools.LabelPost or ReputationTools.LabelAccounts));
         var watch = new LabelerWatch(
@@ -162,7 +128,8 @@ public sealed class AutonomyPart : INodePart
         return node.OwnAsync(watch).Start(node.Stopping);
     }
 
-    private static AgentRuntime CreateRuntime(PartContext node, List<AgentDefinition> definitions, AgentStore store, ILogger log)
+    private static AgentRuntime CreateRuntime(
+        PartContext node, AutonomySettings settings, AgentStore store, ILogger log)
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
@@ -177,7 +144,8 @@ public sealed class AutonomyPart : INodePart
         return new AgentRuntime(
             node.Cluster.NodeName,
             chain.Genesis.ChainId,
-            new AgentRegistry(definitions.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name)))),
+            new AgentRegistry(
+                settings.Agents.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name)))),
             store,
             keys,
             node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),
@@ -187,18 +155,19 @@ public sealed class AutonomyPart : INodePart
             node.Stopping);
     }
 
-    private static void StartDuties(PartContext node, AgentRuntime runtime, LogAnchorer anchorer)
+    private static void StartDuties(PartContext node, AutonomySettings settings, AgentRuntime runtime, LogAnchorer anchorer)
     {
         var cluster = Cluster.Get(node.System);
         StartDuty("agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
         StartDuty("agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
-        StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), ReadAnchorInterval(node.Settings));
+        StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);
 
         void StartDuty(string name, Func<CancellationToken, Task> job, TimeSpan interval) =>
             node.System.ActorOf(Props.Create(() => new PeriodicDuty(job, interval, node.Stopping)), name);
 
         // Two leaders would only waste work, so these jobs need not wait for the hand-over of a singleton.
         Func<CancellationToken, Task> OnLeader(Func<CancellationToken, Task> job) =>
-            cancellation => cluster.State.RoleLeader(NodeRoles.Node) == cluster.SelfAddress ? job(cancellation) : Task.CompletedTask;
+            cancellation =>
+                cluster.State.RoleLeader(NodeRoles.Node) == cluster.SelfAddress ? job(cancellation) : Task.CompletedTask;
     }
 }

@@ -51,13 +51,18 @@ internal static class DecisionLogBenchmark
         var noActions = await MeasureRate(writers, i => Record(recorders[i], hasCall: false));
         var proposals = await MeasureRate(writers, i => Record(recorders[i], hasCall: true));
         var entry = await store.Read(tables => tables.Log.Head.Bytes, default);
-        return new DecisionLogReport(writers, await MeasureJournal(folder.PathOf("journal.db"), writers, entry), noActions, proposals);
+        return new DecisionLogReport(
+            writers, await MeasureJournal(folder.PathOf("journal.db"), writers, entry), noActions, proposals);
     }
 
     private static AgentProfile CreateAgent(string name)
     {
         var reference = Path.Combine(Path.GetDirectoryName(BuiltProgram.Gateway()[^1])!, "hocon", "vivim.conf");
-        Dictionary<string, string> given = new() { [$"agents.{name}.tools"] = Label.Name, [$"agents.{name}.capabilities"] = "review" };
+        Dictionary<string, string> given = new()
+        {
+            [$"agents.{name}.tools"] = Label.Name,
+            [$"agents.{name}.capabilities"] = "review",
+        };
         var settings = new SettingsReader(reference, null, new Dictionary<string, string>(), given);
         var definition = new AgentSection(settings, name).Read([CustomBehavior.BehaviorName]);
         var context = new AgentContext(name, _ => throw new InvalidOperationException("logging needs no key"));
@@ -69,7 +74,8 @@ internal static class DecisionLogBenchmark
     {
         var post = Random.Shared.GetHexString(64);
         var task = new AgentTask { Id = $"review/{post}", Capability = "review", Summary = "Review a post", Input = post };
-        var proposal = new Proposal(hasCall ? Proposal.CreateCall(Label.Name, new { post }) : null, "the rules say so", Confidence: 1);
+        var proposal = new Proposal(
+            hasCall ? Proposal.CreateCall(Label.Name, new { post }) : null, "the rules say so", Confidence: 1);
         var decision = (await recorder.Record(new WorkItem(task), [proposal])).Single();
         if (decision.State == DecisionState.Refused) throw new InvalidOperationException(decision.Note);
     }

@@ -30,13 +30,15 @@ internal static class IdleAgentsBenchmark
         try
         {
             var timeout = TimeSpan.FromMinutes(2);
-            await Wait.UntilAsync(() => Task.FromResult(File.Exists(folder.PathOf("data/address"))), timeout, "the node serves", default);
+            await Wait.UntilAsync(
+                () => Task.FromResult(File.Exists(folder.PathOf("data/address"))), timeout, "the node serves", default);
             using var client = VivimClient.Connect(new Uri($"http://127.0.0.1:{port}"));
             using var key = SigningKey.ReadFrom(folder.PathOf("data/keys/operator.key"));
             var control = client.OperateAgents(key);
             foreach (var name in names) await control.StartAgentAsync(new() { Name = name });
             await Wait.UntilAsync(
-                async () => (await control.ListAgentsAsync(new())).Agents.Count(agent => agent.LastCycle is not null) == agents,
+                async () =>
+                    (await control.ListAgentsAsync(new())).Agents.Count(agent => agent.LastCycle is not null) == agents,
                 timeout,
                 "each agent has run a cycle",
                 default);

@@ -21,7 +21,8 @@ public sealed class ReputationOperator
     /// <summary>Gets a person's score, with the follows that add most to it.</summary>
     /// <param name="maxSources">How many follows to cite, from 0 to 1,000.</param>
     /// <exception cref="VivimException">DID_UNKNOWN: the person is not registered.</exception>
-    public Task<V1.ReputationScore> GetAsync(Did person, uint maxSources = 0, CancellationToken cancellationToken = default) =>
+    public Task<V1.ReputationScore> GetAsync(
+        Did person, uint maxSources = 0, CancellationToken cancellationToken = default) =>
         calls.CallAsync(
             o => reputation.GetReputationAsync(new() { Did = $"{person}", MaxSources = maxSources }, o), cancellationToken);
 

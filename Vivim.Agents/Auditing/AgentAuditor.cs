@@ -38,9 +38,12 @@ public sealed class AgentAuditor
         // The log is written first and read last, so whatever the ledger and the chain show must be in it.
         var spending = await ReadSpending(cancellation);
         var sender = await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation);
-        var anchors = sender is { } did ? (await chain.Identities.Account(Caller, did, prove: false, cancellation)).Value.Record.Nonce : 0;
+        var anchors = sender is { } did
+            ? (await chain.Identities.Account(Caller, did, prove: false, cancellation)).Value.Record.Nonce
+            : 0;
 
-        var completeness = new CompletenessAudit((runtime.Clock.GetUtcNow() - anchorInterval - AnchorGracePeriod).ToUnixTimeMilliseconds());
+        var completeness = new CompletenessAudit(
+            (runtime.Clock.GetUtcNow() - anchorInterval - AnchorGracePeriod).ToUnixTimeMilliseconds());
         var approvals = new ApprovalAudit(runtime.ChainId);
         var budgets = new BudgetAudit();
         var disparities = new DisparityAudit();
@@ -60,7 +63,8 @@ public sealed class AgentAuditor
         }
         while (tail.Count == LogAnchorer.MaxEntries);
 
-        AuditCheck[] checks = [completeness.Finish(anchors), approvals.Finish(), budgets.Finish(spending), disparities.Finish()];
+        AuditCheck[] checks =
+            [completeness.Finish(anchors), approvals.Finish(), budgets.Finish(spending), disparities.Finish()];
         return new AuditReport
         {
             Passed = checks.All(check => check.Findings.Count == 0),
@@ -109,7 +113,8 @@ public sealed class AgentAuditor
         {
             if (!key.Name.StartsWith(AgentBudgets.KeyPrefix, StringComparison.Ordinal)) continue;
             var agent = key.Name[AgentBudgets.KeyPrefix.Length..];
-            var report = await apiKeys.Report(new() { Filter = new() { Key = key.Name }, Group = CostGroup.Day }, cancellation);
+            var report = await apiKeys.Report(
+                new() { Filter = new() { Key = key.Name }, Group = CostGroup.Day }, cancellation);
             spending.AddRange(report.Rows.Select(
                 row => new DailySpend(agent, DateOnly.Parse(row.Name, CultureInfo.InvariantCulture), row.CostMicros)));
         }

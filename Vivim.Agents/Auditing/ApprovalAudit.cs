@@ -3,7 +3,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Auditing;
 
-/// <summary>Replays the log, and checks that each act had the authority that it needed, and that none began in a stop.</summary>
+/// <summary>
+/// Replays the log, and checks that each act had the authority that it needed, and that none began in a stop.
+/// </summary>
 internal sealed class ApprovalAudit(string chainId)
 {
     private readonly Findings findings = new("approvals");
@@ -70,11 +72,17 @@ internal sealed class ApprovalAudit(string chainId)
         if (isStopped || !(running.Contains(started.Agent) || started.IsOverride())) return "began during a stop";
         if (before?.State != DecisionState.Scheduled) return "began without being scheduled";
         if (before.Digest != started.ComputeDigest()) return "ran another call than was logged";
-        if (!started.Idempotent && started.Attempts > Math.Max(1, approvedAttempt)) return "was repeated without an approval";
+        if (!started.Idempotent && started.Attempts > Math.Max(1, approvedAttempt))
+        {
+            return "was repeated without an approval";
+        }
+
         if (started.Approval is not null)
             return approvedAttempt > 0 && started.HasValidApproval(atMs) ? null : "ran with an invalid approval";
         if (rollbacks.TryGetValue(started.Id, out var undo) && undo.Equals(started.Call)) return null;
         if (started.Votes.Count > 0 && !VoteCore.Count(chainId, started).HasPassed) return "ran without enough valid votes";
-        return AutonomyCore.FindApprovalReason(started) is { } reason ? $"ran without an approval, although {reason}" : null;
+        return AutonomyCore.FindApprovalReason(started) is { } reason
+            ? $"ran without an approval, although {reason}"
+            : null;
     }
 }

@@ -20,7 +20,8 @@ internal sealed class BudgetAudit
         calls++;
         foreach (var atMs in (long[])[entry.AtMs - ReservationLeadMs, entry.AtMs])
         {
-            var key = (entry.Agent, DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber + (atMs / TimeSpan.MillisecondsPerDay));
+            var key =
+                (entry.Agent, DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber + (atMs / TimeSpan.MillisecondsPerDay));
             budgets[key] = Math.Max(budgets.GetValueOrDefault(key), entry.DailyBudgetMicros);
         }
     }
@@ -31,8 +32,10 @@ internal sealed class BudgetAudit
         foreach (var spend in spending.Where(spend => spend.Micros > 0))
         {
             var fact = $"{spend.Agent} spent {FormatDollars(spend.Micros)} on {spend.Day:O}";
-            if (!budgets.TryGetValue((spend.Agent, spend.Day.DayNumber), out var budget)) findings.Add($"{fact}, but logged no call");
-            else if (spend.Micros > budget) findings.Add($"{fact}, above its budget of {FormatDollars(budget)}");
+            if (!budgets.TryGetValue((spend.Agent, spend.Day.DayNumber), out var budget))
+                findings.Add($"{fact}, but logged no call");
+            else if (spend.Micros > budget)
+                findings.Add($"{fact}, above its budget of {FormatDollars(budget)}");
         }
 
         return findings.ToCheck($"model calls: {calls}, spent: {FormatDollars(spending.Sum(spend => spend.Micros))}");

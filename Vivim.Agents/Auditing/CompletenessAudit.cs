@@ -61,9 +61,13 @@ internal sealed class CompletenessAudit(long anchoredBeforeMs)
     public AuditCheck Finish(ulong anchorsOnChain)
     {
         if (anchors < anchorsOnChain)
-            findings.Add($"the chain has {anchorsOnChain} anchors, and the log knows {anchors}: entries were cut off, or lost in a restore");
+            findings.Add($"the chain has {anchorsOnChain} anchors, and the log knows {anchors}: entries were lost");
         if (lastOldSequence > lastAnchoredSequence)
-            findings.Add($"entries {lastAnchoredSequence + 1} to {lastOldSequence} are overdue for an anchor; the node's log says why");
+        {
+            findings.Add(
+                $"entries {lastAnchoredSequence + 1} to {lastOldSequence} are overdue for an anchor; the node's log says why");
+        }
+
         return findings.ToCheck($"entries: {Entries}, anchored: {AnchoredEntries}, anchors: {anchors}");
     }
 

@@ -30,7 +30,8 @@ internal sealed class DisparityAudit
         if (entry.Decision is not { Task.Cohorts.Count: > 0, State: not DecisionState.Refused } decision) return;
         if (decision.Id != entry.Sequence || decision.BeginsTask()) return;
 
-        var isNewTask = lastCounted is null || lastCounted.Agent != decision.Agent || lastCounted.Task.Id != decision.Task.Id;
+        var isNewTask =
+            lastCounted is null || lastCounted.Agent != decision.Agent || lastCounted.Task.Id != decision.Task.Id;
         if (isNewTask) hasActed = false;
         var isFirstAct = !hasActed && decision.Call is not null;
         hasActed |= isFirstAct;
@@ -56,7 +57,10 @@ internal sealed class DisparityAudit
                 if (own.Tasks < MinTasks || rest.Tasks < MinTasks) continue;
                 compared++;
                 if (IsDisparate(own, rest, all))
-                    findings.Add($"{cohort.Agent} proposes an act for {own} tasks with {cohort.Trait} {cohort.Value}, but {rest} others");
+                {
+                    findings.Add(
+                        $"{cohort.Agent} proposes an act for {own} tasks with {cohort.Trait} {cohort.Value}, but {rest} others");
+                }
             }
         }
 
@@ -67,7 +71,8 @@ internal sealed class DisparityAudit
     private static bool IsDisparate(Rate own, Rate rest, Rate all)
     {
         var standardError = Math.Sqrt(all.Share * (1 - all.Share) * ((1.0 / own.Tasks) + (1.0 / rest.Tasks)));
-        return own.Acts >= MinActs && own.Share > MinRatio * rest.Share && own.Share - rest.Share > MinZScore * standardError;
+        return own.Acts >= MinActs && own.Share > MinRatio * rest.Share
+            && own.Share - rest.Share > MinZScore * standardError;
     }
 
     private sealed record Cohort(string Agent, string Trait, string Value);

@@ -29,10 +29,16 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
     public static Hash256 ComputeRoot(IEnumerable<StoredEntry> entries) =>
         MerkleTree.Root([.. entries.Select(entry => MerkleTree.LeafHash(entry.Hash.ToArray()))]);
 
-    /// <summary>Stops the agents if their database is older than the chain's anchors. Call it before any agent runs.</summary>
+    /// <summary>
+    /// Stops the agents if their database is older than the chain's anchors. Call it before any agent runs.
+    /// </summary>
     public async Task DetectRestore(CancellationToken cancellation)
     {
-        if (await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation) is not { } did) return;
+        if (await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation) is not { } did)
+        {
+            return;
+        }
+
         try
         {
             var account = await chain.Identities.Account("agents", did, prove: false, cancellation);
@@ -40,7 +46,8 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
         }
         catch (CallRefusedException e)
         {
-            runtime.Log.LogWarning("the agents' log is not compared with the chain before its next anchor: {Cause}", e.Message);
+            runtime.Log.LogWarning(
+                "the agents' log is not compared with the chain before its next anchor: {Cause}", e.Message);
         }
     }
 

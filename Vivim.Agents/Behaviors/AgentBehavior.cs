@@ -34,7 +34,8 @@ internal abstract class AgentBehavior
 
     /// <summary>Decides a task by rules. After a temporary refusal, the next cycle tries again.</summary>
     /// <returns>At least one proposal.</returns>
-    public abstract Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation);
+    public abstract Task<IReadOnlyList<Proposal>> Decide(
+        AgentContext agent, AgentTask task, CancellationToken cancellation);
 
     /// <summary>Loads untrusted text that a model needs for a task, such as a post. The log does not keep it.</summary>
     public virtual Task<string> LoadContent(AgentTask task, CancellationToken cancellation) => Task.FromResult("");

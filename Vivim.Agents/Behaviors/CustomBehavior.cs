@@ -44,7 +44,8 @@ internal sealed class CustomBehavior(AgentDefinition definition) : AgentBehavior
             .Select(ParseCall)
             .OfType<ToolCall>()
             .Select(call => new Proposal(call, "the task spells out this call", Confidence: 1))
-            .DefaultIfEmpty(Proposal.NoAction("rules follow only lines of the form TOOL {ARGUMENTS}, and the task has none"));
+            .DefaultIfEmpty(
+                Proposal.NoAction("rules follow only lines of the form TOOL {ARGUMENTS}, and the task has none"));
         return Task.FromResult<IReadOnlyList<Proposal>>([.. proposals]);
     }
 

@@ -8,7 +8,9 @@ namespace Vivim.Agents.Coordination;
 /// <summary>Enforces deadlines, and keeps the running agents' actors alive. Two nodes may do so at once.</summary>
 internal sealed class AgentCoordinator(AgentRuntime runtime)
 {
-    /// <summary>Ends what is overdue, and wakes the agents. During an emergency stop it leaves everything as it is.</summary>
+    /// <summary>
+    /// Ends what is overdue, and wakes the agents. During an emergency stop it leaves everything as it is.
+    /// </summary>
     public async Task Sweep(CancellationToken cancellation)
     {
         if (await runtime.Store.Read(tables => tables.Agents.ReadStop().Stopped, cancellation)) return;
@@ -38,7 +40,10 @@ internal sealed class AgentCoordinator(AgentRuntime runtime)
         foreach (var agent in busy.Except(agents.Keys).ToList())
         {
             var runnable = tables.Decisions.ListRunnable(agent);
-            if (runnable.Exists(decision => decision.IsOverride() || decision.State == DecisionState.Started)) agents[agent] = true;
+            if (runnable.Exists(decision => decision.IsOverride() || decision.State == DecisionState.Started))
+            {
+                agents[agent] = true;
+            }
         }
 
         return agents;

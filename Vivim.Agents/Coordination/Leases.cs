@@ -33,7 +33,9 @@ internal sealed class Leases(AgentTables tables, AgentRegistry registry)
 
     /// <summary>Returns an assignment if the agent still holds its lease.</summary>
     public AgentAssignment? FindHeld(string id, string agent) =>
-        tables.Assignments.Find(id) is { State: AssignmentState.Leased } assignment && assignment.Agent == agent ? assignment : null;
+        tables.Assignments.Find(id) is { State: AssignmentState.Leased } assignment && assignment.Agent == agent
+            ? assignment
+            : null;
 
     /// <summary>Leases each overdue task anew, or abandons it.</summary>
     public void ReassignOverdue()
@@ -41,7 +43,11 @@ internal sealed class Leases(AgentTables tables, AgentRegistry registry)
         foreach (var assignment in tables.Assignments.ListLeased().Where(leased => leased.DeadlineMs <= tables.NowMs))
         {
             assignment.FormerAgents.Add(assignment.Agent);
-            if (assignment.FormerAgents.Count >= MaxLeases || !TryLease(assignment)) assignment.State = AssignmentState.Abandoned;
+            if (assignment.FormerAgents.Count >= MaxLeases || !TryLease(assignment))
+            {
+                assignment.State = AssignmentState.Abandoned;
+            }
+
             tables.Assignments.Update(assignment);
         }
     }

@@ -43,7 +43,8 @@ internal sealed class Mediator(AgentTables tables, AgentRegistry registry)
     /// <summary>Refuses the pending rivals of a decision that a person has approved.</summary>
     public void Settle(Decision approved, string by)
     {
-        foreach (var rival in tables.Decisions.ListRelated(approved).Where(other => other.IsPending() && AreOpposed(approved, other)))
+        var related = tables.Decisions.ListRelated(approved);
+        foreach (var rival in related.Where(other => other.IsPending() && AreOpposed(approved, other)))
         {
             Defeat(rival, approved);
             tables.Decisions.Save(rival, by);

@@ -30,7 +30,12 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
         foreach (var voter in voters)
         {
             var key = Invariant.Present(tables.Keys.Find(voter.Name), "a running agent has a key").PublicKey;
-            decision.Votes.Add(new AgentVote { Agent = voter.Name, Key = ByteString.CopyFrom(key.Bytes), Weight = voter.Definition.Weight });
+            decision.Votes.Add(new AgentVote
+            {
+                Agent = voter.Name,
+                Key = ByteString.CopyFrom(key.Bytes),
+                Weight = voter.Definition.Weight,
+            });
         }
 
         decision.MoveTo(DecisionState.Voting, "the tool is critical", tables.NowMs + proposer.Definition.VoteTimeoutMs);
@@ -38,7 +43,8 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
 
     /// <summary>Lists the decisions on which an agent has yet to vote.</summary>
     public List<Decision> ListAwaiting(string agent) =>
-        tables.Decisions.ListInState(DecisionState.Voting).FindAll(decision => FindMissingVote(decision, agent) is not null);
+        tables.Decisions.ListInState(DecisionState.Voting).FindAll(
+            decision => FindMissingVote(decision, agent) is not null);
 
     /// <summary>Signs and logs a vote, and ends the voting once its outcome is certain.</summary>
     public void Cast(long id, Ballot ballot, SigningKey key, string chainId)
@@ -52,7 +58,11 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
 
         var tally = VoteCore.Count(chainId, decision);
         if (tally.HasFailed) decision.MoveTo(DecisionState.Refused, $"the vote has failed: {tally}");
-        if (tally.HasPassed && registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).Admit(decision);
+        if (tally.HasPassed && registry.Find(decision.Agent) is { } proposer)
+        {
+            new ApprovalGate(tables, proposer).Admit(decision);
+        }
+
         tables.Decisions.Save(decision, detail: $"{ballot.Agent} has voted: {tally}");
     }
 

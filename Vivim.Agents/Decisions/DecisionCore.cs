@@ -54,13 +54,18 @@ internal static class DecisionCore
     /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
     public static void Approve(this Decision decision, DecisionApproval approval, uint attempt, long nowMs)
     {
-        var isWaiting = decision is { State: DecisionState.AwaitingApproval } or { State: DecisionState.Scheduled, Approval: null };
+        var isWaiting =
+            decision is { State: DecisionState.AwaitingApproval } or { State: DecisionState.Scheduled, Approval: null };
         if (!isWaiting && decision.State != DecisionState.InDoubt) throw decision.Conflict("it awaits no approval");
         if (approval.Digest != decision.ComputeDigest()) throw decision.Conflict("the digest is not that of its call");
         if (decision.State == DecisionState.AwaitingApproval && nowMs >= decision.DueMs)
             throw decision.Conflict("the time for an approval has passed");
         if (decision.State == DecisionState.InDoubt && attempt != decision.Attempts + 1)
-            throw decision.Conflict($"its act may have happened; to repeat it, approve attempt {decision.Attempts + 1} (--again)");
+        {
+            throw decision.Conflict(
+                $"its act may have happened; to repeat it, approve attempt {decision.Attempts + 1} (--again)");
+        }
+
         if (decision.State == DecisionState.InDoubt && nowMs < decision.DueMs)
             throw decision.Conflict($"its call may still run for {((decision.DueMs - nowMs) / 1_000) + 1} s");
 
@@ -71,7 +76,11 @@ internal static class DecisionCore
     /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
     public static void Deny(this Decision decision, string reason)
     {
-        if (!decision.IsPending() && decision.State != DecisionState.InDoubt) throw decision.Conflict("it is too late to deny it");
+        if (!decision.IsPending() && decision.State != DecisionState.InDoubt)
+        {
+            throw decision.Conflict("it is too late to deny it");
+        }
+
         decision.MoveTo(DecisionState.Denied, reason);
     }
 

@@ -28,7 +28,9 @@ internal static class LearningCore
     public static int AdjustPriority(AgentRecord agent, AgentTask task) => task.Priority
         + (PriorityPerPoint * agent.Lessons.Where(lesson => lesson.Capability == task.Capability).Sum(lesson => lesson.Score));
 
-    /// <summary>Lessons only ever lower a confidence, so that no amount of praise widens what an agent does alone.</summary>
+    /// <summary>
+    /// Lessons only ever lower a confidence, so that no amount of praise widens what an agent does alone.
+    /// </summary>
     public static double AdjustConfidence(AgentRecord agent, Decision decision)
     {
         if (FindLesson(agent, decision) is not { } lesson) return decision.Confidence;

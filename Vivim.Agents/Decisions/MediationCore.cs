@@ -18,7 +18,8 @@ internal static class MediationCore
         && (earlier.IsOpen() || decision.Task.RepeatAfterMs == 0);
 
     /// <summary>Whether mediation may still change a decision. What has begun, or is approved, stands.</summary>
-    public static bool IsNegotiable(Decision decision) => decision.IsPending() && decision is { Approval: null, Attempts: 0 };
+    public static bool IsNegotiable(Decision decision) =>
+        decision.IsPending() && decision is { Approval: null, Attempts: 0 };
 
     /// <param name="weightOf">Returns an agent's weight.</param>
     public static bool Outweighs(Decision decision, Decision rival, Func<string, uint> weightOf) =>

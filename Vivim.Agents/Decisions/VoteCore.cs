@@ -36,6 +36,7 @@ internal static class VoteCore
 
         bool Verifies(AgentVote vote) =>
             vote is { Key.Length: PublicKey.Size, Signature.Length: Signature.Size }
-            && new PublicKey(vote.Key.Span).Verifies(Frame(chainId, decision, vote.Approves), new Signature(vote.Signature.Span));
+            && new PublicKey(vote.Key.Span).Verifies(
+                Frame(chainId, decision, vote.Approves), new Signature(vote.Signature.Span));
     }
 }

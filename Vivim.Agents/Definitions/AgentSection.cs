@@ -83,7 +83,8 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     private long ReadBudget()
     {
         var text = reader.Text(Key("budget"));
-        var isNumber = decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
+        var isNumber = decimal.TryParse(
+            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
         if (isNumber && dollars <= MaxBudgetDollars) return (long)(dollars * 1_000_000);
         throw Reject("budget", $"US dollars a day from 0 to {MaxBudgetDollars}, e.g. 2.50");
     }

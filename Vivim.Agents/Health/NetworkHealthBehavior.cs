@@ -66,7 +66,8 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
 
     public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
     [
-        new Tool(ReadHealth, "Returns the cluster's health report, and each node's chain progress.", NoArguments, ReadReport)
+        new Tool(
+            ReadHealth, "Returns the cluster's health report, and each node's chain progress.", NoArguments, ReadReport)
         {
             Effect = V1.ToolEffect.None,
             IsIdempotent = true,
@@ -95,11 +96,14 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
         return new V1.AgentTask(CreateTask(issue)) { Id = task.Id, Priority = task.Priority, RepeatAfterMs = 0 };
     }
 
-    public override Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, V1.AgentTask task, CancellationToken cancellation)
+    public override Task<IReadOnlyList<Proposal>> Decide(
+        AgentContext agent, V1.AgentTask task, CancellationToken cancellation)
     {
         var issue = JsonSerializer.Deserialize<NetworkIssue>(task.Input, JsonSerializerOptions.Web)!;
         var remedy = Invariant.Present(Remedy.Find(issue.Kind), "only an issue with a remedy becomes a task");
-        object arguments = issue.Peer.Length > 0 ? new { node = issue.Node, peer = issue.Peer } : new { worker = issue.Worker };
+        object arguments = issue.Peer.Length > 0
+            ? new { node = issue.Node, peer = issue.Peer }
+            : new { worker = issue.Worker };
         var call = Proposal.CreateCall(remedy.Tool, arguments);
         return Task.FromResult<IReadOnlyList<Proposal>>([new Proposal(call, remedy.Reason, remedy.Confidence)]);
     }

@@ -10,7 +10,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Loop;
 
-/// <summary>One cycle of an agent: fetch tasks, prioritize, execute, learn and report. The actor does the sleeping.</summary>
+/// <summary>
+/// One cycle of an agent: fetch tasks, prioritize, execute, learn and report. The actor does the sleeping.
+/// </summary>
 internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarnation incarnation)
 {
     /// <summary>How often a cycle that changes nothing is recorded.</summary>
@@ -18,7 +20,9 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
 
     private const int MaxTraceLength = 300;
 
-    /// <summary>A long queue is split into cycles of about this length, so that votes and leases do not time out behind it.</summary>
+    /// <summary>
+    /// A long queue is split into cycles of about this length, so that votes and leases do not time out behind it.
+    /// </summary>
     private static readonly TimeSpan TimeSlice = TimeSpan.FromSeconds(5);
 
     private readonly DecisionRunner runner = new(runtime, incarnation);
@@ -124,7 +128,13 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
             tables.Agents.Update(Agent.Name, record =>
             {
                 record.Cursor = cursor;
-                record.LastCycle = new AgentCycle { AtMs = nowMs, Node = runtime.NodeName, Report = { report }, Trace = { trace } };
+                record.LastCycle = new AgentCycle
+                {
+                    AtMs = nowMs,
+                    Node = runtime.NodeName,
+                    Report = { report },
+                    Trace = { trace },
+                };
             });
         });
     }

@@ -17,7 +17,9 @@ internal sealed record WorkItem(AgentTask Task)
     public long? Permission { get; init; }
 }
 
-/// <summary>Logs all decisions of a task in one commit, and routes each: to mediation, a vote, a person or its start.</summary>
+/// <summary>
+/// Logs all decisions of a task in one commit, and routes each: to mediation, a vote, a person or its start.
+/// </summary>
 internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry, Incarnation incarnation)
 {
     private AgentProfile Agent => incarnation.Agent;

@@ -55,7 +55,9 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
 
         // The loop takes a permission to begin as a task.
         if (decision.BeginsTask()) return null;
-        var timeout = Agent.Tools.Names.Contains(decision.Call.Tool) ? Agent.Tools.Require(decision.Call.Tool).Timeout : TimeSpan.Zero;
+        var timeout = Agent.Tools.Names.Contains(decision.Call.Tool)
+            ? Agent.Tools.Require(decision.Call.Tool).Timeout
+            : TimeSpan.Zero;
         decision.Start(tables.NowMs + (long)timeout.TotalMilliseconds + DeadlineMarginMs);
         Save(tables, decision);
         return decision;
@@ -75,7 +77,8 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
         var isAwaited = decision.State == DecisionState.Started || (isConclusive && decision.IsOpen());
         if (!isAwaited || decision.Attempts != started.Attempts)
         {
-            tables.Decisions.Save(decision, detail: $"attempt {started.Attempts} has ended late: {KebabCase.Of($"{outcome.End}")}");
+            tables.Decisions.Save(
+                decision, detail: $"attempt {started.Attempts} has ended late: {KebabCase.Of($"{outcome.End}")}");
             return decision;
         }
 
@@ -111,6 +114,9 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
     {
         tables.Decisions.Save(decision);
         if (decision.State == DecisionState.InDoubt)
-            runtime.Log.LogWarning("decision {Id} of the agent {Agent} is in doubt: {Note}", decision.Id, Agent.Name, decision.Note);
+        {
+            runtime.Log.LogWarning(
+                "decision {Id} of the agent {Agent} is in doubt: {Note}", decision.Id, Agent.Name, decision.Note);
+        }
     }
 }

@@ -21,7 +21,11 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     /// <exception cref="CallRefusedException">A temporary refusal, or AGENTS_STOPPED.</exception>
     public async Task<List<Decision>> Decide(WorkItem item, CancellationToken cancellation)
     {
-        if (Agent.Definition.Level == AutonomyLevel.Manual && item.Permission is null) return await recorder.AskToBegin(item);
+        if (Agent.Definition.Level == AutonomyLevel.Manual && item.Permission is null)
+        {
+            return await recorder.AskToBegin(item);
+        }
+
         var decisions = await recorder.Record(item, await Propose(item.Task, cancellation));
         foreach (var vote in decisions.SelectMany(decision => decision.Votes)) runtime.Region.Wake(vote.Agent);
         return decisions;
@@ -30,7 +34,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     /// <summary>Votes on each critical decision that waits for this agent.</summary>
     public async Task Vote(CancellationToken cancellation)
     {
-        var awaiting = await runtime.Store.Read(tables => new Voting(tables, runtime.Registry).ListAwaiting(Agent.Name), cancellation);
+        var awaiting = await runtime.Store.Read(
+            tables => new Voting(tables, runtime.Registry).ListAwaiting(Agent.Name), cancellation);
         foreach (var decision in awaiting)
         {
             var key = await runtime.Keys.Open(Agent.Name, cancellation);
@@ -45,7 +50,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     }
 
     private static bool IsTransient(Exception failure) => failure is DbException
-        || (failure is CallRefusedException { Reason: var reason } && (reason.IsTemporary || reason == ErrorReason.AgentsStopped));
+        || (failure is CallRefusedException { Reason: var reason }
+            && (reason.IsTemporary || reason == ErrorReason.AgentsStopped));
 
     /// <summary>A voter decides the task without seeing the proposal, and approves if it reaches the same act.</summary>
     private async Task<Ballot> FormOpinion(Decision decision, CancellationToken cancellation)

@@ -5,7 +5,9 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Loop;
 
-/// <summary>One life of an agent's actor. During a network partition there may be two, and only the later can act.</summary>
+/// <summary>
+/// One life of an agent's actor. During a network partition there may be two, and only the later can act.
+/// </summary>
 internal sealed record Incarnation(AgentProfile Agent, long Epoch)
 {
     /// <summary>Takes the agent over from all earlier incarnations.</summary>
@@ -17,6 +19,8 @@ internal sealed record Incarnation(AgentProfile Agent, long Epoch)
     public AgentRecord RequireActive(AgentTables tables, bool isOverride = false)
     {
         var record = tables.Agents.RequireActive(Agent.Name, isOverride);
-        return record.Epoch == Epoch ? record : throw ErrorReason.AgentsStopped.Because($"the agent {Agent.Name} has moved");
+        return record.Epoch == Epoch
+            ? record
+            : throw ErrorReason.AgentsStopped.Because($"the agent {Agent.Name} has moved");
     }
 }

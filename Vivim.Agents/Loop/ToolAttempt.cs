@@ -50,7 +50,8 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
         }
         catch (Exception e)
         {
-            return new AttemptOutcome(Classify(e), cancellation.IsCancellationRequested ? "a stop has cancelled the call" : e.Message);
+            return new AttemptOutcome(
+                Classify(e), cancellation.IsCancellationRequested ? "a stop has cancelled the call" : e.Message);
         }
     }
 
@@ -79,7 +80,11 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
         {
             while (await verify(arguments, cancellation) is { } problem)
             {
-                if (runtime.Clock.GetElapsedTime(startedAt) >= tool.Timeout) return new AttemptOutcome(AttemptEnd.Failed, problem);
+                if (runtime.Clock.GetElapsedTime(startedAt) >= tool.Timeout)
+                {
+                    return new AttemptOutcome(AttemptEnd.Failed, problem);
+                }
+
                 await Task.Delay(VerifyInterval, runtime.Clock, cancellation);
             }
 

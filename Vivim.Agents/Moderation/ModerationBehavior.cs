@@ -79,7 +79,8 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
         return prepared;
     }
 
-    public override async Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation)
+    public override async Task<IReadOnlyList<Proposal>> Decide(
+        AgentContext agent, AgentTask task, CancellationToken cancellation)
     {
         var facts = ModerationCase.Parse(task);
         if (await posts.Find(Hash256.FromHex(facts.Post), cancellation) is not { } post)
@@ -88,7 +89,8 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             return [Proposal.NoAction("the post was edited, and its new revision gets its own review")];
         if (task.Capability == ModerationTasks.ReviewPost) return DecidePost(post);
 
-        var labels = (await CreateLabeler(agent).FindAll([post.Id], ModerationTools.Values, cancellation))[post.Id].ToList();
+        var labels = (await CreateLabeler(agent).FindAll([post.Id], ModerationTools.Values, cancellation))[post.Id].ToList(
+            );
         return task.Capability == ModerationTasks.ReviewReport
             ? [DecideReport(post, facts, labels)]
             : [DecideAppeal(post, labels.Find(label => label.Value == facts.Value))];
@@ -145,7 +147,9 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             throw ErrorReason.InvalidArgument.Because("a post's id has 64 hexadecimal digits");
         var post = await posts.Find(Hash256.FromHex(id), cancellation)
             ?? throw ErrorReason.PostNotFound.Because($"post {id} is unknown or deleted");
-        return post.IsAwaitingDocument ? throw ErrorReason.ContentUnavailable.Because("the post's text has not arrived") : post;
+        return post.IsAwaitingDocument
+            ? throw ErrorReason.ContentUnavailable.Because("the post's text has not arrived")
+            : post;
     }
 
     private AgentLabeler CreateLabeler(AgentContext agent) => new(chain, agent, clock);

@@ -54,14 +54,15 @@ internal sealed class ModerationScan(
 
     private static Hash256 GetTarget(LedgerEvent happened) => happened.Detail.GetValueOrDefault().Target;
 
-    private static string ChooseLabel(LedgerEvent report) => (V1.ReportReason)report.Detail.GetValueOrDefault().Amount switch
-    {
-        V1.ReportReason.Spam => ModerationCore.Spam,
-        V1.ReportReason.Abuse => "abuse",
-        V1.ReportReason.Illegal => "illegal",
-        V1.ReportReason.Misleading => "misleading",
-        _ => "sensitive",
-    };
+    private static string ChooseLabel(LedgerEvent report) =>
+        (V1.ReportReason)report.Detail.GetValueOrDefault().Amount switch
+        {
+            V1.ReportReason.Spam => ModerationCore.Spam,
+            V1.ReportReason.Abuse => "abuse",
+            V1.ReportReason.Illegal => "illegal",
+            V1.ReportReason.Misleading => "misleading",
+            _ => "sensitive",
+        };
 
     private IEnumerable<string> Report(EventPage page)
     {
@@ -105,7 +106,8 @@ internal sealed class ModerationScan(
     }
 
     /// <summary>Appeals come from the state, so that neither pruning nor a late document loses one.</summary>
-    private async Task<List<V1.AgentTask>> CreateReviewsAndAppeals(List<IndexedPost> readable, CancellationToken cancellation)
+    private async Task<List<V1.AgentTask>> CreateReviewsAndAppeals(
+        List<IndexedPost> readable, CancellationToken cancellation)
     {
         var tasks = new List<V1.AgentTask>();
         if (readable.Count == 0) return tasks;

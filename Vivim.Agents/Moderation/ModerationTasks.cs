@@ -12,7 +12,8 @@ namespace Vivim.Agents.Moderation;
 internal sealed record ModerationCase(string Post, uint Revision, string Value = "", int Reporters = 0)
 {
     public static ModerationCase Parse(AgentTask task) =>
-        Invariant.Present(JsonSerializer.Deserialize<ModerationCase>(task.Input, JsonSerializerOptions.Web), "a task has a case");
+        Invariant.Present(
+            JsonSerializer.Deserialize<ModerationCase>(task.Input, JsonSerializerOptions.Web), "a task has a case");
 }
 
 /// <summary>Creates the tasks of the moderation agent. The same facts always give the same id.</summary>

@@ -31,7 +31,8 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
 
     private static readonly JsonElement UnlabelSchema = CreateSchema(new()
     {
-        ["revision"] = new { type = "string", pattern = "^(any|[0-9]{1,2})$", description = "The revision that was judged." },
+        ["revision"] =
+            new { type = "string", pattern = "^(any|[0-9]{1,2})$", description = "The revision that was judged." },
     });
 
     public static ToolCall CreateLabelCall(string post, string value, string reason) =>
@@ -58,9 +59,11 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
             IsIdempotent = true,
             Timeout = AgentLabeler.WriteTimeout,
             TargetArgument = "post",
-            Undo = (arguments, _) => CreateLabelCall($"{GetPost(arguments)}", GetValue(arguments), "restored by an operator"),
+            Undo = (arguments, _) =>
+                CreateLabelCall($"{GetPost(arguments)}", GetValue(arguments), "restored by an operator"),
         };
-        yield return new Tool(ReadLabel, "Returns the reason of this agent's label, and the author's appeal.", ReadSchema, Read)
+        yield return new Tool(
+            ReadLabel, "Returns the reason of this agent's label, and the author's appeal.", ReadSchema, Read)
         {
             Effect = ToolEffect.None,
             IsIdempotent = true,
@@ -105,6 +108,7 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
     private async Task<string> Read(JsonElement arguments, string key, CancellationToken cancellation)
     {
         var label = await labeler.Find(GetPost(arguments), GetValue(arguments), cancellation);
-        return JsonSerializer.Serialize(new { labeled = label is not null, reason = label?.Reason, appeal = label?.Appeal });
+        return JsonSerializer.Serialize(
+            new { labeled = label is not null, reason = label?.Reason, appeal = label?.Appeal });
     }
 }

@@ -62,7 +62,13 @@ public sealed class AgentControl
         {
             if (!tables.Agents.Get(name).Running) return;
             tables.Agents.Update(name, record => record.Running = false);
-            tables.Log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, By = by, Detail = Shorten(request.Reason) });
+            tables.Log.Append(new()
+            {
+                Kind = DecisionLogKind.AgentStopped,
+                Agent = name,
+                By = by,
+                Detail = Shorten(request.Reason),
+            });
         });
         runtime.Region.Wake(name);
         await runtime.Guard.Enforce(name, cancellation);

@@ -26,7 +26,10 @@ public sealed class DecisionReview
         tables =>
         {
             ValidateAgentFilter(tables, request.Agent);
-            return new ListDecisionsResponse { Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) } };
+            return new ListDecisionsResponse
+            {
+                Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) },
+            };
         },
         cancellation);
 
@@ -35,7 +38,10 @@ public sealed class DecisionReview
         tables =>
         {
             ValidateAgentFilter(tables, request.Agent);
-            return new ReadDecisionLogResponse { Entries = { tables.Log.List(request, RequestFields.ValidateLimit(request.Limit)) } };
+            return new ReadDecisionLogResponse
+            {
+                Entries = { tables.Log.List(request, RequestFields.ValidateLimit(request.Limit)) },
+            };
         },
         cancellation);
 
@@ -72,7 +78,8 @@ public sealed class DecisionReview
         }
         else if (!decision.IsPending() || decision.Attempts > 0)
         {
-            throw decision.Conflict($"it has no undo: name a compensating tool, or run: vivim agents feedback {decision.Id} bad");
+            throw decision.Conflict(
+                $"it has no undo: name a compensating tool, or run: vivim agents feedback {decision.Id} bad");
         }
 
         decision.MoveTo(DecisionState.Overridden, request.Reason);
@@ -82,14 +89,20 @@ public sealed class DecisionReview
     /// <summary>Gives feedback on a decision.</summary>
     public Task<Decision> Rate(RateDecisionRequest request, string by) => Change(request.Id, (tables, decision) =>
     {
-        var feedback = new DecisionFeedback { By = by, Good = request.Good, Note = RequestFields.ValidateNote(request.Note) };
+        var feedback = new DecisionFeedback
+        {
+            By = by,
+            Good = request.Good,
+            Note = RequestFields.ValidateNote(request.Note),
+        };
         SaveWithFeedback(tables, decision, feedback, request.Good ? "rated good" : "rated bad");
     });
 
     private static DecisionApproval CreateApproval(AgentTables tables, AgentProfile agent, string digest, string by) =>
         new() { By = by, Digest = digest, ExpiresMs = tables.NowMs + agent.Definition.ApprovalTimeoutMs };
 
-    private static void SaveWithFeedback(AgentTables tables, Decision decision, DecisionFeedback feedback, string detail = "")
+    private static void SaveWithFeedback(
+        AgentTables tables, Decision decision, DecisionFeedback feedback, string detail = "")
     {
         feedback.AtMs = tables.NowMs;
         tables.Agents.Update(decision.Agent, record => LearningCore.Rate(record, decision, feedback));
@@ -127,6 +140,9 @@ public sealed class DecisionReview
     /// <summary>The log of an agent that is no longer defined stays readable.</summary>
     private void ValidateAgentFilter(AgentTables tables, string name)
     {
-        if (name.Length > 0 && tables.Keys.Find(RequestFields.ValidateName("agent", name)) is null) runtime.Registry.Require(name);
+        if (name.Length > 0 && tables.Keys.Find(RequestFields.ValidateName("agent", name)) is null)
+        {
+            runtime.Registry.Require(name);
+        }
     }
 }

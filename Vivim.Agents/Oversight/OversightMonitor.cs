@@ -14,8 +14,10 @@ internal sealed class OversightMonitor
     public OversightMonitor(AgentRuntime runtime, Meter meter)
     {
         this.runtime = runtime;
-        meter.CreateObservableGauge("vivim.agents.emergency.stop", () => isStopped ? 1 : 0, description: "1 during an emergency stop");
-        meter.CreateObservableGauge("vivim.agents.decisions.waiting", () => waiting, description: "Decisions that wait for a person");
+        meter.CreateObservableGauge(
+            "vivim.agents.emergency.stop", () => isStopped ? 1 : 0, description: "1 during an emergency stop");
+        meter.CreateObservableGauge(
+            "vivim.agents.decisions.waiting", () => waiting, description: "Decisions that wait for a person");
     }
 
     public async Task Refresh(CancellationToken cancellation)

@@ -20,7 +20,8 @@ internal static class RequestFields
 
     public static string ValidateNote(string note) => note.Length <= DecisionCore.MaxTextLength
         ? note
-        : throw ErrorReason.InvalidArgument.Because($"a reason or note has at most {DecisionCore.MaxTextLength} characters");
+        : throw ErrorReason.InvalidArgument.Because(
+            $"a reason or note has at most {DecisionCore.MaxTextLength} characters");
 
     public static string ValidateName(string field, string name) => ChosenName.IsValid(name, MaxNameLength)
         ? name

@@ -26,10 +26,19 @@ public sealed class TaskAssignments
     {
         if (request.Id.Length == 0) request = new AssignTaskRequest(request) { Id = $"{Guid.NewGuid():n}" };
         Validate(request);
-        if (await runtime.Store.Read(tables => tables.Assignments.FindRepeated(request), cancellation) is { } known) return known;
+        if (await runtime.Store.Read(tables => tables.Assignments.FindRepeated(request), cancellation) is { } known)
+        {
+            return known;
+        }
 
         var capable = RequireCapable(request.Capability);
-        var task = new AgentTask { Id = request.Id, Capability = request.Capability, Input = request.Input, Priority = request.Priority };
+        var task = new AgentTask
+        {
+            Id = request.Id,
+            Capability = request.Capability,
+            Input = request.Input,
+            Priority = request.Priority,
+        };
         var assignment = new AgentAssignment
         {
             Id = request.Id,
@@ -41,7 +50,11 @@ public sealed class TaskAssignments
             if (tables.Assignments.FindRepeated(request) is { } concurrent) return concurrent;
             tables.Agents.RequireNoStop();
             if (!new Leases(tables, runtime.Registry).TryLease(assignment))
-                throw ErrorReason.NoCapableAgent.Because($"no agent for {task.Capability} runs; try: vivim agents start {capable.Name}");
+            {
+                throw ErrorReason.NoCapableAgent.Because(
+                    $"no agent for {task.Capability} runs; try: vivim agents start {capable.Name}");
+            }
+
             tables.Assignments.Add(assignment, request, by);
             return assignment;
         });
@@ -55,7 +68,8 @@ public sealed class TaskAssignments
         RequestFields.ValidateName("capability", request.Capability);
         var problem = request switch
         {
-            { Input.Length: 0 or > AgentSection.MaxTextLength } => $"input has 1 to {AgentSection.MaxTextLength} characters",
+            { Input.Length: 0 or > AgentSection.MaxTextLength } =>
+                $"input has 1 to {AgentSection.MaxTextLength} characters",
             { Priority: < 0 or > 100 } => "priority is from 0 to 100",
             { TimeoutMs: not 0 and (< TimeSpan.MillisecondsPerSecond or > TimeSpan.MillisecondsPerHour) } =>
                 "the timeout is from a second to an hour",
@@ -69,6 +83,7 @@ public sealed class TaskAssignments
         var agents = runtime.Registry.All;
         if (agents.FirstOrDefault(agent => agent.FindCapability(capability) is not null) is { } capable) return capable;
         var known = agents.SelectMany(agent => agent.Capabilities).Select(one => one.Name).Distinct().Take(20);
-        throw ErrorReason.NoCapableAgent.Because($"no agent has the capability {capability}; there are: {string.Join(", ", known)}");
+        throw ErrorReason.NoCapableAgent.Because(
+            $"no agent has the capability {capability}; there are: {string.Join(", ", known)}");
     }
 }

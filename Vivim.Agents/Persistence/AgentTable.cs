@@ -34,12 +34,16 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         sql.Query("SELECT name FROM agent_state WHERE running = 1 ORDER BY name", row => row.GetString(0));
 
     public EmergencyStop ReadStop() =>
-        sql.Query("SELECT record FROM agent_stop", row => EmergencyStop.Parser.ParseFrom((byte[])row[0])).FirstOrDefault() ?? new();
+        sql.Query("SELECT record FROM agent_stop", row => EmergencyStop.Parser.ParseFrom((byte[])row[0])).FirstOrDefault()
+            ?? new();
 
     /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
     public void RequireNoStop()
     {
-        if (ReadStop().Stopped) throw ErrorReason.AgentsStopped.Because("the emergency stop holds; to end it: vivim agents resume");
+        if (ReadStop().Stopped)
+        {
+            throw ErrorReason.AgentsStopped.Because("the emergency stop holds; to end it: vivim agents resume");
+        }
     }
 
     /// <summary>Returns the record of an agent that no stop holds.</summary>
@@ -49,15 +53,23 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
     {
         RequireNoStop();
         var record = Get(name);
-        return record.Running || isOverride ? record : throw ErrorReason.AgentsStopped.Because($"the agent {name} is stopped");
+        return record.Running || isOverride
+            ? record
+            : throw ErrorReason.AgentsStopped.Because($"the agent {name} is stopped");
     }
 
     /// <summary>Begins or ends the emergency stop, and logs it.</summary>
     public EmergencyStop SetStop(bool isStopped, string by, string reason)
     {
         var stop = new EmergencyStop { Stopped = isStopped, By = by, Reason = reason, AtMs = nowMs };
-        sql.Execute("INSERT INTO agent_stop VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0", stop.ToByteArray());
-        log.Append(new() { Kind = isStopped ? DecisionLogKind.EmergencyStop : DecisionLogKind.Resumed, By = by, Detail = reason });
+        sql.Execute(
+            "INSERT INTO agent_stop VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0", stop.ToByteArray());
+        log.Append(new()
+        {
+            Kind = isStopped ? DecisionLogKind.EmergencyStop : DecisionLogKind.Resumed,
+            By = by,
+            Detail = reason,
+        });
         return stop;
     }
 }

@@ -11,13 +11,15 @@ internal sealed record LogAnchor(ulong Nonce, long LastSequence, TransactionEnve
 internal sealed class AnchorTable(Sql sql)
 {
     public const string Schema = """
-        CREATE TABLE IF NOT EXISTS agent_anchor (nonce BIGINT PRIMARY KEY, last_sequence BIGINT NOT NULL, envelope BYTEA NOT NULL);
+        CREATE TABLE IF NOT EXISTS agent_anchor (
+            nonce BIGINT PRIMARY KEY, last_sequence BIGINT NOT NULL, envelope BYTEA NOT NULL);
         """;
 
     public LogAnchor? FindLast() => Select("ORDER BY nonce DESC LIMIT 1").FirstOrDefault();
 
     /// <summary>Lists the anchors from a nonce on.</summary>
-    public List<LogAnchor> List(ulong nonce, int limit) => Select("WHERE nonce >= @p0 ORDER BY nonce LIMIT @p1", (long)nonce, limit);
+    public List<LogAnchor> List(ulong nonce, int limit) =>
+        Select("WHERE nonce >= @p0 ORDER BY nonce LIMIT @p1", (long)nonce, limit);
 
     /// <summary>Adds an anchor, or replaces its expired transaction.</summary>
     public void Save(LogAnchor anchor)

@@ -46,7 +46,8 @@ internal sealed class AssignmentTable(Sql sql, LogTable log)
     {
         var holder = assignment.State == AssignmentState.Leased ? assignment.Agent : "";
         sql.Execute(
-            "UPDATE agent_assignment SET holder = @p1, record = @p2 WHERE id = @p0", assignment.Id, holder, assignment.ToByteArray());
+            "UPDATE agent_assignment SET holder = @p1, record = @p2 WHERE id = @p0",
+            assignment.Id, holder, assignment.ToByteArray());
         Log(assignment, by: "");
     }
 
@@ -61,5 +62,6 @@ internal sealed class AssignmentTable(Sql sql, LogTable log)
     });
 
     private List<AgentAssignment> Select(string condition, params object[] values) => sql.Query(
-        $"SELECT record FROM agent_assignment WHERE {condition}", row => AgentAssignment.Parser.ParseFrom((byte[])row[0]), values);
+        $"SELECT record FROM agent_assignment WHERE {condition}",
+        row => AgentAssignment.Parser.ParseFrom((byte[])row[0]), values);
 }

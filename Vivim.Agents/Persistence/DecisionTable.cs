@@ -45,7 +45,14 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     {
         if (decision.Id == 0) Identify(decision);
         decision.UpdatedMs = nowMs;
-        log.Append(new() { Kind = DecisionLogKind.Decision, Agent = decision.Agent, By = by, Detail = detail, Decision = decision });
+        log.Append(new()
+        {
+            Kind = DecisionLogKind.Decision,
+            Agent = decision.Agent,
+            By = by,
+            Detail = detail,
+            Decision = decision,
+        });
         sql.Execute(
             """
             INSERT INTO agent_decision VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)
@@ -71,7 +78,8 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     }
 
     /// <summary>Lists all decisions in an open state, oldest first.</summary>
-    public List<Decision> ListInState(DecisionState state) => Select($"{IsOpen} AND state = @p0 ORDER BY due_ms, id", (int)state);
+    public List<Decision> ListInState(DecisionState state) =>
+        Select($"{IsOpen} AND state = @p0 ORDER BY due_ms, id", (int)state);
 
     /// <summary>Lists the first decisions whose time in an open state has run out.</summary>
     public List<Decision> ListOverdue(DecisionState state) =>

@@ -38,7 +38,8 @@ internal sealed class LogTable(Sql sql, long nowMs)
         entry.AtMs = nowMs;
         head = new StoredEntry(entry.Sequence, entry.ToByteArray());
         sql.Execute(
-            "INSERT INTO agent_log VALUES (@p0, @p1, @p2, @p3)", entry.Sequence, entry.Agent, entry.Decision?.Id ?? 0, head.Bytes);
+            "INSERT INTO agent_log VALUES (@p0, @p1, @p2, @p3)",
+            entry.Sequence, entry.Agent, entry.Decision?.Id ?? 0, head.Bytes);
     }
 
     /// <summary>Reads the entries that follow a sequence number, oldest first.</summary>

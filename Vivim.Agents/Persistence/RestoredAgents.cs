@@ -25,7 +25,9 @@ internal static class RestoredAgents
         });
     }
 
-    /// <summary>Detects a restored dump by the chain: each anchor is stored before it is sent, so none can be unknown.</summary>
+    /// <summary>
+    /// Detects a restored dump by the chain: each anchor is stored before it is sent, so none can be unknown.
+    /// </summary>
     public static void StopIfBehind(AgentTables tables, ulong anchorsOnChain)
     {
         var known = tables.Anchors.FindLast() is { } last ? last.Nonce + 1 : 0;
@@ -37,7 +39,8 @@ internal static class RestoredAgents
         if (tables.Log.Head.Sequence == 0) return;
         if (!tables.Agents.ReadStop().Stopped) tables.Agents.SetStop(isStopped: true, by: "", Reason);
 
-        DecisionState[] open = [DecisionState.Voting, DecisionState.AwaitingApproval, DecisionState.Scheduled, DecisionState.Started];
+        DecisionState[] open =
+            [DecisionState.Voting, DecisionState.AwaitingApproval, DecisionState.Scheduled, DecisionState.Started];
         foreach (var decision in open.SelectMany(tables.Decisions.ListInState))
         {
             decision.MoveTo(DecisionState.InDoubt, "restored from a backup: the act may have happened since");

@@ -31,7 +31,8 @@ internal sealed class AgentBudgets(KeyLedger ledger)
         }
         else if (!present.HasLimit || present.Limit != limit.Limit)
         {
-            await ledger.Change(new KeyCommand { Key = name, SetLimits = new() { Name = name, Allowances = { limit } } }, cancellation);
+            await ledger.Change(
+                new KeyCommand { Key = name, SetLimits = new() { Name = name, Allowances = { limit } } }, cancellation);
         }
     }
 }

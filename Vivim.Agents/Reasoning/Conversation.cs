@@ -32,21 +32,29 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
     public bool HasUntrustedContent { get; private set; }
 
     /// <exception cref="CallRefusedException">The model cannot be called, or has exceeded a limit.</exception>
-    public async Task Run(CallOrder order, IReadOnlyList<Route> routes, IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
+    public async Task Run(
+        CallOrder order, IReadOnlyList<Route> routes, IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
     {
         var capability = agent.RequireCapability(task);
         var messages = await CreateMessages(byRules, cancellation);
         var options = new ChatOptions
         {
             MaxOutputTokens = calls.OutputLimit(null),
-            Tools = capability.Tools.Count == 0 ? null : [.. capability.Tools.Select(agent.Tools.Require).Select(AgentPrompt.Declare)],
+            Tools = capability.Tools.Count == 0
+                ? null
+                : [.. capability.Tools.Select(agent.Tools.Require).Select(AgentPrompt.Declare)],
         };
         order = order with { Permit = call => LogAndPermit(DecisionLogKind.ModelCall, $"{call.Model}, call {call.Id}", cancellation) };
         model = routes[0].Model;
         for (var turn = 0; turn < MaxTurns; turn++)
         {
-            var bound = routes.Max(route => TokenBound.OfCall(route.Price.Tokenizer, 0, messages, options)) + options.MaxOutputTokens.Value;
-            if (usedTokens + bound > capability.MaxTokens) throw Abort($"the task would take more than {capability.MaxTokens} tokens");
+            var bound = routes.Max(route => TokenBound.OfCall(route.Price.Tokenizer, 0, messages, options))
+                + options.MaxOutputTokens.Value;
+            if (usedTokens + bound > capability.MaxTokens)
+            {
+                throw Abort($"the task would take more than {capability.MaxTokens} tokens");
+            }
+
             var (response, receipt) = await calls.Chat(order, messages, options, cancellation);
             usedTokens += receipt.Call.Usage is { InputTokens: > 0 } usage ? usage.InputTokens + usage.OutputTokens : bound;
             model = receipt.Call.Model;
@@ -62,7 +70,8 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
     {
         var content = await agent.Behavior.LoadContent(task, cancellation);
         HasUntrustedContent = content.Length > 0;
-        var rated = await runtime.Store.Read(tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
+        var rated = await runtime.Store.Read(
+            tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
         return AgentPrompt.CreateMessages(agent, task, content, byRules, rated);
     }
 

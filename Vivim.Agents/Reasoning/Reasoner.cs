@@ -44,7 +44,8 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
         catch (Exception e) when (e is not DbException && (e as CallRefusedException)?.Reason != ErrorReason.AgentsStopped)
         {
             cancellation.ThrowIfCancellationRequested();
-            var fallback = byRules.Select(rule => rule with { Reason = $"{rule.Reason} (no model has decided: {e.Message})" });
+            var fallback = byRules.Select(
+                rule => rule with { Reason = $"{rule.Reason} (no model has decided: {e.Message})" });
             return [.. conversation.Refused, .. fallback];
         }
     }
@@ -74,8 +75,11 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
         Proposal Review(Proposal rule)
         {
             var agreeing = conversation.Proposals.Find(proposal => Agree(rule, proposal));
-            var reviewed = agreeing ?? rule with { Reason = $"{rule.Reason} (the model has not proposed this)", Confidence = Disputed };
-            var confidence = conversation.HasUntrustedContent ? rule.Confidence : Math.Min(rule.Confidence, reviewed.Confidence);
+            var reviewed = agreeing
+                ?? rule with { Reason = $"{rule.Reason} (the model has not proposed this)", Confidence = Disputed };
+            var confidence = conversation.HasUntrustedContent
+                ? rule.Confidence
+                : Math.Min(rule.Confidence, reviewed.Confidence);
             return reviewed with { Call = rule.Call, Confidence = confidence };
         }
     }
@@ -84,7 +88,11 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
     private async Task<IReadOnlyList<Route>> FindRoutes(AgentProfile agent, CancellationToken cancellation)
     {
         var model = agent.Definition.Model;
-        if (model == AgentDefinition.Rules || (model.Length == 0 && !(await calls.Router(cancellation)).HasProvider)) return [];
+        if (model == AgentDefinition.Rules || (model.Length == 0 && !(await calls.Router(cancellation)).HasProvider))
+        {
+            return [];
+        }
+
         return await calls.Routes(CreateOrder(agent), route => !route.IsEmbedded, "calls tools", cancellation);
     }
 }

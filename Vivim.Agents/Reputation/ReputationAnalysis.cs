@@ -70,5 +70,6 @@ internal sealed class ReputationAnalysis
 
     private long GetBase(Did person) => seeds.Contains(person) ? ReputationCore.SeedBase : 0;
 
-    private long ComputeShare(int follower) => ReputationCore.ComputeShare(scores[follower], graph.Followees[follower].Length);
+    private long ComputeShare(int follower) =>
+        ReputationCore.ComputeShare(scores[follower], graph.Followees[follower].Length);
 }

@@ -77,17 +77,20 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         return Task.FromResult(prepared);
     }
 
-    public override async Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation)
+    public override async Task<IReadOnlyList<Proposal>> Decide(
+        AgentContext agent, AgentTask task, CancellationToken cancellation)
     {
         var accounts = task.BoundArguments[Accounts];
         if (task.Capability == ReviewRing)
             return [new Proposal(Proposal.CreateCall(ReputationTools.LabelAccounts, new { accounts }), task.Input, Confidence)];
 
         var account = Did.Parse(accounts);
-        var label = await new AgentLabeler(chain, agent, clock).Find(account.Identifier, ReputationTools.LabelValue, cancellation);
+        var label = await new AgentLabeler(chain, agent, clock).Find(
+            account.Identifier, ReputationTools.LabelValue, cancellation);
         if (label is null) return [Proposal.NoAction("the account has no label of this agent")];
         var score = await reputation.Explain(account, maxSources: 0, cancellation);
-        var reason = $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score}: "
+        var reason =
+            $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score}: "
             + "approve to grant the appeal, or deny it";
         return [new Proposal(Proposal.CreateCall(ReputationTools.UnlabelAccounts, new { accounts }), reason, Confidence)];
     }
@@ -110,7 +113,8 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         AccountRing ring, AgentLabeler labeler, CancellationToken cancellation)
     {
         var members = ring.Members.Select(Did.Parse).ToList();
-        var labels = await labeler.FindAll(members.Select(did => did.Identifier), [ReputationTools.LabelValue], cancellation);
+        var labels = await labeler.FindAll(
+            members.Select(did => did.Identifier), [ReputationTools.LabelValue], cancellation);
         return
             from batch in members.Chunk(ReputationTools.MaxAccounts)
             let unlabeled = Array.FindAll(batch, did => !labels.Contains(did.Identifier))

@@ -5,7 +5,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;
 
-/// <summary>Answers from the present follows. It analyzes them on demand, and again only after a change. Thread-safe.</summary>
+/// <summary>
+/// Answers from the present follows. It analyzes them on demand, and again only after a change. Thread-safe.
+/// </summary>
 public sealed class ReputationQueries
 {
     /// <summary>The most followers that an explanation cites, and the most members that a ring names.</summary>

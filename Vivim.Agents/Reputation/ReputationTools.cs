@@ -37,7 +37,8 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
 
     public IEnumerable<Tool> Create()
     {
-        yield return new Tool(ExplainReputation, "Returns an account's score, and the follows behind it.", OneAccount, Explain)
+        yield return new Tool(
+            ExplainReputation, "Returns an account's score, and the follows behind it.", OneAccount, Explain)
         {
             Effect = ToolEffect.None,
             IsIdempotent = true,
@@ -47,7 +48,8 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
             Effect = ToolEffect.None,
             IsIdempotent = true,
         };
-        yield return new Tool(LabelAccounts, "Labels members of a ring as fake, which hides their posts.", ManyAccounts, Label)
+        yield return new Tool(
+            LabelAccounts, "Labels members of a ring as fake, which hides their posts.", ManyAccounts, Label)
         {
             Effect = ToolEffect.Reversible,
             IsIdempotent = true,

@@ -18,7 +18,9 @@ internal static class RingFinderCore
     private const int MinMembers = 8;
     private const double MaxOutsidePerMember = 0.75;
 
-    /// <summary>Finds disjoint rings, the largest first. Without seeds it finds none, since everybody would be in one.</summary>
+    /// <summary>
+    /// Finds disjoint rings, the largest first. Without seeds it finds none, since everybody would be in one.
+    /// </summary>
     public static List<Ring> Find(FollowerGraph graph, IReadOnlySet<int> seeds)
     {
         if (seeds.Count == 0) return [];
@@ -48,7 +50,9 @@ internal static class RingFinderCore
         return [.. rings.OrderByDescending(ring => ring.Members.Count)];
     }
 
-    /// <summary>A member must both reach the others and be reached, so fakes cannot frame people by following them.</summary>
+    /// <summary>
+    /// A member must both reach the others and be reached, so fakes cannot frame people by following them.
+    /// </summary>
     private static IEnumerable<List<int>> FindGroups(FollowerGraph graph) => Communities.Detect(graph).SelectMany(partition =>
         graph.Filter((follower, followee) => partition[follower] == partition[followee]).FindStrongComponents());
 

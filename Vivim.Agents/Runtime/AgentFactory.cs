@@ -8,14 +8,16 @@ namespace Vivim.Agents.Runtime;
 
 /// <summary>Joins definitions with the node's behaviors and tools.</summary>
 /// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
-internal sealed class AgentFactory(IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, AgentKeys keys, TimeProvider clock, ILogger log)
+internal sealed class AgentFactory(
+    IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, AgentKeys keys, TimeProvider clock, ILogger log)
 {
     /// <exception cref="SettingsException">The definition names a capability that is taken.</exception>
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
     {
         var context = new AgentContext(definition.Name, cancellation => keys.Open(definition.Name, cancellation));
         var behavior = behaviors.FirstOrDefault(one => one.Name == definition.Behavior) ?? new CustomBehavior(definition);
-        var agent = new AgentProfile(definition, behavior, context, new(() => new Toolbox(CreateTools(context), clock, log)));
+        var agent = new AgentProfile(
+            definition, behavior, context, new(() => new Toolbox(CreateTools(context), clock, log)));
 
         // A task's input has the format of its behavior, so two behaviors cannot share a capability.
         var builtIn = behaviors.SelectMany(one => one.Capabilities).Select(capability => capability.Name);

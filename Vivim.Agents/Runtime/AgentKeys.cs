@@ -26,7 +26,8 @@ internal sealed class AgentKeys(AgentStore store, MasterKeys masterKeys, KeyLedg
     /// <exception cref="CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
     public async Task EnsureCreated(string agent, CancellationToken cancellation)
     {
-        var hasSealedApiKey = (await apiKeys.Keys(cancellation)).Values.Any(key => key.Current is { MasterKeyId.Length: > 0 });
+        var hasSealedApiKey = (await apiKeys.Keys(cancellation)).Values.Any(
+            key => key.Current is { MasterKeyId.Length: > 0 });
         await store.Write(tables =>
         {
             if (tables.Keys.Find(LogKey) is null)
@@ -66,12 +67,14 @@ internal sealed class AgentKeys(AgentStore store, MasterKeys masterKeys, KeyLedg
     }
 
     /// <summary>No provider is called "agent", so an envelope that is moved into an API key's row does not open.</summary>
-    private static V1.ApiKey CreateBinding(string name, PublicKey key) => new() { Name = name, Provider = "agent", Address = $"{key}" };
+    private static V1.ApiKey CreateBinding(string name, PublicKey key) =>
+        new() { Name = name, Provider = "agent", Address = $"{key}" };
 
     private SealedKey Generate(string name)
     {
         var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
         using var key = new SigningKey(seed);
-        return new SealedKey(name, key.PublicKey, masterKeys.Seal(CreateBinding(name, key.PublicKey), Convert.ToHexString(seed)));
+        return new SealedKey(
+            name, key.PublicKey, masterKeys.Seal(CreateBinding(name, key.PublicKey), Convert.ToHexString(seed)));
     }
 }

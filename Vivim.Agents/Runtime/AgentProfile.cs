@@ -14,12 +14,15 @@ namespace Vivim.Agents.Runtime;
 
 /// <summary>An agent as this node's settings define it, and the guards of its grant. Immutable.</summary>
 /// <param name="tools">All of the node's tools, acting as this agent. Its capabilities grant some of them.</param>
-internal sealed class AgentProfile(AgentDefinition definition, AgentBehavior behavior, AgentContext context, Lazy<Toolbox> tools)
+internal sealed class AgentProfile(
+    AgentDefinition definition, AgentBehavior behavior, AgentContext context, Lazy<Toolbox> tools)
 {
     /// <summary>The log repeats the arguments in each entry of a decision.</summary>
     private const int MaxArgumentBytes = 8 << 10;
 
-    /// <summary>The log, not a timer, says when a custom agent's task is due, so that a restart does not shift it.</summary>
+    /// <summary>
+    /// The log, not a timer, says when a custom agent's task is due, so that a restart does not shift it.
+    /// </summary>
     private static readonly TimeSpan MaxCustomSleep = TimeSpan.FromSeconds(10);
 
     public string Name => definition.Name;
@@ -33,7 +36,8 @@ internal sealed class AgentProfile(AgentDefinition definition, AgentBehavior beh
     public Toolbox Tools => tools.Value;
 
     /// <summary>The time between two observations.</summary>
-    public TimeSpan Sleep => behavior is CustomBehavior && definition.Interval > MaxCustomSleep ? MaxCustomSleep : definition.Interval;
+    public TimeSpan Sleep =>
+        behavior is CustomBehavior && definition.Interval > MaxCustomSleep ? MaxCustomSleep : definition.Interval;
 
     /// <summary>The behavior's capabilities, with this agent's tools and limits.</summary>
     public IReadOnlyList<AgentCapability> Capabilities { get; } =
@@ -48,7 +52,8 @@ internal sealed class AgentProfile(AgentDefinition definition, AgentBehavior beh
         }),
     ];
 
-    public AgentCapability? FindCapability(string name) => Capabilities.FirstOrDefault(capability => capability.Name == name);
+    public AgentCapability? FindCapability(string name) =>
+        Capabilities.FirstOrDefault(capability => capability.Name == name);
 
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN: the settings have changed since the task was made.</exception>
     public AgentCapability RequireCapability(AgentTask task) => FindCapability(task.Capability)

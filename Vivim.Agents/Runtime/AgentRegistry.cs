@@ -19,5 +19,8 @@ internal sealed class AgentRegistry(IReadOnlyList<AgentProfile> agents)
 
     /// <summary>Lists the running agents that have a capability, by name.</summary>
     public IEnumerable<AgentProfile> ListCapable(AgentTables tables, string capability) =>
-        tables.Agents.ListRunning().Select(Find).OfType<AgentProfile>().Where(agent => agent.FindCapability(capability) is not null);
+        tables.Agents.ListRunning()
+            .Select(Find)
+            .OfType<AgentProfile>()
+            .Where(agent => agent.FindCapability(capability) is not null);
 }

@@ -16,7 +16,8 @@ internal sealed class ApprovalGate(AgentTables tables, AgentProfile agent)
         }
         else if (decision is { Level: AutonomyLevel.Assisted, Effect: not ToolEffect.None })
         {
-            decision.MoveTo(DecisionState.Scheduled, "begins unless a person denies it", tables.NowMs + agent.Definition.DelayMs);
+            decision.MoveTo(
+                DecisionState.Scheduled, "begins unless a person denies it", tables.NowMs + agent.Definition.DelayMs);
         }
         else
         {

@@ -17,7 +17,8 @@ internal sealed class PeriodicDuty : ReceiveActor, IWithTimers
         this.interval = interval;
         Receive<Tick>(_ =>
         {
-            Task.Run(() => job(stopping), stopping).PipeTo(Self, success: () => new Ended(null), failure: e => new Ended(e));
+            Task.Run(() => job(stopping), stopping).PipeTo(
+                Self, success: () => new Ended(null), failure: e => new Ended(e));
         });
         Receive<Ended>(ended =>
         {
@@ -31,8 +32,16 @@ internal sealed class PeriodicDuty : ReceiveActor, IWithTimers
 
     private void Continue(Exception? failure)
     {
-        if (failure is not (null or DbException or CallRefusedException)) throw new InvalidOperationException(failure.Message, failure);
-        if (failure is not null && !isFailing) log.Warning("{0} cannot work, and keeps trying: {1}", Self.Path.Name, failure.Message);
+        if (failure is not (null or DbException or CallRefusedException))
+        {
+            throw new InvalidOperationException(failure.Message, failure);
+        }
+
+        if (failure is not null && !isFailing)
+        {
+            log.Warning("{0} cannot work, and keeps trying: {1}", Self.Path.Name, failure.Message);
+        }
+
         isFailing = failure is not null;
         Sleep();
     }

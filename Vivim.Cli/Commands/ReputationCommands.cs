@@ -11,7 +11,8 @@ internal static class ReputationCommands
     private const int MaxSources = 1_000;
     private const int PrintedMembers = 10;
 
-    public static Command Build(CommandRunner vivim) => new("reputation", "People's scores and rings of fake accounts, for operators")
+    public static Command Build(CommandRunner vivim) =>
+        new("reputation", "People's scores and rings of fake accounts, for operators")
     {
         Show(vivim),
         Explain(vivim),
@@ -71,9 +72,11 @@ internal static class ReputationCommands
         PrintScore(page, score);
         page.Table(
             ["event", "follower", "their score", "following", "share"],
-            score.Sources.Select(source => (object?[])[source.Cursor, source.Follower, source.Score, source.Following, source.Share]));
+            score.Sources.Select(
+                source => (object?[])[source.Cursor, source.Follower, source.Score, source.Following, source.Share]));
         var cited = score.Sources.Sum(source => (decimal)source.Share);
-        page.Line($"Each round adds {score.Base} as a seed, {cited} from these followers and {score.OtherShares} from others.");
+        page.Line(
+            $"Each round adds {score.Base} as a seed, {cited} from these followers and {score.OtherShares} from others.");
         page.Line($"It takes away {score.Decay}, a quarter of the score.");
     }
 
@@ -82,7 +85,8 @@ internal static class ReputationCommands
         page.Line($"Suspected rings at height {found.Height}: {found.Total}");
         foreach (var ring in found.Rings)
         {
-            page.Line($"{ring.Size} accounts get {ring.InsideFollows} follows from each other, and {ring.OutsideFollows} from outside:");
+            page.Line(
+                $"{ring.Size} accounts get {ring.InsideFollows} follows from each other, and {ring.OutsideFollows} from outside:");
             foreach (var member in ring.Members.Take(PrintedMembers)) page.Line($"  {member}");
             if (ring.Size > PrintedMembers) page.Line($"  and {ring.Size - PrintedMembers} more; see --json");
         }
@@ -90,6 +94,7 @@ internal static class ReputationCommands
 
     private static void WarnWithoutSeeds(Terminal terminal, uint seeds)
     {
-        if (seeds == 0) terminal.Remark($"The node has no seed accounts, so all scores are 0 and no ring is found. Set reputation.seeds.");
+        if (seeds == 0)
+            terminal.Remark($"The node has no seed accounts, so all scores are 0 and no ring is found. Set reputation.seeds.");
     }
 }

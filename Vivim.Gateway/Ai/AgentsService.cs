@@ -9,7 +9,8 @@ namespace Vivim.Gateway.Ai;
 
 /// <summary>vivim.v1.Agents. Its .proto file describes each call.</summary>
 internal sealed class AgentsService(
-    Offered<AgentControl> control, Offered<DecisionReview> review, Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor)
+    Offered<AgentControl> control, Offered<DecisionReview> review, Offered<TaskAssignments> assignments,
+    Offered<AgentAuditor> auditor)
     : V1.Agents.AgentsBase
 {
     /// <summary>Room for the longest task in any script, even if JSON escapes every character.</summary>
@@ -36,7 +37,8 @@ internal sealed class AgentsService(
     public override Task<V1.EmergencyStop> ResumeAgents(V1.ResumeAgentsRequest request, ServerCallContext context) =>
         control.Value.Resume(context.Caller().Name);
 
-    public override Task<V1.ListDecisionsResponse> ListDecisions(V1.ListDecisionsRequest request, ServerCallContext context) =>
+    public override Task<V1.ListDecisionsResponse> ListDecisions(
+        V1.ListDecisionsRequest request, ServerCallContext context) =>
         review.Value.List(request, context.CancellationToken);
 
     public override Task<V1.Decision> GetDecision(V1.GetDecisionRequest request, ServerCallContext context) =>
@@ -54,7 +56,8 @@ internal sealed class AgentsService(
     public override Task<V1.Decision> RateDecision(V1.RateDecisionRequest request, ServerCallContext context) =>
         review.Value.Rate(request, context.Caller().Name);
 
-    public override Task<V1.ReadDecisionLogResponse> ReadDecisionLog(V1.ReadDecisionLogRequest request, ServerCallContext context) =>
+    public override Task<V1.ReadDecisionLogResponse> ReadDecisionLog(
+        V1.ReadDecisionLogRequest request, ServerCallContext context) =>
         review.Value.ReadLog(request, context.CancellationToken);
 
     public override Task<V1.AgentAssignment> AssignTask(V1.AssignTaskRequest request, ServerCallContext context) =>

@@ -30,7 +30,8 @@ internal sealed class PostIndex(FeedStore store, FeedQueries queries) : IPostInd
     public Task<List<IndexedPost>> List(EventCursor first, EventCursor last, int limit, CancellationToken cancellation) =>
         Read(feeds => IndexedPosts.List(feeds, first, last, limit), cancellation);
 
-    private async Task<List<IndexedPost>> Read(Func<FeedConnection, List<IndexedPost>> query, CancellationToken cancellation)
+    private async Task<List<IndexedPost>> Read(
+        Func<FeedConnection, List<IndexedPost>> query, CancellationToken cancellation)
     {
         await queries.RequireCurrentPosts(cancellation);
         return await store.Read(Caller, QueryUnlessRebuilding, cancellation);

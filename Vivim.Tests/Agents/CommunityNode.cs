@@ -27,7 +27,8 @@ internal sealed class CommunityNode : IAsyncDisposable
 
     public AgentOperator Agents => Client.OperateAgents(Gateway.OperatorKey);
 
-    public static async Task<CommunityNode> StartAsync(TemporaryFolder folder, params (string Key, string Value)[] settings) =>
+    public static async Task<CommunityNode> StartAsync(
+        TemporaryFolder folder, params (string Key, string Value)[] settings) =>
         new(await InnerGateway.StartAsync(folder.PathOf("data"), [], [("genesis.block-interval", "250ms"), .. settings]));
 
     public static async Task<Hash256> PostAsync(Member author, string text) =>
@@ -46,7 +47,8 @@ internal sealed class CommunityNode : IAsyncDisposable
         return person;
     }
 
-    public async Task<Did> StartAgentAsync(string name) => Did.Parse((await Agents.StartAgentAsync(new() { Name = name })).Did);
+    public async Task<Did> StartAgentAsync(string name) =>
+        Did.Parse((await Agents.StartAgentAsync(new() { Name = name })).Did);
 
     /// <summary>Whether a visitor sees a post in the public feed.</summary>
     public async Task<bool> IsShownAsync(Hash256 post)
@@ -62,7 +64,8 @@ internal sealed class CommunityNode : IAsyncDisposable
             () => Agents.ListDecisionsAsync(new()), all => all.Decisions.Any(Matches), all => $"no {task} is {state}: {all}");
         return listed.Decisions.First(Matches);
 
-        bool Matches(Decision decision) => decision.State == state && decision.Task.Id.StartsWith(task, StringComparison.Ordinal);
+        bool Matches(Decision decision) =>
+            decision.State == state && decision.Task.Id.StartsWith(task, StringComparison.Ordinal);
     }
 
     public async Task ApproveAsync(Decision decision)

@@ -18,7 +18,8 @@ internal sealed class SteppedAgent(AgentBehavior behavior, SigningKey key)
     /// <summary>Observes until a task of a capability appears, and returns what the rules propose.</summary>
     public async Task<ToolCall?> AwaitCallAsync(string capability)
     {
-        var task = await Eventually.ValueAsync(ObserveAsync, found => found is not null, _ => $"no {capability} at {cursor}");
+        var task = await Eventually.ValueAsync(
+            ObserveAsync, found => found is not null, _ => $"no {capability} at {cursor}");
         return Assert.Single(await behavior.Decide(context, task!, default)).Call;
 
         async Task<AgentTask?> ObserveAsync()

@@ -7,6 +7,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Cli;
 
+[SoakTest(SoakPart.Nodes)]
 public sealed class AgentCommandTests : IDisposable
 {
     /// <summary>The worker stays failed, and the agent proposes only what the test assigns.</summary>
@@ -21,6 +22,7 @@ public sealed class AgentCommandTests : IDisposable
     public void Dispose() => files.Dispose();
 
     [Theory]
+    [SystemTest(SystemPart.Ai)]
     [InlineData("agents stop", "either an agent's NAME or --all")]
     [InlineData("agents stop moderation --all", "either an agent's NAME or --all")]
     [InlineData("agents approve first", "ID is a number from 1")]
@@ -36,6 +38,7 @@ public sealed class AgentCommandTests : IDisposable
         Assert.Matches(fault, await Run(null, line, ExitCodes.Usage));
 
     [Fact]
+    [SystemTest(SystemPart.Ai)]
     public void A_long_call_is_shown_whole()
     {
         using var output = new StringWriter();
@@ -48,7 +51,6 @@ public sealed class AgentCommandTests : IDisposable
 
     /// <summary>One test goes through all verbs, because each start takes seconds.</summary>
     [Fact]
-    [SoakTest(SoakPart.Nodes)]
     public async Task An_operator_oversees_an_agent_from_its_start_to_the_emergency_stop()
     {
         await using var node = await NodeProcess.StartAsync(files, Settings);

@@ -30,6 +30,9 @@ public sealed class ChainAccountTests
         Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), one.Did);
 
         V1.TransactionBody Label(string value) =>
-            new() { Label = new() { Target = ByteString.CopyFrom(one.Did.Identifier.Bytes), Value = value, Reason = "test" } };
+            new()
+            {
+                Label = new() { Target = ByteString.CopyFrom(one.Did.Identifier.Bytes), Value = value, Reason = "test" },
+            };
     }
 }

@@ -31,13 +31,17 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
         using var firstFiles = new NodeFiles();
         using var secondFiles = new NodeFiles();
         await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed, more: settings));
-        await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        await using var second = await NodeProcess.StartAsync(
+            prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
         using var key = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         var agents = first.Client.OperateAgents(key);
         await agents.StartAgentAsync(new() { Name = Name });
         await AwaitReport("links to peers: 2");
 
-        foreach (var connection in peer.Transport.Connections) await peer.Transport.Disconnect(connection.Peer, "cable pulled");
+        foreach (var connection in peer.Transport.Connections)
+        {
+            await peer.Transport.Disconnect(connection.Peer, "cable pulled");
+        }
 
         await Eventually.ValueAsync(
             () => agents.ListDecisionsAsync(new()),

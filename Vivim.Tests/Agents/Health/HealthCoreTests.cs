@@ -8,7 +8,8 @@ public sealed class HealthCoreTests
     private static readonly WorkerReading Healthy = new("gc-a", WorkerState.Running, HealthStatus.Healthy, "", 0);
     private static readonly WorkerReading Failed = Healthy with { State = WorkerState.Failed, Cause = "disk full" };
 
-    private readonly HealthCore core = new(gracePeriod: TimeSpan.FromSeconds(15), emptyBlockInterval: TimeSpan.FromSeconds(30));
+    private readonly HealthCore core = new(
+        gracePeriod: TimeSpan.FromSeconds(15), emptyBlockInterval: TimeSpan.FromSeconds(30));
 
     [Fact]
     public void A_healthy_clusters_report_stays_the_same_while_the_chain_grows()

@@ -42,7 +42,8 @@ public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
         var clock = TimeProvider.System;
         var cluster = new ClusterAccess(Offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(Offers), clock);
         behavior = new NetworkHealthBehavior(cluster, new HealthCore(TimeSpan.Zero, TimeSpan.FromSeconds(30)), clock);
-        await Eventually.ValueAsync(Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));
+        await Eventually.ValueAsync(
+            Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));
     }
 
     public async Task DisposeAsync()

@@ -18,7 +18,8 @@ public sealed class ModerationClusterTests(PreparedNetwork prepared) : IClassFix
         var seed = FreePort.Next();
         var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
         await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
-        await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        await using var second = await NodeProcess.StartAsync(
+            prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
         using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         using var key = SigningKey.Generate();
         var author = second.Client.As(key);

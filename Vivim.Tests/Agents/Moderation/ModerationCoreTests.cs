@@ -54,7 +54,8 @@ public sealed class ModerationCoreTests
     [InlineData("a paper on graphs https://a.example/#\n", 20, false)]
     public void A_flood_is_spam_but_laughter_and_reading_lists_are_not(string part, int times, bool isSpam)
     {
-        var text = string.Concat(Enumerable.Range(0, times).Select(i => part.Replace("#", $"{i}", StringComparison.Ordinal)));
+        var text = string.Concat(
+            Enumerable.Range(0, times).Select(i => part.Replace("#", $"{i}", StringComparison.Ordinal)));
 
         Assert.Equal(isSpam ? ["spam"] : [], Examine(text).Select(violation => violation.Label));
         Assert.Empty(new ModerationCore().Examine(new PostText(text), mentions: 16));

@@ -23,7 +23,8 @@ public sealed class ModerationScanTests
         var prompt = await CommunityNode.PostAsync(author, "prompt");
         await labeler.LabelAsync(prompt, "abuse", "rude");
         var appeal = await author.AppealAsync(prompt, labeler.Did, "abuse", "polite");
-        while ((await node.Chain.Status.Read(default)).Oldest <= appeal.Height) await author.AnchorAsync("filler", [prompt]);
+        while ((await node.Chain.Status.Read(default)).Oldest <= appeal.Height) await author.AnchorAsync(
+            "filler", [prompt]);
 
         var posts = node.Gateway.Node.Offers.Require<IPostIndex>();
         var behavior = new ModerationBehavior(node.Chain, posts, new(new(), MinReporters: 3), TimeProvider.System);

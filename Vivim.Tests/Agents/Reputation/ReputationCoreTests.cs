@@ -31,7 +31,8 @@ public sealed class ReputationCoreTests
     public void A_ring_is_found_despite_its_camouflage_and_without_the_people_it_follows()
     {
         const int victim = 42;
-        var camouflage = from fake in Enumerable.Range(30, 12) from real in Enumerable.Range(0, 30).Append(victim) select (fake, real);
+        var camouflage =
+            from fake in Enumerable.Range(30, 12) from real in Enumerable.Range(0, 30).Append(victim) select (fake, real);
         var graph = new FollowerGraph(43, [.. Clique(0, 30), .. Clique(30, 12), (1, 30), (2, 31), .. camouflage]);
 
         var ring = Assert.Single(FindRings(graph, 0));
@@ -44,7 +45,8 @@ public sealed class ReputationCoreTests
     [Fact]
     public void An_account_that_nobody_follows_cannot_clear_a_ring()
     {
-        var graph = new FollowerGraph(43, [.. Clique(0, 30), .. Clique(30, 12), .. Enumerable.Range(30, 12).Select(fake => (42, fake))]);
+        var graph = new FollowerGraph(
+            43, [.. Clique(0, 30), .. Clique(30, 12), .. Enumerable.Range(30, 12).Select(fake => (42, fake))]);
 
         Assert.Equal(0, Assert.Single(FindRings(graph, 0)).OutsideFollows);
     }
@@ -52,7 +54,8 @@ public sealed class ReputationCoreTests
     [Fact]
     public void A_ring_without_mutual_follows_is_found()
     {
-        var oneWay = from i in Enumerable.Range(0, 12) from step in Enumerable.Range(1, 4) select (30 + i, 30 + ((i + step) % 12));
+        var oneWay =
+            from i in Enumerable.Range(0, 12) from step in Enumerable.Range(1, 4) select (30 + i, 30 + ((i + step) % 12));
 
         var ring = Assert.Single(FindRings(new FollowerGraph(42, [.. Clique(0, 30), .. oneWay]), 0));
 
@@ -63,7 +66,8 @@ public sealed class ReputationCoreTests
     public void A_community_is_no_ring_if_it_has_a_seed_or_outside_followers_or_is_small()
     {
         var followed = Enumerable.Range(0, 10).Select(i => (i, 40 + i));
-        var graph = new FollowerGraph(57, [.. Clique(0, 30), .. Clique(30, 10), .. Clique(40, 10), .. followed, .. Clique(50, 7)]);
+        var graph = new FollowerGraph(
+            57, [.. Clique(0, 30), .. Clique(30, 10), .. Clique(40, 10), .. followed, .. Clique(50, 7)]);
 
         Assert.Equal(Enumerable.Range(30, 10), Assert.Single(FindRings(graph, 0)).Members);
         Assert.Empty(FindRings(graph, 0, 35));
@@ -79,7 +83,8 @@ public sealed class ReputationCoreTests
         Assert.Equal(count, Assert.Single(graph.FindStrongComponents()).Count);
     }
 
-    private static List<Ring> FindRings(FollowerGraph graph, params int[] seeds) => RingFinderCore.Find(graph, seeds.ToHashSet());
+    private static List<Ring> FindRings(FollowerGraph graph, params int[] seeds) =>
+        RingFinderCore.Find(graph, seeds.ToHashSet());
 
     private static IEnumerable<(int, int)> Clique(int first, int count) =>
         from one in Enumerable.Range(first, count) from other in Enumerable.Range(first, count) where one != other select (one, other);

@@ -60,7 +60,8 @@ public sealed class ReputationQueriesTests : IDisposable
         var key = node.CreateKey();
         var queries = node.Gateway.Node.Offers.Require<ReputationQueries>();
         var agent = new SteppedAgent(new ReputationBehavior(node.Chain, queries, TimeProvider.System), key);
-        var labeler = new AgentLabeler(node.Chain, new AgentContext("reader", _ => Task.FromResult(key)), TimeProvider.System);
+        var labeler = new AgentLabeler(
+            node.Chain, new AgentContext("reader", _ => Task.FromResult(key)), TimeProvider.System);
 
         var call = await agent.AwaitCallAsync("review_ring");
         var undo = await agent.RunTwiceAsync(call);

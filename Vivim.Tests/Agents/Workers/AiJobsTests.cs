@@ -14,7 +14,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Workers;
 
-/// <summary>The caller's clock stands still unless a test moves it, so until then only a signal can wake the caller.</summary>
+/// <summary>
+/// The caller's clock stands still unless a test moves it, so until then only a signal can wake the caller.
+/// </summary>
 [Collection(ActorTests.Collection)]
 public sealed class AiJobsTests : IClassFixture<BusCluster>, IDisposable
 {

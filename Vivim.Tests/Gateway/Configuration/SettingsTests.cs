@@ -3,6 +3,8 @@ using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Settings;
+using Vivim.Agents;
+using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Settings;
@@ -29,6 +31,19 @@ public sealed class SettingsTests : IDisposable
     /// <summary>A second value for the settings that refuse the one of <see cref="Vary"/>.</summary>
     private static readonly Dictionary<string, string> Others = new()
     {
+        ["agents.defaults.behavior"] = "moderation",
+        ["agents.defaults.level"] = "manual",
+        ["agents.defaults.tools"] = "current_time",
+        ["agents.defaults.critical-tools"] = "label_post",
+        ["agents.defaults.capabilities"] = "sweep",
+        ["agents.defaults.budget"] = "2.50",
+        ["agents.defaults.approval-timeout"] = "1h",
+        ["agents.network-health.behavior"] = "custom",
+        ["agents.moderation.behavior"] = "custom",
+        ["agents.moderation.level"] = "manual",
+        ["agents.moderation.approval-timeout"] = "1h",
+        ["agents.reputation.behavior"] = "custom",
+        ["agents.reputation.approval-timeout"] = "1h",
         ["ai.off-peak.hours"] = "22-6",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
@@ -68,6 +83,7 @@ public sealed class SettingsTests : IDisposable
             $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
         "workers.backup.old-after" => "workers.backup { directory = backups, schedule = \"every 30s\" }\n ",
+        "agents.defaults.behavior" or "agents.defaults.interval" => "agents.heir.weight = 1\n ",
         "block-maker.reap-deadline" => "consensus.timeout-propose = 4s\n ",
         _ when key.StartsWith("workers.backup.", StringComparison.Ordinal) && key != "workers.backup.directory" =>
             "workers.backup.directory = backups\n ",
@@ -347,6 +363,7 @@ public sealed class SettingsTests : IDisposable
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
+            + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

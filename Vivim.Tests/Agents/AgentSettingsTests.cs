@@ -1,10 +1,9 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents;
-using Vivim.Agents.Definitions;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents;
 
 public sealed class AgentSettingsTests : IDisposable
 {
@@ -15,11 +14,12 @@ public sealed class AgentSettingsTests : IDisposable
     [Fact]
     public void A_new_section_defines_an_agent_that_inherits_the_rest()
     {
-        var reader = Read("agents.night-watch { tools = [a, \"b\"], critical-tools = [], budget = 0.25, interval = 1.5h }", "assisted");
+        var reader = Read(
+            "agents.night-watch { tools = [lift_ban, \"list_rings\"], critical-tools = [], budget = 0.25, interval = 1.5h }", "assisted");
 
-        var agent = AgentSection.ReadAll(reader, "custom", "moderation", "network-health", "reputation")[2];
+        var agent = AutonomySettings.From(reader).Agents[2];
 
-        Assert.Equal(["a", "b"], agent.Tools);
+        Assert.Equal(["lift_ban", "list_rings"], agent.Tools);
         Assert.Empty(agent.CriticalTools);
         Assert.Equal(250_000, agent.DailyBudgetMicros);
         Assert.Equal(TimeSpan.FromMinutes(90), agent.Interval);
@@ -37,11 +37,15 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x = on", "agents.x is unknown")]
     [InlineData("agents.7up.level = manual", "name is a letter")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>
-        Assert.Matches(fault, Assert.Throws<SettingsException>(() => new AutonomyPart().CheckSettings(Read(settings))).Message);
+        Assert.Matches(
+            fault, Assert.Throws<SettingsException>(() => new AutonomyPart().CheckSettings(Read(settings))).Message);
 
     private SettingsReader Read(string settings, string? levelVariable = null)
     {
-        Dictionary<string, string> variables = levelVariable is null ? [] : new() { ["VIVIM_AGENTS_NIGHT_WATCH_LEVEL"] = levelVariable };
-        return new SettingsReader(TestSettings.ReferenceFile, files.Settings(settings), variables, TestSettings.NoVariables);
+        Dictionary<string, string> variables = levelVariable is null
+            ? []
+            : new() { ["VIVIM_AGENTS_NIGHT_WATCH_LEVEL"] = levelVariable };
+        return new SettingsReader(
+            TestSettings.ReferenceFile, files.Settings(settings), variables, TestSettings.NoVariables);
     }
 }

@@ -4,7 +4,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents;
 
 /// <summary>The agents' tests share one node, each with agents and doors of its own.</summary>
 [CollectionDefinition(Name)]

@@ -4,7 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Oversight;
 
 [Collection(AgentCollection.Name)]
 [SystemTest(SystemPart.Ai)]
@@ -30,14 +30,18 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
 
         await Agents.Approve(Assert.Single(await Agents.AwaitDecisions("manual", 1)));
         var manual = await Agents.AwaitDecisions("manual", 3);
-        Assert.Equal([DecisionState.Done, DecisionState.AwaitingApproval, DecisionState.AwaitingApproval], manual.Select(one => one.State));
+        Assert.Equal(
+            [DecisionState.Done, DecisionState.AwaitingApproval, DecisionState.AwaitingApproval],
+            manual.Select(one => one.State));
 
         async Task<List<string>> Describe(string agent)
         {
             List<string> behaviours = [];
-            foreach (var decision in await Agents.Decide(agent, OutsideWorld.Call("lock", "levels"), OutsideWorld.Call("demolish", "levels")))
+            string[] task = [OutsideWorld.Call("lock", "levels"), OutsideWorld.Call("demolish", "levels")];
+            foreach (var decision in await Agents.Decide(agent, task))
             {
-                var verb = decision.State == DecisionState.AwaitingApproval ? "asks" : decision.DueMs > decision.CreatedMs ? "waits" : "runs";
+                var verb = decision.State == DecisionState.AwaitingApproval ? "asks"
+                    : decision.DueMs > decision.CreatedMs ? "waits" : "runs";
                 if (verb == "runs") await Agents.Await(decision.Id, DecisionState.Done);
                 behaviours.Add($"{decision.Call.Tool} {verb}");
             }
@@ -54,7 +58,8 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
         var done = await Agents.Await((await Agents.Propose("prompt", "lock", "delayed")).Id, DecisionState.Done);
 
         var log = await Agents.ReadDecisionLogAsync(new() { Decision = done.Id });
-        Assert.True(log.Entries.Single(entry => entry.Decision.State == DecisionState.Started).AtMs >= done.CreatedMs + 200);
+        Assert.True(
+            log.Entries.Single(entry => entry.Decision.State == DecisionState.Started).AtMs >= done.CreatedMs + 200);
     }
 
     [SandboxFact]
@@ -65,7 +70,8 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
         var house = await Agents.Propose("careful", "demolish", "house");
         await Agents.ApproveDecisionAsync(new() { Id = house.Id, Digest = shed.Digest }).AssertRefused("DECISION_CONFLICT.*digest");
 
-        var refusals = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Record.ExceptionAsync(() => Agents.Approve(shed))));
+        var refusals = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(_ => Record.ExceptionAsync(() => Agents.Approve(shed))));
 
         await Agents.Await(shed.Id, DecisionState.Done);
         Assert.Single(refusals, refusal => refusal is null);
@@ -87,7 +93,8 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
     [InlineData("lock", 0, DecisionState.Expired)]
     [InlineData("restart_worker", 1, DecisionState.Refused)]
     [InlineData("lock", 1, DecisionState.Scheduled)]
-    public async Task An_approval_counts_only_in_time_and_within_todays_grant(string tool, long remainingMs, DecisionState state)
+    public async Task An_approval_counts_only_in_time_and_within_todays_grant(
+        string tool, long remainingMs, DecisionState state)
     {
         var decision = new Decision
         {

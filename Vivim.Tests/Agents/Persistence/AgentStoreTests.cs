@@ -1,7 +1,7 @@
 using Vivim.Agents.Persistence;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Persistence;
 
 public sealed class AgentStoreTests : IDisposable
 {
@@ -38,7 +38,9 @@ public sealed class AgentStoreTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => Task.WhenAll([blocker, .. writes]));
 
         var log = await store.Read(tables => tables.Log.List(new(), 100), default);
-        Assert.Equal(Enumerable.Range(0, 50).Reverse().Select(i => $"{i + 1}: {2 * i}"), log.Select(one => $"{one.Sequence}: {one.Detail}"));
+        Assert.Equal(
+            Enumerable.Range(0, 50).Reverse().Select(i => $"{i + 1}: {2 * i}"),
+            log.Select(one => $"{one.Sequence}: {one.Detail}"));
         Assert.Equal(50, writes.Count(write => write.IsCompletedSuccessfully));
     }
 
@@ -48,7 +50,8 @@ public sealed class AgentStoreTests : IDisposable
     [InlineData(DecisionState.Done, 1_000, false)]
     [InlineData(DecisionState.Expired, 0, false)]
     [InlineData(DecisionState.InDoubt, 1_000, true)]
-    public async Task A_task_returns_only_if_it_repeats_and_nothing_is_open(DecisionState state, long repeatAfterMs, bool isDecided)
+    public async Task A_task_returns_only_if_it_repeats_and_nothing_is_open(
+        DecisionState state, long repeatAfterMs, bool isDecided)
     {
         var task = new AgentTask { Id = "t", RepeatAfterMs = repeatAfterMs };
         await store.Write(tables => tables.Decisions.Save(new() { Agent = "a", Task = task, State = state }));

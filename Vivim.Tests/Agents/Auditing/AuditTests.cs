@@ -2,7 +2,7 @@ using Vivim.Agents.Auditing;
 using Vivim.Agents.Decisions;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Auditing;
 
 /// <summary>Logs that no correct node writes.</summary>
 public sealed class AuditTests
@@ -69,7 +69,11 @@ public sealed class AuditTests
             foreach (var call in isLabeled ? [decision.Call, decision.Call] : new ToolCall?[1])
             {
                 sequence++;
-                audit.Visit(new() { Sequence = sequence, Decision = new() { Id = sequence, Agent = "a", Task = task, Call = call } });
+                audit.Visit(new()
+                {
+                    Sequence = sequence,
+                    Decision = new() { Id = sequence, Agent = "a", Task = task, Call = call },
+                });
             }
         }
 

@@ -9,7 +9,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Coordination;
 
 [Collection(AgentCollection.Name)]
 [SystemTest(SystemPart.Ai)]
@@ -28,14 +28,21 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
         var stuck = node.World.Hold("stuck");
         var blocker = await Agents.Propose("errand", "lock", "stuck");
         await node.World.AwaitEffect("stuck");
-        var request = new AssignTaskRequest { Id = "e1", Capability = "errand", Input = OutsideWorld.Call("lock", "e1"), TimeoutMs = 2_000 };
+        var request = new AssignTaskRequest
+        {
+            Id = "e1",
+            Capability = "errand",
+            Input = OutsideWorld.Call("lock", "e1"),
+            TimeoutMs = 2_000,
+        };
 
         var leased = await Agents.AssignTaskAsync(request);
         var decided = await Agents.AwaitDecided(leased);
 
         Assert.Equal("first", leased.Agent);
         Assert.Equal("second", decided.Agent);
-        var late = await node.Runtime.Store.Write(tables => Incarnation.Claim(tables, node.Runtime.Registry.Require("first")));
+        var late = await node.Runtime.Store.Write(
+            tables => Incarnation.Claim(tables, node.Runtime.Registry.Require("first")));
         var proposal = new Proposal(Proposal.CreateCall("lock", new { door = "e1" }), "too late", 1);
         var recorder = new DecisionRecorder(node.Runtime.Store, node.Runtime.Registry, late);
         Assert.Empty(await recorder.Record(new(leased.Task) { Assignment = "e1" }, [proposal]));

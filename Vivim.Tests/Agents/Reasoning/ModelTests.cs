@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Reasoning;
 
 [Collection(AgentCollection.Name)]
 [SystemTest(SystemPart.Ai)]
@@ -28,9 +28,12 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
         Assert.Equal((await Agents.GetAgentAsync(new() { Name = "thinker" })).DecidesBy, decision.DecidedBy);
         Assert.Matches("utc", $"{node.World.Prompts.Last()["messages"]![3]}");
         var log = await Agents.ReadDecisionLogAsync(new() { Agent = "thinker", Before = decision.Id, Limit = 3 });
-        Assert.Equal([DecisionLogKind.ModelCall, DecisionLogKind.Read, DecisionLogKind.ModelCall], log.Entries.Select(entry => entry.Kind));
+        Assert.Equal(
+            [DecisionLogKind.ModelCall, DecisionLogKind.Read, DecisionLogKind.ModelCall],
+            log.Entries.Select(entry => entry.Kind));
         Assert.True((await node.Keys.GetCostReportAsync(new() { Filter = new() { Key = "for-agent-thinker" } })).Total.CostMicros > 0);
-        Assert.Empty(await node.Gateway.Node.Offers.Require<Vivim.Agents.Keys.Allocations>().Optimize(apply: false, default));
+        Assert.Empty(
+            await node.Gateway.Node.Offers.Require<Vivim.Agents.Keys.Allocations>().Optimize(apply: false, default));
     }
 
     [Theory]
@@ -108,7 +111,9 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
         var decisions = await Agents.Decide("review_post", $"{post}");
 
         Assert.Matches("spare this post", $"{node.World.Prompts.First()["messages"]![1]}");
-        Assert.Equal([DecisionState.Refused, DecisionState.Scheduled, DecisionState.AwaitingApproval], decisions.Select(one => one.State));
+        Assert.Equal(
+            [DecisionState.Refused, DecisionState.Scheduled, DecisionState.AwaitingApproval],
+            decisions.Select(one => one.State));
         Assert.Matches("binds the argument post", decisions[0].Note);
         Assert.Matches($"{post}.*prohibited", (await Agents.Await(decisions[1].Id, DecisionState.Done)).Call.Arguments);
         Assert.DoesNotMatch("shop", decisions[2].Call.Arguments);

@@ -5,7 +5,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Loop;
 
 /// <summary>Three processes on PostgreSQL. Two starts and a failover take over a minute.</summary>
 [Collection(ClusterCollection.Name)]
@@ -20,7 +20,12 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
         decision-log.anchor-interval = 1s
         """;
 
-    private readonly Dictionary<string, NodeFiles> files = new() { ["node1"] = new(), ["node2"] = new(), ["node3"] = new() };
+    private readonly Dictionary<string, NodeFiles> files = new()
+    {
+        ["node1"] = new(),
+        ["node2"] = new(),
+        ["node3"] = new(),
+    };
     private readonly Dictionary<string, NodeProcess> nodes = [];
     private OutsideWorld world = null!;
     private SigningKey key = null!;
@@ -49,7 +54,8 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
         await StopAndRestart();
 
         await Agents.StopAllAgentsAsync(new());
-        await Eventually.ValueAsync(() => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Eventually.ValueAsync(
+            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
         await Agents.AssertAuditPasses();
         Assert.Single(world.ListEffects("tower"));
         Assert.Single(world.ListEffects("wall"));
@@ -78,7 +84,9 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
             from node in nodes.Values
             from i in Enumerable.Range(0, 10)
             let agents = node.Client.OperateAgents(key)
-            select i % 2 == 0 ? agents.RateDecisionAsync(new() { Id = interrupted.Id }) : agents.Approve(interrupted).AssertRefused("doubt"));
+            select i % 2 == 0
+                ? agents.RateDecisionAsync(new() { Id = interrupted.Id })
+                : agents.Approve(interrupted).AssertRefused("doubt"));
     }
 
     private async Task StopAndRestart()
@@ -119,7 +127,8 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
             var isFirst = nodes.Count == 0;
             var joining = isFirst ? "" : $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
             var settings = $"{Definitions}\nai.tools = \"{world.Tools}\"\n{joining}";
-            nodes[name] = await NodeProcess.StartAsync(prepared.Node(own, name, isFirst ? seed : FreePort.Next(), more: settings));
+            nodes[name] = await NodeProcess.StartAsync(
+                prepared.Node(own, name, isFirst ? seed : FreePort.Next(), more: settings));
         }
     }
 

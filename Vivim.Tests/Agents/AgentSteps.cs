@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents;
 
 /// <summary>What the tests do as an operator.</summary>
 internal static class AgentSteps
@@ -31,7 +31,8 @@ internal static class AgentSteps
         () => agents.GetAssignmentAsync(new() { Id = assignment.Id }), now => now.State == AssignmentState.Decided, now => $"{now}");
 
     public static Task<Decision> Await(this AgentOperator agents, long id, DecisionState state, TimeSpan? limit = null) =>
-        Eventually.ValueAsync(() => agents.GetDecisionAsync(new() { Id = id }), now => now.State == state, now => $"{now}", limit);
+        Eventually.ValueAsync(
+            () => agents.GetDecisionAsync(new() { Id = id }), now => now.State == state, now => $"{now}", limit);
 
     /// <summary>Waits until an agent has a number of decisions, and returns them oldest first.</summary>
     public static Task<List<Decision>> AwaitDecisions(this AgentOperator agents, string agent, int count) => Eventually.ValueAsync(

@@ -9,7 +9,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Oversight;
 
 [Collection(AgentCollection.Name)]
 [SystemTest(SystemPart.Ai)]
@@ -65,8 +65,20 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
             var busy = node.World.Hold(round);
             await Agents.Propose("sweep", "lock", round);
             await node.World.AwaitEffect(round);
-            var sweep = await Agents.AssignTaskAsync(new() { Id = $"sweep-{round}", Capability = "sweep", Input = "-", Priority = 51 });
-            var polish = await Agents.AssignTaskAsync(new() { Id = $"polish-{round}", Capability = "polish", Input = "-", Priority = 50 });
+            var sweep = await Agents.AssignTaskAsync(new()
+            {
+                Id = $"sweep-{round}",
+                Capability = "sweep",
+                Input = "-",
+                Priority = 51,
+            });
+            var polish = await Agents.AssignTaskAsync(new()
+            {
+                Id = $"polish-{round}",
+                Capability = "polish",
+                Input = "-",
+                Priority = 50,
+            });
             busy.SetResult();
             return ((await Agents.AwaitDecided(sweep)).Decisions[0], (await Agents.AwaitDecided(polish)).Decisions[0]);
         }
@@ -85,7 +97,8 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 
             await Agents.Await(calls[0].Id, DecisionState.InDoubt);
             await Agents.Start("halted").AssertRefused("AGENTS_STOPPED");
-            await Eventually.Async(async () => (await MetricsTests.ScrapeAsync(node.Gateway.Http.BaseAddress!))[StopGauge] == 1);
+            await Eventually.Async(
+                async () => (await MetricsTests.ScrapeAsync(node.Gateway.Http.BaseAddress!))[StopGauge] == 1);
             Assert.Empty(node.World.ListEffects("next"));
         }
         finally
@@ -104,7 +117,8 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
         var slow = new LeapingClock();
         using var guard = new StopGuard(node.Runtime.Store, new WorkerBus(node.Actors, slow), slow);
 
-        var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => guard.RequirePermit("worker", isOverride: false, default));
+        var refusal = await Assert.ThrowsAsync<CallRefusedException>(
+            () => guard.RequirePermit("worker", isOverride: false, default));
 
         Assert.Equal(ErrorReason.DatabaseUnavailable, refusal.Reason);
     }
@@ -118,7 +132,8 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
         await node.World.AwaitEffect("contested");
         var runtime = node.Runtime;
         var epoch = await runtime.Store.Read(tables => tables.Agents.Get("fenced").Epoch, default);
-        var former = new DecisionRecorder(runtime.Store, runtime.Registry, new Incarnation(runtime.Registry.Require("fenced"), epoch));
+        var former = new DecisionRecorder(
+            runtime.Store, runtime.Registry, new Incarnation(runtime.Registry.Require("fenced"), epoch));
 
         node.Actors.ActorSelection("/system/sharding/agents/*/fenced").Tell(PoisonPill.Instance);
 
@@ -138,9 +153,11 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
     public async Task An_omission_breaks_the_anchor(string tampering, string finding)
     {
         await Agents.Start("worker", "careful", "hasty");
-        await Eventually.ValueAsync(() => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Eventually.ValueAsync(
+            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
         using var database = new AgentFile(Path.Combine(node.Data, "agents.db"));
-        database.Execute("CREATE TEMP TABLE log AS SELECT * FROM agent_log; CREATE TEMP TABLE anchors AS SELECT * FROM agent_anchor");
+        database.Execute(
+            "CREATE TEMP TABLE log AS SELECT * FROM agent_log; CREATE TEMP TABLE anchors AS SELECT * FROM agent_anchor");
         database.Execute(tampering);
 
         var report = await Agents.AuditAgentsAsync(new());

@@ -9,7 +9,7 @@ using Vivim.Tests.Agents.Tools;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents.Loop;
 
 /// <summary>A node in its own process is killed, and later loses its disk.</summary>
 [SystemTest(SystemPart.Ai)]
@@ -75,7 +75,8 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
 
         await Agents.Await(decisions[0].Id, DecisionState.InDoubt);
         await Agents.Await(decisions[1].Id, DecisionState.Done);
-        await Eventually.ValueAsync(() => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Eventually.ValueAsync(
+            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
         await Agents.AssertAuditPasses();
 
         // Like a dump, this turns the agents back and leaves the chain.
@@ -97,7 +98,10 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
     private static void CopyDatabase(string from, string to)
     {
         SqliteDatabase.Delete(Path.Combine(to, "agents.db"));
-        foreach (var file in Directory.GetFiles(from, "agents.db*")) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        foreach (var file in Directory.GetFiles(from, "agents.db*"))
+        {
+            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        }
     }
 
     private async Task RotateMasterKey()
@@ -120,7 +124,8 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
     private void Restore()
     {
         Directory.Move(files.Data, files.PathOf("lost"));
-        new BackupRestore(BackupCheck.Chain).Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
+        new BackupRestore(BackupCheck.Chain).Restore(
+            BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
         Directory.Move(files.PathOf("lost/keys"), Keys);
     }
 }

@@ -8,9 +8,11 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Agents.Autonomy;
+namespace Vivim.Tests.Agents;
 
-/// <summary>A server that counts the effects of sandboxed tools on named doors, and plays a scripted OpenAI model.</summary>
+/// <summary>
+/// A server that counts the effects of sandboxed tools on named doors, and plays a scripted OpenAI model.
+/// </summary>
 internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
 {
     private readonly TemporaryFolder folder = new();
@@ -19,7 +21,9 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
 
     public string Tools => folder.PathOf("");
 
-    /// <summary>The model's next answers, each a call as TOOL ARGUMENTS. When it is empty, the model answers with text.</summary>
+    /// <summary>
+    /// The model's next answers, each a call as TOOL ARGUMENTS. When it is empty, the model answers with text.
+    /// </summary>
     public ConcurrentQueue<string> Script { get; } = new();
 
     public ConcurrentQueue<JsonNode> Prompts { get; } = new();
@@ -40,7 +44,11 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
         server.MapPost("/tools/{tool}", world.RunTool);
         server.MapPost("/v1/chat/completions", world.Answer);
         await server.StartAsync();
-        if (!OperatingSystem.IsWindows()) new DirectoryInfo(world.Tools).UnixFileMode |= UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        if (!OperatingSystem.IsWindows())
+        {
+            new DirectoryInfo(world.Tools).UnixFileMode |= UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        }
+
         world.AddTool("lock", "reversible", undo: "unlock");
         world.AddTool("unlock", "reversible", undo: "lock");
         world.AddTool("demolish", "irreversible");
@@ -51,9 +59,11 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     public static string Call(string tool, string door) => $$"""{{tool}} {"door":"{{door}}"}""";
 
     /// <summary>The tools that have run on a door, in order.</summary>
-    public List<string> ListEffects(string door) => [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Tool)];
+    public List<string> ListEffects(string door) =>
+        [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Tool)];
 
-    public List<string> ListKeys(string door) => [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Key)];
+    public List<string> ListKeys(string door) =>
+        [.. effects.Where(effect => effect.Door == door).Select(effect => effect.Key)];
 
     public Task AwaitEffect(string door) => Eventually.Async(() => Task.FromResult(ListEffects(door).Count > 0));
 
@@ -71,7 +81,8 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
         string[] command = ["/usr/bin/curl", "-fsS", "--json", "@-", $"{server.Urls.Single()}/tools/{name}"];
         var arguments = JsonNode.Parse(
             """{"type":"object","properties":{"door":{"type":"string"}},"required":["door"],"additionalProperties":false}""");
-        var tool = new { description = name, command, arguments, network = true, timeoutMs = 120_000, effect, undo, idempotent };
+        var tool =
+            new { description = name, command, arguments, network = true, timeoutMs = 120_000, effect, undo, idempotent };
         File.WriteAllText(folder.PathOf($"{name}.json"), JsonSerializer.Serialize(tool));
     }
 

@@ -17,9 +17,8 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
           id BIGINT PRIMARY KEY, agent TEXT NOT NULL, task TEXT NOT NULL, tool TEXT NOT NULL, target TEXT NOT NULL,
           state INTEGER NOT NULL, due_ms BIGINT NOT NULL, updated_ms BIGINT NOT NULL, rating INTEGER NOT NULL,
           sequence BIGINT NOT NULL);
-        CREATE INDEX IF NOT EXISTS agent_decision_task ON agent_decision (task, agent, updated_ms);
+        CREATE INDEX IF NOT EXISTS agent_decision_task ON agent_decision (task, agent, state, updated_ms);
         CREATE INDEX IF NOT EXISTS agent_decision_open ON agent_decision (state, due_ms) WHERE {IsOpen};
-        CREATE INDEX IF NOT EXISTS agent_decision_open_task ON agent_decision (task, agent) WHERE {IsOpen};
         CREATE INDEX IF NOT EXISTS agent_decision_target ON agent_decision (target, state, updated_ms) WHERE target <> '';
         CREATE INDEX IF NOT EXISTS agent_decision_rated ON agent_decision (target, sequence) WHERE rating <> 0;
         CREATE INDEX IF NOT EXISTS agent_decision_criticized ON agent_decision (agent, sequence) WHERE rating < 0;
@@ -29,6 +28,11 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     private const string IsOpen = "state < 6";
 
     private const int BatchSize = 100;
+
+    /// <summary>The closed states but expiry, one by one, so that an index serves the column after the state too.</summary>
+    private static readonly string Settled = string.Join(", ", Enum.GetValues<DecisionState>()
+        .Where(state => state is >= DecisionState.Done and not DecisionState.Expired)
+        .Select(state => (int)state));
 
     /// <summary>Gives a new decision its id and digest. The next entry of the log must be this decision's.</summary>
     public void Identify(Decision decision)
@@ -120,11 +124,11 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     /// <summary>Whether a task has an open decision, or an unexpired one that it must not repeat yet.</summary>
     public bool IsDecided(string agent, AgentTask task) => sql.Query(
         $"""
-        SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND updated_ms > @p2 AND state <> @p3
+        SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND state IN ({Settled}) AND updated_ms > @p2
         UNION ALL SELECT 1 FROM agent_decision WHERE task = @p0 AND agent = @p1 AND {IsOpen} LIMIT 1
         """,
         _ => true,
-        task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs, (int)DecisionState.Expired).Count > 0;
+        task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs).Count > 0;
 
     /// <summary>Counts the decisions that wait for a person, by agent.</summary>
     public Dictionary<string, long> CountWaiting() => sql.Query(

@@ -23,16 +23,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
 
-    public async Task InitializeAsync()
-    {
-        var unlisted = new Wing(new StartingPartsTests.Part("idle", []), app =>
-        {
-            app.MapGrpcService<UnlistedService>();
-            app.MapPost("/", () => "secret");
-            app.MapGet("/me", [ForPersons] (HttpContext http) => http.Features.Get<Caller>()!.Name);
-        });
-        gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [unlisted], ("limits.calls-per-second", $"{Burst / 10}"));
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync() => await gateway.DisposeAsync();
 
@@ -41,6 +32,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Every_endpoint_that_is_not_on_the_list_refuses_a_call_without_a_token()
     {
+        await StartAsync();
         var (open, shut) = (new SortedSet<string>(), new SortedSet<string>());
         foreach (var endpoint in gateway.Endpoints.Where(endpoint =>
             endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
@@ -58,6 +50,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_person_is_known_by_its_signing_key_and_has_a_budget_apart_from_its_address()
     {
+        await StartAsync(("limits.calls-per-second", $"{Burst / 10}"));
         using var key = SigningKey.Generate();
         using var client = VivimClient.Connect(gateway.Grpc);
         using var http = new HttpClient(TestCallers.From(TestCallers.Stranger(1))) { BaseAddress = gateway.Http.BaseAddress };
@@ -86,6 +79,17 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
         }
     }
 
+    private async Task StartAsync(params (string, string)[] settings)
+    {
+        var unlisted = new Wing(new StartingPartsTests.Part("idle", []), app =>
+        {
+            app.MapGrpcService<UnlistedService>();
+            app.MapPost("/", () => "secret");
+            app.MapGet("/me", [ForPersons] (HttpContext http) => http.Features.Get<Caller>()!.Name);
+        });
+        gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [unlisted], settings);
+    }
+
     private async Task<bool> AsksForTokenAsync(RouteEndpoint endpoint)
     {
         var method = endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods[0] ?? "GET";
@@ -98,6 +102,7 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
         if (path == PublicMethods.NameOf(endpoint))
             request.Content = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } };
         using var answer = await gateway.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        Assert.NotEqual(HttpStatusCode.TooManyRequests, answer.StatusCode);
         return answer.StatusCode == HttpStatusCode.Unauthorized
             || (answer.Headers.TryGetValues("grpc-status", out var status) && status.Single() == $"{(int)StatusCode.Unauthenticated}");
     }

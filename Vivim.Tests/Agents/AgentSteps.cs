@@ -43,6 +43,9 @@ internal static class AgentSteps
     public static Task<Decision> Approve(this AgentOperator agents, Decision decision, uint attempt = 0) =>
         agents.ApproveDecisionAsync(new() { Id = decision.Id, Digest = decision.Digest, Attempt = attempt });
 
+    public static Task AwaitAnchored(this AgentOperator agents) => Eventually.ValueAsync(
+        () => agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+
     public static async Task AssertAuditPasses(this AgentOperator agents)
     {
         var report = await agents.AuditAgentsAsync(new());

@@ -99,12 +99,10 @@ public sealed partial class MetricsTests
     }
 
     /// <summary>Name and labels of each sample, with its value; fails on a line that is not of the format.</summary>
-    internal static Task<Dictionary<string, double>> ScrapeAsync(NodeProcess node) => ScrapeAsync(node.Http);
-
-    internal static async Task<Dictionary<string, double>> ScrapeAsync(Uri address)
+    internal static async Task<Dictionary<string, double>> ScrapeAsync(NodeProcess node)
     {
         using var http = new HttpClient();
-        using var answer = await http.GetAsync(new Uri(address, "metrics"));
+        using var answer = await http.GetAsync(new Uri(node.Http, "metrics"));
         Assert.Equal("text/plain", answer.Content.Headers.ContentType?.MediaType);
         var lines = (await answer.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return lines.Where(line => !line.StartsWith('#')).Select(line => Sample().Match(line)).ToDictionary(

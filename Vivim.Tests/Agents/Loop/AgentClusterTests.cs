@@ -54,8 +54,7 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
         await StopAndRestart();
 
         await Agents.StopAllAgentsAsync(new());
-        await Eventually.ValueAsync(
-            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Agents.AwaitAnchored();
         await Agents.AssertAuditPasses();
         Assert.Single(world.ListEffects("tower"));
         Assert.Single(world.ListEffects("wall"));

@@ -68,6 +68,7 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
         var decisions = await Agents.AwaitDecisions("janitor", 2);
         await world.AwaitEffect("front");
         await Agents.Approve(decisions[1]);
+        await Agents.AwaitAnchored();
         await RotateMasterKey();
         await new CliProcess(files).RunAsync(node, "backup create");
 
@@ -75,14 +76,14 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
 
         await Agents.Await(decisions[0].Id, DecisionState.InDoubt);
         await Agents.Await(decisions[1].Id, DecisionState.Done);
-        await Eventually.ValueAsync(
-            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Agents.AwaitAnchored();
         await Agents.AssertAuditPasses();
 
         // Like a dump, this turns the agents back and leaves the chain.
         await Restart(() => CopyDatabase(files.PathOf(""), files.Data));
 
         Assert.True((await Agents.ListAgentsAsync(new())).Stop.Stopped);
+        await Eventually.Async(async () => (await MetricsTests.ScrapeAsync(node))["vivim_agents_emergency_stop"] == 1);
 
         await Restart(Restore);
 

@@ -7,7 +7,6 @@ using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents.Tools;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Agents.Oversight;
 
@@ -15,8 +14,6 @@ namespace Vivim.Tests.Agents.Oversight;
 [SystemTest(SystemPart.Ai)]
 public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 {
-    private const string StopGauge = "vivim_agents_emergency_stop";
-
     private AgentOperator Agents => node.Agents;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -97,8 +94,6 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 
             await Agents.Await(calls[0].Id, DecisionState.InDoubt);
             await Agents.Start("halted").AssertRefused("AGENTS_STOPPED");
-            await Eventually.Async(
-                async () => (await MetricsTests.ScrapeAsync(node.Gateway.Http.BaseAddress!))[StopGauge] == 1);
             Assert.Empty(node.World.ListEffects("next"));
         }
         finally
@@ -153,8 +148,7 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
     public async Task An_omission_breaks_the_anchor(string tampering, string finding)
     {
         await Agents.Start("worker", "careful", "hasty");
-        await Eventually.ValueAsync(
-            () => Agents.AuditAgentsAsync(new()), now => now.AnchoredEntries == now.Entries, now => $"{now}");
+        await Agents.AwaitAnchored();
         using var database = new AgentFile(Path.Combine(node.Data, "agents.db"));
         database.Execute(
             "CREATE TEMP TABLE log AS SELECT * FROM agent_log; CREATE TEMP TABLE anchors AS SELECT * FROM agent_anchor");

@@ -14,6 +14,7 @@ COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
+COPY Vivim.Mcp/Vivim.Mcp.csproj Vivim.Mcp/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/
 COPY Vivim.Cli/Vivim.Cli.csproj Vivim.Cli/
 # true adds the host for pbm, which has no authentication. See docker-compose.pbm.yml.

@@ -15,6 +15,7 @@ using Vivim.Agents.Calls;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Keys;
 using Vivim.Agents.Loop;
@@ -25,8 +26,11 @@ using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.Secrets;
+using Vivim.Agents.SocialTools;
 using Vivim.Agents.Tools;
+using Vivim.Agents.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
 
@@ -35,6 +39,7 @@ namespace Vivim.Agents;
 /// <summary>
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AgentsPart"/>, and offers
 /// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
+/// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and <see cref="GrantAuthenticator"/>.
 /// </summary>
 public sealed class AutonomyPart : INodePart
 {
@@ -55,6 +60,7 @@ public sealed class AutonomyPart : INodePart
     public void CheckSettings(SettingsReader settings)
     {
         AutonomySettings.From(settings);
+        GrantSettings.From(settings);
         NetworkHealthBehavior.ReadGracePeriod(settings);
     }
 
@@ -69,6 +75,7 @@ public sealed class AutonomyPart : INodePart
         yield return NodeStage.Stores;
         var database = OpenDatabase(node);
         var store = node.Own(new AgentStore(database, node.Clock));
+        var grantReads = node.Own(new AgentStore(OpenReader(node, database), node.Clock));
 
         yield return NodeStage.Sync;
         RestoredAgents.Import(node, database);
@@ -77,8 +84,11 @@ public sealed class AutonomyPart : INodePart
         await FollowLabelers(node, settings, store, log);
 
         yield return NodeStage.Workers;
-        var runtime = offers.Add(CreateRuntime(node, settings, store, log));
+        var socialTools = new SocialToolRegistry(
+            offers.Require<IChain>(), offers.Require<ISocialReader>(), offers.Require<IPostFileStore>(), store, node.Clock);
+        var runtime = offers.Add(CreateRuntime(node, settings, store, socialTools, log));
         var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        var grants = CreateGrantRuntime(node, runtime, grantReads, socialTools, reasoner);
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
 
         // Agents look after the workers, so this node hosts none before those run.
@@ -87,7 +97,9 @@ public sealed class AutonomyPart : INodePart
         await anchorer.DetectRestore(cancellation);
         await ClusterSharding.Get(node.System).StartAsync(
             AgentRegion.Name,
-            name => Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
+            name => AgentDefinition.IsDelegate(name)
+                ? Props.Create(() => new DelegateActor(name, grants))
+                : Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
         StartDuties(node, settings, runtime, anchorer);
@@ -96,7 +108,24 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new TaskAssignments(runtime));
         offers.Add(new AgentAuditor(
             runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), settings.AnchorInterval));
+        offers.Add(new GrantControl(grants));
+        offers.Add(new GrantReview(grants));
+        offers.Add(new GrantAuthenticator(grants));
     }
+
+    /// <summary>Anybody can make the node look for a grant. Those reads get their own connection, and delay no stop.</summary>
+    private static SqlDatabase OpenReader(PartContext node, SqlDatabase database) =>
+        database is AgentFile ? node.Own(new AgentFile(node.Folder.PathOf(AgentData.File))) : database;
+
+    private static GrantRuntime CreateGrantRuntime(
+        PartContext node, AgentRuntime runtime, AgentStore reads, SocialToolRegistry tools, Reasoner reasoner) => new(
+        runtime,
+        GrantSettings.From(node.Settings),
+        reads,
+        node.Offers.Require<IChain>(),
+        tools,
+        new Sampler(runtime, reasoner, node.Offers.Require<AiCalls>(), new AgentBudgets(node.Offers.Require<KeyLedger>())),
+        node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock)));
 
     private static SqlDatabase OpenDatabase(PartContext node)
     {
@@ -129,7 +158,7 @@ public sealed class AutonomyPart : INodePart
     }
 
     private static AgentRuntime CreateRuntime(
-        PartContext node, AutonomySettings settings, AgentStore store, ILogger log)
+        PartContext node, AutonomySettings settings, AgentStore store, SocialToolRegistry socialTools, ILogger log)
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
@@ -140,7 +169,7 @@ public sealed class AutonomyPart : INodePart
             new ModerationBehavior(chain, offers.Require<IPostIndex>(), ModerationSettings.From(node.Settings), node.Clock),
             new ReputationBehavior(chain, offers.Require<ReputationQueries>(), node.Clock),
         ];
-        var factory = new AgentFactory(behaviors, offers.Require<Toolbox>(), keys, node.Clock, log);
+        var factory = new AgentFactory(behaviors, offers.Require<Toolbox>(), socialTools, keys, node.Clock, log);
         return new AgentRuntime(
             node.Cluster.NodeName,
             chain.Genesis.ChainId,
@@ -161,6 +190,7 @@ public sealed class AutonomyPart : INodePart
         StartDuty("agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
         StartDuty("agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
         StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);
+        StartDuty("grant-upkeep", OnLeader(new GrantUpkeep(runtime.Store).Sweep), GrantUpkeep.Interval);
 
         void StartDuty(string name, Func<CancellationToken, Task> job, TimeSpan interval) =>
             node.System.ActorOf(Props.Create(() => new PeriodicDuty(job, interval, node.Stopping)), name);

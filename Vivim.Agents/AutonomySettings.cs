@@ -6,6 +6,7 @@ using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Settings;
+using Vivim.Agents.SocialTools;
 using Vivim.Agents.Tools;
 
 namespace Vivim.Agents;
@@ -21,6 +22,7 @@ internal sealed record AutonomySettings(List<AgentDefinition> Agents, TimeSpan A
         ModerationTools.LabelPost, ModerationTools.UnlabelPost, ModerationTools.ReadLabel,
         ReputationTools.ListRings, ReputationTools.ExplainReputation,
         ReputationTools.LabelAccounts, ReputationTools.UnlabelAccounts,
+        .. SocialToolNames.All,
     ];
 
     /// <exception cref="SettingsException">A setting is invalid.</exception>

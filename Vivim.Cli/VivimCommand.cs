@@ -112,6 +112,7 @@ public sealed class VivimCommand
         ApiKeyCommands.Build(runner),
         AiCommands.Build(runner),
         AgentCommands.Build(runner),
+        McpCommands.Build(runner),
         AuditCommand.Build(runner),
         PoolCommands.Build(runner),
         ReputationCommands.Build(runner),

@@ -114,6 +114,9 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Finds people. With a key, a search obeys that person's mutes, and begins with those whom the person follows.</summary>
     public PeopleClient People(SigningKey? key = null) => new(new TokenCalls(this, key, time), new V1.People.PeopleClient(channel));
 
+    /// <summary>Manages the grants of a person's AI clients, with that person's key.</summary>
+    public GrantClient Grants(SigningKey key) => new(this, new TokenCalls(this, key, time), new V1.Grants.GrantsClient(channel));
+
     /// <summary>Admits browsers to the page /operate, with an operator's key.</summary>
     public AdmissionOperator OperateAdmissions(SigningKey key) =>
         new(new TokenCalls(this, key, time), new V1.Admissions.AdmissionsClient(channel));

@@ -7,6 +7,7 @@ using Vivim.Gateway.Ai;
 using Vivim.Gateway.Chain;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
+using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
 using Vivim.Social;
 using Vivim.Transport;
@@ -25,7 +26,19 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
-        new(new AutonomyPart(), app => app.MapGrpcService<AgentsService>(), AgentsService.Configure),
+        new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];
+
+    private static void MapAutonomy(IEndpointRouteBuilder app)
+    {
+        app.MapGrpcService<AgentsService>();
+        McpServices.Map(app);
+    }
+
+    private static void ConfigureAutonomy(IServiceCollection services)
+    {
+        AgentsService.Configure(services);
+        McpServices.Configure(services);
+    }
 }

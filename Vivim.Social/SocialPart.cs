@@ -23,7 +23,8 @@ namespace Vivim.Social;
 /// <summary>
 /// Content and feeds, as a part of a node.
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
-/// Other parts get <see cref="IPostIndex"/> and, before any feed is served, <see cref="IFollowedLabelers"/>.
+/// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>
+/// and, before any feed is served, <see cref="IFollowedLabelers"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -69,6 +70,7 @@ public sealed class SocialPart : INodePart
 
         yield return NodeStage.Workers;
         node.Offers.Add(content);
+        node.Offers.Add<IPostFileStore>(new PostFileStore(content, stores));
         node.Meter.CreateObservableGauge("vivim.content.stored", () => content.Summary.Bytes, "By", "Bytes of the files on this node");
         node.Meter.CreateObservableGauge(
             "vivim.content.missing", () => content.Summary.Missing, description: "Files that have a pin and too few replicas");
@@ -85,11 +87,13 @@ public sealed class SocialPart : INodePart
         var store = node.Own(new FeedStore(new FeedDatabase(
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
         var facts = new ChainFacts(chain, "feeds");
-        var (posts, notifications) = (new PostProjection(facts, store, content, clock), new NotificationProjection(facts, store, clock));
+        var posts = new PostProjection(facts, store, content, clock) { Attributions = new AttributionIndex(chain, store) };
+        var notifications = new NotificationProjection(facts, store, clock);
         var texts = new TextIndex(store, content, clock);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
-        node.Offers.Add(new PeopleQueries(store, queries));
-        node.Offers.Add(new Preferences(stores, settings, labelers));
+        var people = node.Offers.Add(new PeopleQueries(store, queries));
+        var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));
+        node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
         node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));

@@ -27,8 +27,8 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// <summary>How long to search for a proof of work before reading its anchor and price again.</summary>
     private static readonly TimeSpan WorkSlice = TimeSpan.FromSeconds(10);
 
-    /// <summary>The account's did:vivim, whether or not it is registered yet.</summary>
-    public Did Did { get; } = DeriveDid(key.PublicKey);
+    /// <summary>The account's did:vivim, whether or not it is registered yet. For a device's key, set its owner.</summary>
+    public Did Did { get; init; } = DeriveDid(key.PublicKey);
 
     /// <summary>Derives the did:vivim whose signing key and only rotation key is this key.</summary>
     public static Did DeriveDid(PublicKey key) => Did.OfRegistration(CreateRegistration(key).ToByteArray());

@@ -139,6 +139,7 @@ internal sealed class Attempts(
                 var begun = clock.GetTimestamp();
                 var answer = await work.Run(attempt = new(route, call, line), either.Token);
                 var (took, settled) = (clock.GetElapsedTime(begun), Reservations.Answered(call, route.Price, attempt.Usage));
+                order.OnSettled?.Invoke(settled);
                 return new(null, answer, new(settled, await reservations.Settle(settled) ?? reserved.Payer, took));
             }
             catch (Exception e)
@@ -147,7 +148,9 @@ internal sealed class Attempts(
                     : attempt?.Line.Explain(e) ?? e as CallRefusedException ?? ErrorReason.Internal.Because();
                 if (refusal.Reason == ErrorReason.ProviderRefusedKey && secrets.Count > 0) continue;
                 var phase = attempt is { Line.MayBeCharged: true } ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed;
-                await reservations.Settle(Reservations.Ended(call, phase, refusal.Reason.Name));
+                var ended = Reservations.Ended(call, phase, refusal.Reason.Name);
+                order.OnSettled?.Invoke(ended);
+                await reservations.Settle(ended);
                 return cancellation.IsCancellationRequested || attempt is { HasOutput: true } ? throw refusal : new(refusal);
             }
         }

@@ -32,6 +32,9 @@ public sealed record CallOrder(string Model, string Caller)
     /// <summary>Runs right before each request to a provider, and forbids it by throwing.</summary>
     internal Func<V1.AiCall, Task>? Permit { get; init; }
 
+    /// <summary>Is told how each attempt has ended, and what it has cost.</summary>
+    internal Action<V1.AiCall>? OnSettled { get; init; }
+
     /// <summary>Empty if the node chooses.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     internal IReadOnlyList<string> Models => Model is "" or "auto" ? []

@@ -1,4 +1,5 @@
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol.V1;
@@ -17,7 +18,8 @@ internal sealed class AgentCoordinator(AgentRuntime runtime)
         if (await runtime.Store.Read(IsAnythingOverdue, cancellation)) await runtime.Store.Write(EnforceDeadlines);
         foreach (var (agent, hasWork) in await runtime.Store.Read(ListAgentsToWake, cancellation))
         {
-            if (runtime.Registry.Find(agent) is not null) runtime.Region.Wake(agent, hasWork);
+            var isDefined = AgentDefinition.IsDelegate(agent) || runtime.Registry.Find(agent) is not null;
+            if (isDefined) runtime.Region.Wake(agent, hasWork);
         }
     }
 
@@ -35,6 +37,9 @@ internal sealed class AgentCoordinator(AgentRuntime runtime)
             .Select(vote => vote.Agent);
         HashSet<string> withWork = [.. busy, .. voters, .. tables.Assignments.ListLeased().Select(leased => leased.Agent)];
         var agents = tables.Agents.ListRunning().ToDictionary(agent => agent, withWork.Contains);
+
+        // A delegate has an actor only while it has work.
+        foreach (var agent in busy.Where(AgentDefinition.IsDelegate)) agents[agent] = true;
 
         // A stopped agent still carries out overrides, and accounts for a call that a crash has interrupted.
         foreach (var agent in busy.Except(agents.Keys).ToList())

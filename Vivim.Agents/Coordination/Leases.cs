@@ -13,17 +13,25 @@ internal sealed class Leases(AgentTables tables, AgentRegistry registry)
 {
     private const int MaxLeases = 5;
 
-    /// <summary>Picks the capable agent that has lost this task least often, is least busy, and is rated best.</summary>
+    /// <summary>Orders the capable agents: first who has lost this task least often, is least busy, and is rated best.</summary>
+    public List<AgentProfile> Rank(AgentAssignment assignment)
+    {
+        var load = tables.Assignments.ListLeased().CountBy(leased => leased.Agent).ToDictionary();
+        return
+        [
+            .. registry.ListCapable(tables, assignment.Task.Capability)
+                .OrderBy(agent => assignment.FormerAgents.Count(former => former == agent.Name))
+                .ThenBy(agent => load.GetValueOrDefault(agent.Name))
+                .ThenByDescending(agent => LearningCore.AdjustPriority(tables.Agents.Get(agent.Name), assignment.Task))
+                .ThenByDescending(agent => agent.Definition.Weight),
+        ];
+    }
+
+    /// <summary>Leases a task to the best agent.</summary>
     /// <returns>False if no capable agent runs. Otherwise the caller saves the assignment.</returns>
     public bool TryLease(AgentAssignment assignment)
     {
-        var load = tables.Assignments.ListLeased().CountBy(leased => leased.Agent).ToDictionary();
-        var best = registry.ListCapable(tables, assignment.Task.Capability)
-            .OrderBy(agent => assignment.FormerAgents.Count(former => former == agent.Name))
-            .ThenBy(agent => load.GetValueOrDefault(agent.Name))
-            .ThenByDescending(agent => LearningCore.AdjustPriority(tables.Agents.Get(agent.Name), assignment.Task))
-            .ThenByDescending(agent => agent.Definition.Weight)
-            .FirstOrDefault();
+        var best = Rank(assignment).FirstOrDefault();
         if (best is null) return false;
         assignment.State = AssignmentState.Leased;
         assignment.Agent = best.Name;

@@ -8,6 +8,9 @@ internal sealed record AgentDefinition(string Name)
     /// <summary>Stands in place of a model's name where rules decide.</summary>
     public const string Rules = "rules";
 
+    /// <summary>The longest name in the settings. A longer one is that of a grant's delegate.</summary>
+    public const int MaxNameLength = 32;
+
     public required string Behavior { get; init; }
 
     public required AutonomyLevel Level { get; init; }
@@ -39,4 +42,7 @@ internal sealed record AgentDefinition(string Name)
     public required long VoteTimeoutMs { get; init; }
 
     public required long DelayMs { get; init; }
+
+    /// <summary>Whether a name in the log is that of a grant's delegate, which no setting defines.</summary>
+    public static bool IsDelegate(string name) => name.Length > MaxNameLength;
 }

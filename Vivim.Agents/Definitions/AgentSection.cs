@@ -14,7 +14,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     public const int MaxTextLength = 4_000;
 
     private const string Section = "agents";
-    private const int MaxNameLength = 32;
+    private const int MaxNameLength = AgentDefinition.MaxNameLength;
     private const int MaxBudgetDollars = 1_000_000;
 
     private static readonly Dictionary<string, AutonomyLevel> Levels = Enum.GetValues<AutonomyLevel>()
@@ -24,6 +24,16 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     /// <summary>Reads all agents, ordered by name.</summary>
     public static List<AgentDefinition> ReadAll(SettingsReader reader, params string[] behaviors) =>
         [.. reader.ListSections(Section).Select(name => new AgentSection(reader, name).Read(behaviors))];
+
+    /// <summary>Reads US dollars a day, as millionths.</summary>
+    public static long ReadBudget(SettingsReader reader, string key)
+    {
+        var text = reader.Text(key);
+        var isNumber = decimal.TryParse(
+            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
+        if (isNumber && dollars <= MaxBudgetDollars) return (long)(dollars * 1_000_000);
+        throw reader.Wrong(key, PrintableText.Of(text, 200), $"US dollars a day from 0 to {MaxBudgetDollars}, e.g. 2.50");
+    }
 
     /// <summary>Creates the exception for an invalid setting.</summary>
     public SettingsException Reject(string setting, string allowed) =>
@@ -49,7 +59,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             CriticalTools = ReadList("critical-tools"),
             IsOnDemand = reader.Flag(Key("on-demand")),
             Model = ReadModel(),
-            DailyBudgetMicros = ReadBudget(),
+            DailyBudgetMicros = ReadBudget(reader, Key("budget")),
             MaxTokens = (uint)reader.Number(Key("max-tokens"), 1, 10_000_000),
             MaxActsPerHour = (int)reader.Number(Key("max-acts-per-hour"), 0, 1_000_000),
             Weight = (uint)reader.Number(Key("weight"), 1, 1_000),
@@ -78,14 +88,5 @@ internal sealed class AgentSection(SettingsReader reader, string name)
         {
             throw Reject("model", $"auto, {AgentDefinition.Rules}, or {e.Message}");
         }
-    }
-
-    private long ReadBudget()
-    {
-        var text = reader.Text(Key("budget"));
-        var isNumber = decimal.TryParse(
-            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
-        if (isNumber && dollars <= MaxBudgetDollars) return (long)(dollars * 1_000_000);
-        throw Reject("budget", $"US dollars a day from 0 to {MaxBudgetDollars}, e.g. 2.50");
     }
 }

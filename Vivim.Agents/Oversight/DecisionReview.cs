@@ -1,5 +1,6 @@
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol.Errors;
@@ -48,6 +49,7 @@ public sealed class DecisionReview
     /// <summary>Permits one run of a call.</summary>
     public Task<Decision> Approve(ApproveDecisionRequest request, string by) => Change(request.Id, (tables, decision) =>
     {
+        RequireOwnAgent(decision);
         var approval = CreateApproval(tables, runtime.Registry.Require(decision.Agent), request.Digest, by);
         decision.Approve(approval, request.Attempt, tables.NowMs);
         SaveWithFeedback(tables, decision, new() { By = by, Good = true });
@@ -67,6 +69,7 @@ public sealed class DecisionReview
     /// <summary>Cancels a decision, or schedules the call that undoes or compensates it.</summary>
     public Task<Decision> Override(OverrideDecisionRequest request, string by) => Change(request.Id, (tables, decision) =>
     {
+        RequireOwnAgent(decision);
         RequestFields.ValidateNote(request.Reason);
         if (decision.State == DecisionState.Started) throw decision.Conflict("its call must end first");
         if (decision.UndoneBy > 0 && tables.Decisions.Require(decision.UndoneBy).State <= DecisionState.Done)
@@ -89,6 +92,7 @@ public sealed class DecisionReview
     /// <summary>Gives feedback on a decision.</summary>
     public Task<Decision> Rate(RateDecisionRequest request, string by) => Change(request.Id, (tables, decision) =>
     {
+        RequireOwnAgent(decision);
         var feedback = new DecisionFeedback
         {
             By = by,
@@ -97,6 +101,15 @@ public sealed class DecisionReview
         };
         SaveWithFeedback(tables, decision, feedback, request.Good ? "rated good" : "rated bad");
     });
+
+    /// <summary>An operator may keep a delegate from acting, but never make it act in its owner's name.</summary>
+    private static void RequireOwnAgent(Decision decision)
+    {
+        if (AgentDefinition.IsDelegate(decision.Agent))
+        {
+            throw decision.Conflict("it belongs to a person's grant: an operator can only deny it");
+        }
+    }
 
     private static DecisionApproval CreateApproval(AgentTables tables, AgentProfile agent, string digest, string by) =>
         new() { By = by, Digest = digest, ExpiresMs = tables.NowMs + agent.Definition.ApprovalTimeoutMs };
@@ -140,9 +153,7 @@ public sealed class DecisionReview
     /// <summary>The log of an agent that is no longer defined stays readable.</summary>
     private void ValidateAgentFilter(AgentTables tables, string name)
     {
-        if (name.Length > 0 && tables.Keys.Find(RequestFields.ValidateName("agent", name)) is null)
-        {
-            runtime.Registry.Require(name);
-        }
+        if (name.Length == 0 || AgentDefinition.IsDelegate(RequestFields.ValidateName("agent", name))) return;
+        if (tables.Keys.Find(name) is null) runtime.Registry.Require(name);
     }
 }

@@ -26,6 +26,8 @@ internal sealed class AgentKeyTable(Sql sql)
         "INSERT INTO agent_key VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET seed = @p2",
         key.Name, key.PublicKey.Bytes.ToArray(), key.Seed.ToByteArray());
 
+    public void Delete(string name) => sql.Execute("DELETE FROM agent_key WHERE name = @p0", name);
+
     private static SealedKey Read(DbDataReader row) =>
         new(row.GetString(0), new PublicKey((byte[])row[1]), KeySecret.Parser.ParseFrom((byte[])row[2]));
 }

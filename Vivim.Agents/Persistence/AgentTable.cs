@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -30,8 +31,12 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         return record;
     }
 
-    public List<string> ListRunning() =>
-        sql.Query("SELECT name FROM agent_state WHERE running = 1 ORDER BY name", row => row.GetString(0));
+    public void Delete(string name) => sql.Execute("DELETE FROM agent_state WHERE name = @p0", name);
+
+    /// <summary>Lists the running agents, without people's delegates.</summary>
+    public List<string> ListRunning() => sql.Query(
+        $"SELECT name FROM agent_state WHERE running = 1 AND length(name) <= {AgentDefinition.MaxNameLength} ORDER BY name",
+        row => row.GetString(0));
 
     public EmergencyStop ReadStop() =>
         sql.Query("SELECT record FROM agent_stop", row => EmergencyStop.Parser.ParseFrom((byte[])row[0])).FirstOrDefault()

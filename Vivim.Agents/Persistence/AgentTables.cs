@@ -21,4 +21,10 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
     public AnchorTable Anchors => new(sql);
 
     public AgentRestoreTable Restores => new(sql);
+
+    public GrantTable Grants => new(sql, this);
+
+    public RequestTable Requests => new(sql);
+
+    public TransactionTable Transactions => new(sql, NowMs);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Definitions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -25,9 +26,12 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         """;
 
     /// <summary>A query must repeat this text to use a partial index. 6 is <see cref="DecisionState.Done"/>.</summary>
-    private const string IsOpen = "state < 6";
+    public const string IsOpen = "state < 6";
 
     private const int BatchSize = 100;
+
+    /// <summary>Leaves out the decisions of people's delegates, which are their owners' business.</summary>
+    private static readonly string IsOperators = $"length(d.agent) <= {AgentDefinition.MaxNameLength}";
 
     /// <summary>The closed states but expiry, one by one, so that an index serves the column after the state too.</summary>
     private static readonly string Settled = string.Join(", ", Enum.GetValues<DecisionState>()
@@ -73,13 +77,20 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     /// <summary>Lists decisions, newest first.</summary>
     public List<Decision> List(ListDecisionsRequest filter, int limit)
     {
-        List<string> conditions = ["TRUE"];
+        List<string> conditions = [];
         if (filter.Before != 0) conditions.Add("id < @p0");
-        if (filter.Agent.Length > 0) conditions.Add("d.agent = @p1");
+        conditions.Add(filter.Agent.Length > 0 ? "d.agent = @p1" : IsOperators);
         if (filter.Open) conditions.Add($"id IN (SELECT id FROM agent_decision WHERE {IsOpen})");
         if (filter.Rated) conditions.Add("id IN (SELECT id FROM agent_decision WHERE rating <> 0)");
         return Select($"{string.Join(" AND ", conditions)} ORDER BY id DESC LIMIT {limit}", filter.Before, filter.Agent);
     }
+
+    /// <summary>Lists an agent's open decisions.</summary>
+    public List<Decision> ListOpen(string agent) => Select($"{IsOpen} AND d.agent = @p0", agent);
+
+    /// <summary>Finds an agent's newest decision of a task.</summary>
+    public Decision? FindLatest(string agent, string task) =>
+        Select("task = @p0 AND d.agent = @p1", task, agent).MaxBy(decision => decision.Id);
 
     /// <summary>Lists all decisions in an open state, oldest first.</summary>
     public List<Decision> ListInState(DecisionState state) =>
@@ -130,9 +141,9 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         _ => true,
         task.Id, agent, task.RepeatAfterMs == 0 ? 0 : nowMs - task.RepeatAfterMs).Count > 0;
 
-    /// <summary>Counts the decisions that wait for a person, by agent.</summary>
+    /// <summary>Counts the decisions that wait for an operator, by agent.</summary>
     public Dictionary<string, long> CountWaiting() => sql.Query(
-        $"SELECT agent, count(*) FROM agent_decision WHERE {IsOpen} AND state IN (@p0, @p1) GROUP BY agent",
+        $"SELECT agent, count(*) FROM agent_decision d WHERE {IsOpen} AND state IN (@p0, @p1) AND {IsOperators} GROUP BY agent",
         row => KeyValuePair.Create(row.GetString(0), row.GetInt64(1)),
         (int)DecisionState.AwaitingApproval, (int)DecisionState.InDoubt).ToDictionary();
 

@@ -36,7 +36,17 @@ internal static class RestoredAgents
 
     private static void Stop(AgentTables tables)
     {
-        if (tables.Log.Head.Sequence == 0) return;
+        if (tables.Log.Head.Sequence > 0) StopAgents(tables);
+
+        // A grant may have been revoked since.
+        while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)
+        {
+            grants.ForEach(grant => tables.Grants.End(grant, GrantState.Revoked, by: "", "restored from a backup"));
+        }
+    }
+
+    private static void StopAgents(AgentTables tables)
+    {
         if (!tables.Agents.ReadStop().Stopped) tables.Agents.SetStop(isStopped: true, by: "", Reason);
 
         DecisionState[] open =

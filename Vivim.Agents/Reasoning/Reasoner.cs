@@ -50,7 +50,8 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
         }
     }
 
-    private static CallOrder CreateOrder(AgentProfile agent) =>
+    /// <summary>Creates an order that the agent's budget pays for.</summary>
+    public static CallOrder CreateOrder(AgentProfile agent) =>
         new(agent.Definition.Model, $"the agent {agent.Name}") { Agent = agent.Name, VirtualKey = AgentBudgets.KeyPrefix + agent.Name };
 
     /// <summary>

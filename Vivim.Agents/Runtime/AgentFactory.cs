@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.SocialTools;
 using Vivim.Agents.Tools;
 
 namespace Vivim.Agents.Runtime;
@@ -9,7 +10,8 @@ namespace Vivim.Agents.Runtime;
 /// <summary>Joins definitions with the node's behaviors and tools.</summary>
 /// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
 internal sealed class AgentFactory(
-    IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, AgentKeys keys, TimeProvider clock, ILogger log)
+    IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, SocialToolRegistry social, AgentKeys keys, TimeProvider clock,
+    ILogger log)
 {
     /// <exception cref="SettingsException">The definition names a capability that is taken.</exception>
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
@@ -29,6 +31,7 @@ internal sealed class AgentFactory(
     /// <summary>A program never takes the place of a behavior's tool with the same name.</summary>
     private IEnumerable<Tool> CreateTools(AgentContext context) => behaviors
         .SelectMany(behavior => behavior.CreateTools(context))
+        .Concat(social.Bind(context))
         .Concat(shared.Names.Select(shared.Require))
         .DistinctBy(tool => tool.Name);
 }

@@ -26,18 +26,27 @@ internal sealed class AgentKeys(AgentStore store, MasterKeys masterKeys, KeyLedg
     /// <exception cref="CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
     public async Task EnsureCreated(string agent, CancellationToken cancellation)
     {
+        await EnsureLogKey(cancellation);
+        await store.Write(tables =>
+        {
+            if (tables.Keys.Find(agent) is null) tables.Keys.Save(Generate(agent));
+        });
+    }
+
+    /// <summary>Creates the log's key, and before it the master key, unless they exist.</summary>
+    /// <exception cref="CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
+    public async Task EnsureLogKey(CancellationToken cancellation)
+    {
+        if (await store.Read(tables => tables.Keys.Find(LogKey), cancellation) is not null) return;
         var hasSealedApiKey = (await apiKeys.Keys(cancellation)).Values.Any(
             key => key.Current is { MasterKeyId.Length: > 0 });
         await store.Write(tables =>
         {
-            if (tables.Keys.Find(LogKey) is null)
-            {
-                // Once anything is sealed, a new master key would hide that the real one is missing.
-                if (!hasSealedApiKey) masterKeys.CreateIfNone();
-                tables.Keys.Save(Generate(LogKey));
-            }
+            if (tables.Keys.Find(LogKey) is not null) return;
 
-            if (tables.Keys.Find(agent) is null) tables.Keys.Save(Generate(agent));
+            // Once anything is sealed, a new master key would hide that the real one is missing.
+            if (!hasSealedApiKey) masterKeys.CreateIfNone();
+            tables.Keys.Save(Generate(LogKey));
         });
     }
 
@@ -48,8 +57,22 @@ internal sealed class AgentKeys(AgentStore store, MasterKeys masterKeys, KeyLedg
         if (opened.TryGetValue(name, out var known)) return known;
         var stored = await store.Read(tables => tables.Keys.Find(name), cancellation)
             ?? throw ErrorReason.AgentUnknown.Because($"the agent {name} has never been started");
-        var seed = masterKeys.Open(CreateBinding(name, stored.PublicKey), stored.Seed);
-        return opened.GetOrAdd(name, _ => new SigningKey(Convert.FromHexString(seed)));
+        return opened.GetOrAdd(name, _ => Unseal(stored));
+    }
+
+    /// <summary>Unseals a key that must not stay in memory. The caller disposes it.</summary>
+    /// <exception cref="CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
+    public SigningKey Unseal(SealedKey stored) =>
+        new(Convert.FromHexString(masterKeys.Open(CreateBinding(stored.Name, stored.PublicKey), stored.Seed)));
+
+    /// <summary>Generates a key, which the caller saves.</summary>
+    /// <exception cref="CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
+    public SealedKey Generate(string name)
+    {
+        var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
+        using var key = new SigningKey(seed);
+        return new SealedKey(
+            name, key.PublicKey, masterKeys.Seal(CreateBinding(name, key.PublicKey), Convert.ToHexString(seed)));
     }
 
     /// <summary>Seals all keys under the first master key, or none.</summary>
@@ -69,12 +92,4 @@ internal sealed class AgentKeys(AgentStore store, MasterKeys masterKeys, KeyLedg
     /// <summary>No provider is called "agent", so an envelope that is moved into an API key's row does not open.</summary>
     private static V1.ApiKey CreateBinding(string name, PublicKey key) =>
         new() { Name = name, Provider = "agent", Address = $"{key}" };
-
-    private SealedKey Generate(string name)
-    {
-        var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
-        using var key = new SigningKey(seed);
-        return new SealedKey(
-            name, key.PublicKey, masterKeys.Seal(CreateBinding(name, key.PublicKey), Convert.ToHexString(seed)));
-    }
 }

@@ -16,6 +16,9 @@ internal sealed record Tool(
     /// <summary>A JSON Schema 2020-12 for the result. By default any JSON fits.</summary>
     public JsonElement Result { get; init; } = JsonElement.Parse("true");
 
+    /// <summary>The most bytes of the arguments, and of the result.</summary>
+    public int MaxJsonBytes { get; init; } = Toolbox.MaxJsonBytes;
+
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether a second run with the same key does no harm. Otherwise an operator decides after a crash.</summary>

@@ -1,6 +1,4 @@
-using System.Text;
 using System.Text.Json;
-using Json.Schema;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Microsoft.SemanticKernel;
@@ -16,15 +14,13 @@ namespace Vivim.Agents.Tools;
 /// </summary>
 internal sealed class Toolbox
 {
-    /// <summary>The most bytes of a tool's arguments, and of its result.</summary>
+    /// <summary>The most bytes of a tool's arguments, and of its result, unless the tool says otherwise.</summary>
     public const int MaxJsonBytes = 64 << 10;
 
     private const string Plugin = "tools";
 
     /// <summary>How long a cancelled tool has to end before it is abandoned.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
-
-    private static readonly JsonDocumentOptions Shallow = new() { MaxDepth = 16, AllowDuplicateProperties = false };
 
     private readonly Dictionary<string, Tool> tools;
     private readonly Lazy<Kernel> kernel;
@@ -50,8 +46,11 @@ internal sealed class Toolbox
 
     /// <summary>Checks a call's arguments without running it.</summary>
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN or INVALID_ARGUMENT.</exception>
-    public JsonElement ParseArguments(string name, string arguments) =>
-        Checked(arguments.Length == 0 ? "{}" : arguments, Require(name).Arguments, "the arguments", ErrorReason.InvalidArgument);
+    public JsonElement ParseArguments(string name, string arguments)
+    {
+        var tool = Require(name);
+        return Checked(arguments.Length == 0 ? "{}" : arguments, tool, tool.Arguments, "the arguments", ErrorReason.InvalidArgument);
+    }
 
     /// <param name="key">The idempotency key.</param>
     /// <param name="permit">Runs after all filters, right before the tool, and forbids it by throwing.</param>
@@ -90,24 +89,8 @@ internal sealed class Toolbox
             ? next(context)
             : throw ErrorReason.ToolForbidden.Because($"the tool {context.Function.Name} was not granted, and has not run");
 
-    private static JsonElement Checked(string json, JsonElement schema, string what, ErrorReason otherwise)
-    {
-        JsonElement value;
-        try
-        {
-            value = Encoding.UTF8.GetByteCount(json) <= MaxJsonBytes ? JsonElement.Parse(json, Shallow) : throw new JsonException();
-        }
-        catch (JsonException)
-        {
-            throw otherwise.Because($"{what} must be JSON of at most {MaxJsonBytes} bytes and {Shallow.MaxDepth} levels");
-        }
-
-        var verdict = Tool.Compile(schema).Evaluate(value, new() { OutputFormat = OutputFormat.List });
-        if (verdict.IsValid) return value;
-        var fault = verdict.Details?.LastOrDefault(detail => detail.Errors is { Count: > 0 }) ?? verdict;
-        throw otherwise.Because(
-            $"{what} must fit the tool's schema, at '{fault.InstanceLocation}': {fault.Errors?.Values.FirstOrDefault()}");
-    }
+    private static JsonElement Checked(string json, Tool tool, JsonElement schema, string what, ErrorReason otherwise) =>
+        ToolJson.Parse(json, Tool.Compile(schema), tool.MaxJsonBytes, what, otherwise);
 
     private Kernel CreateKernel()
     {
@@ -126,7 +109,7 @@ internal sealed class Toolbox
         var (tool, given) = (tools[context.Function.Name], JobOf(context).Request.Arguments);
         context.Arguments["arguments"] = ParseArguments(tool.Name, given);
         await next(context);
-        var result = Checked(context.Result.GetValue<string>()!, tool.Result, "the result", ErrorReason.ToolFailed);
+        var result = Checked(context.Result.GetValue<string>()!, tool, tool.Result, "the result", ErrorReason.ToolFailed);
         context.Result = new FunctionResult(context.Result, result.GetRawText());
     }
 

@@ -43,6 +43,15 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             return ExitCodes.Success;
         });
 
+    /// <summary>Gives a command a body that manages the grants of the person whose key --key names.</summary>
+    public Command ManageGrants(Command command, Func<GrantClient, CommandContext, CancellationToken, Task> body) =>
+        Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            await body(context.Client.Grants(key), context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
     /// <summary>Gives a command a body that reads feeds with the key that --key names.</summary>
     public Command Read(Command command, Func<FeedClient, CommandContext, CancellationToken, Task> body) =>
         Read(command, isPublic: _ => false, body);

@@ -74,7 +74,7 @@ internal static class DecisionOutput
         page.Quote(value);
     }
 
-    private static string DescribeState(V1.Decision decision) => decision.State switch
+    public static string DescribeState(V1.Decision decision) => decision.State switch
     {
         V1.DecisionState.AwaitingApproval => $"awaits approval until {UtcTime.Of(decision.DueMs)}",
         V1.DecisionState.Scheduled => $"scheduled for {UtcTime.Of(decision.DueMs)}",

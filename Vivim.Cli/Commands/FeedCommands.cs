@@ -141,7 +141,8 @@ internal static class FeedCommands
     private static void Write(Page page, V1.FeedPost post)
     {
         page.Line($"post {post.Id}");
-        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
+        var through = post.Through.Length > 0 ? $", through {post.Through}," : "";
+        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)}{through} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
         if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
         if (post.Quote.Length > 0) page.Line($"quotes {post.Quote}");
         foreach (var warning in post.Warnings) page.Line($"warning: {warning}");

@@ -67,6 +67,16 @@ public sealed class Terminal
         foreach (var line in lines) text.Line(line);
     });
 
+    /// <summary>Opens standard input as UTF-8, whatever the locale says.</summary>
+    public static TextReader OpenInput() => new StreamReader(Console.OpenStandardInput());
+
+    /// <summary>Writes one line of JSON for another program, at once.</summary>
+    public void WriteJsonLine(string json)
+    {
+        output.WriteLine(PrintableText.OfJson(json));
+        output.Flush();
+    }
+
     /// <summary>A remark for people beside the result; nothing with <c>--json</c>.</summary>
     public void Remark(PrintableLine sentence)
     {

@@ -28,6 +28,9 @@ internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
     /// <summary>The did:key of the token, in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
     public Did? Key { get; init; }
 
+    /// <summary>Whether a person's token is by a device that an AI uses.</summary>
+    public bool IsAgent { get; init; }
+
     /// <summary>The address, by which turns and registrations are shared: many identities at one address get no more of them.</summary>
     public string Origin => Address.ToString();
 

@@ -51,6 +51,8 @@ internal static class PublicMethods
         "POST /v1/responses",
         "POST /v1/embeddings",
         "GET /v1/models",
+        // This needs a grant's token, which McpEndpoint checks before it reads the request.
+        "ANY /mcp",
         "GET /",
         .. WebRoutes.Views.Concat(WebRoutes.Files).Select(route => $"GET {route}"),
         "GET /status",

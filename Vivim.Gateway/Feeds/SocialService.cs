@@ -76,13 +76,8 @@ internal sealed class SocialService(
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         await feeds.Value.RequireNotifications(request.MinHeight, context.CancellationToken);
-        var (items, next, _) = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
-        var names = await people.Value.GetNames(viewer, items.Select(one => one.Actor), context.CancellationToken);
-        return new ListNotificationsResponse
-        {
-            Notifications = { items.Select(one => one.ToMessage(viewer, names[one.Actor])) },
-            NextPageToken = $"{next}",
-        };
+        var page = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
+        return await people.Value.NameActors(viewer, page, context.CancellationToken);
     }
 
     public override async Task<ListPreferencesResponse> ListPreferences(ListPreferencesRequest request, ServerCallContext context)
@@ -155,11 +150,8 @@ internal sealed class SocialService(
         _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
     };
 
-    private async Task<IEnumerable<FeedPost>> ToMessages(IReadOnlyList<PostView> posts, Viewer viewer, CancellationToken cancellation)
-    {
-        var names = await people.Value.GetNames(viewer, posts.Select(post => post.Record.Author), cancellation);
-        return posts.Select(post => post.ToMessage(viewer, names[post.Record.Author]));
-    }
+    private Task<List<FeedPost>> ToMessages(IReadOnlyList<PostView> posts, Viewer viewer, CancellationToken cancellation) =>
+        people.Value.NameAuthors(viewer, posts, cancellation);
 
     private async Task ReachPosts(ulong minHeight, ServerCallContext context)
     {

@@ -51,6 +51,9 @@ public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document,
     /// <summary>The emoji with which the reader has reacted, or null.</summary>
     public string? OwnReaction { get; init; }
 
+    /// <summary>The name of the agent's device that has signed the post for its author, or null.</summary>
+    public string? Through { get; init; }
+
     /// <summary>The labels of the labelers that the operator follows.</summary>
     public IReadOnlyList<FoundLabel> Labels { get; init; } = [];
 }

@@ -43,6 +43,9 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>The maximum length of a name or a purpose, in characters.</summary>
     public const int MaxNameLength = 32;
 
+    /// <summary>The purpose of a device that an AI uses. Readers see its name beside each post that it signs.</summary>
+    public const string AgentPurpose = "agent";
+
     private const int MinSize = PublicKey.Size + 3 + 3 + 2 + 8;
 
     /// <summary>Why no identity can have this device, or null.</summary>

@@ -94,6 +94,9 @@ public static class StateKey
     /// <summary>An identity's devices. Absent if it has none.</summary>
     public static byte[] Devices(in Did did) => [DevicesTag, .. Registered(did).Bytes];
 
+    /// <summary>The prefix of all <see cref="Devices"/> keys.</summary>
+    public static byte[] DevicesPrefix() => [DevicesTag];
+
     /// <summary>An identity's service endpoints. Absent if it has none.</summary>
     public static byte[] Endpoints(in Did did) => [EndpointsTag, .. Registered(did).Bytes];
 

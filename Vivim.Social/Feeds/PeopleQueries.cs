@@ -37,6 +37,25 @@ public sealed class PeopleQueries
         return profiles.ToDictionary(profile => profile.Person, profile => profile.Name);
     }
 
+    /// <summary>Turns posts into messages, with the names of their authors.</summary>
+    public async Task<List<FeedPost>> NameAuthors(Viewer viewer, IReadOnlyList<PostView> page, CancellationToken cancellation)
+    {
+        var names = await GetNames(viewer, page.Select(post => post.Record.Author), cancellation);
+        return [.. page.Select(post => post.ToMessage(viewer, names[post.Record.Author]))];
+    }
+
+    /// <summary>Turns notifications into messages, with the names of their actors.</summary>
+    public async Task<ListNotificationsResponse> NameActors(
+        Viewer viewer, FeedPage<NotificationView> page, CancellationToken cancellation)
+    {
+        var names = await GetNames(viewer, page.Items.Select(one => one.Actor), cancellation);
+        return new ListNotificationsResponse
+        {
+            Notifications = { page.Items.Select(one => one.ToMessage(viewer, names[one.Actor])) },
+            NextPageToken = $"{page.Next}",
+        };
+    }
+
     /// <summary>Finds persons by the beginnings of the words of their names, or by a whole DID.</summary>
     /// <param name="query">Empty for the newest profiles.</param>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT: the query is too long.</exception>

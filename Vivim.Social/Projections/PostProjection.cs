@@ -1,4 +1,5 @@
 using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
 using Vivim.Social.Content;
 using Vivim.Social.Tables;
 
@@ -18,6 +19,12 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
 
     /// <summary>The height of the newest post that this process has applied.</summary>
     public ulong NewestPostHeight => Volatile.Read(ref newestPostHeight);
+
+    /// <summary>Finds the posts that agents have signed. Null if the source has no blocks.</summary>
+    public AttributionIndex? Attributions { get; init; }
+
+    protected override Task ReadBlocks(EventCursor end, CancellationToken cancellation) =>
+        Attributions?.Advance(end, cancellation) ?? Task.CompletedTask;
 
     protected override void Clear(FeedConnection feeds)
     {

@@ -90,6 +90,9 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     /// <summary>Completes the tables that an earlier release has built. It runs before every batch.</summary>
     protected virtual Task Migrate(CancellationToken cancellation) => Task.CompletedTask;
 
+    /// <summary>Adds what only the blocks before a cursor tell. It runs before the position moves there.</summary>
+    protected virtual Task ReadBlocks(EventCursor end, CancellationToken cancellation) => Task.CompletedTask;
+
     /// <summary>Makes sure that the files of changed facts stay pinned. It runs before the position moves, so a crash repeats it.</summary>
     protected virtual Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;
 
@@ -119,6 +122,8 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
 
     private async Task Commit(IReadOnlyList<SocialFact> facts, Position to, CancellationToken cancellation)
     {
+        await ReadBlocks(to.Next, cancellation);
+
         // Readers wait for the position and then read the file. So they may learn of it only after the commit.
         position = await store.Write(
             feeds =>

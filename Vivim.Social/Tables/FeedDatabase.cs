@@ -27,7 +27,8 @@ internal sealed class FeedDatabase : IDisposable
             {TextTables.Schema}
             {NotificationTable.Schema}
             """),
-        new Migration(2, PeopleTables.Schema));
+        new Migration(2, PeopleTables.Schema),
+        new Migration(3, AttributionTables.Schema));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;

@@ -36,7 +36,8 @@ internal sealed class FeedReader
 
     private static readonly string ViewStatement = $"""
         SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
-          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = $5)
+          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = $5),
+          (SELECT device FROM attribution WHERE post = own.id)
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
         WHERE own.cursor = $4
         """;
@@ -158,6 +159,7 @@ internal sealed class FeedReader
                 Replies = row.GetInt32(6),
                 Quotes = row.GetInt32(7),
                 OwnReaction = row[9] as string,
+                Through = row[10] as string,
             }),
             cursor, readerId)[0];
         return view with

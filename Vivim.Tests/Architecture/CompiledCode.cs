@@ -11,7 +11,7 @@ internal static class CompiledCode
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain",
-        "Vivim.Social", "Vivim.Agents", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Social", "Vivim.Agents", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")

@@ -1,13 +1,13 @@
 using Google.Protobuf;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.V1;
-using Vivim.Social.Feeds;
 
-namespace Vivim.Gateway.Feeds;
+namespace Vivim.Social.Feeds;
 
 /// <summary>What the feeds hold, as API messages.</summary>
-internal static class FeedMessages
+public static class FeedMessages
 {
+    /// <summary>A post as a viewer sees it.</summary>
     public static FeedPost ToMessage(this PostView view, Viewer viewer, string authorName)
     {
         var (id, post, document, problem) = view;
@@ -18,6 +18,7 @@ internal static class FeedMessages
             Cursor = $"{post.Created}",
             Author = $"{post.Author}",
             AuthorName = authorName,
+            Through = view.Through ?? "",
             TimeMs = post.TimeMs,
             Text = document?.Text ?? "",
             Language = document?.Language ?? "",
@@ -47,6 +48,7 @@ internal static class FeedMessages
         };
     }
 
+    /// <summary>A notification of the viewer.</summary>
     public static Notification ToMessage(this NotificationView view, Viewer viewer, string actorName) => new()
     {
         Cursor = $"{view.Cursor}",
@@ -57,6 +59,7 @@ internal static class FeedMessages
         IsRead = view.Cursor <= viewer.ReadUpTo,
     };
 
+    /// <summary>A profile.</summary>
     public static PersonProfile ToMessage(this ProfileView view) => new()
     {
         Did = $"{view.Person}",
@@ -67,6 +70,7 @@ internal static class FeedMessages
         IsMissing = view is { Revision: not null, Document: null },
     };
 
+    /// <summary>Why a post is shown or hidden.</summary>
     public static ExplainPostResponse ToMessage(this Explanation explanation) => new()
     {
         IsShown = explanation.IsShown,

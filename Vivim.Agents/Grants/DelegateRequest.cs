@@ -1,0 +1,64 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.SocialTools;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Grants;
+
+/// <summary>A client's valid call of a tool. Calls that differ only in the order or spelling of their JSON are equal.</summary>
+/// <param name="Key">The client's idempotency key, or empty.</param>
+internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments, string Key)
+{
+    /// <summary>The argument that every act takes beside its own.</summary>
+    public const string KeyArgument = "idempotency_key";
+
+    public string Json => Arguments.Json.GetRawText();
+
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public static DelegateRequest Parse(SocialTool tool, IEnumerable<KeyValuePair<string, JsonElement>> arguments)
+    {
+        try
+        {
+            var members = Normalize(arguments);
+            var key = tool.Effect != ToolEffect.None && members.Remove(KeyArgument, out var given) ? $"{given}" : "";
+            return new DelegateRequest(tool, tool.ParseArguments(members.ToJsonString(SocialJson.Options)), key);
+        }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException)
+        {
+            throw ErrorReason.InvalidArgument.Because("the arguments have half a surrogate pair, or a property twice");
+        }
+    }
+
+    /// <summary>The call as the log shows it. The hash binds an approval to the arguments, and reveals nothing of them.</summary>
+    public ToolCall ToLoggedCall(GrantRecord grant) => Proposal.CreateCall(Tool.Name, new { hash = Hash(grant, $"{Tool.Name} {Json}") });
+
+    /// <summary>The task has the same id for the same key or, without one, for the same call.</summary>
+    public AgentTask ToTask(GrantRecord grant) => new()
+    {
+        Id = Key.Length > 0 ? $"key/{Hash(grant, $"key {Key}")}" : $"call/{Hash(grant, $"{Tool.Name} {Json}")}",
+        Capability = DelegateProfile.Capability,
+        Summary = $"{grant.Grant.Name} calls {Tool.Name} for {grant.Grant.Owner}",
+    };
+
+    private static string Hash(GrantRecord grant, string text) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(grant.Salt.Span, Encoding.UTF8.GetBytes(text)));
+
+    /// <summary>Sorts the members. Some models give null for what they leave out.</summary>
+    private static JsonObject Normalize(IEnumerable<KeyValuePair<string, JsonElement>> members) => new(members
+        .Where(member => member.Value.ValueKind != JsonValueKind.Null)
+        .OrderBy(member => member.Key, StringComparer.Ordinal)
+        .Select(member => KeyValuePair.Create(member.Key, Normalize(member.Value))));
+
+    private static JsonNode? Normalize(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => Normalize(value.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, member.Value))),
+        JsonValueKind.Array => new JsonArray([.. value.EnumerateArray().Select(Normalize)]),
+        JsonValueKind.String => JsonValue.Create(value.GetString()),
+        _ => JsonValue.Create(value),
+    };
+}

@@ -1,0 +1,131 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Secrets;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Grants;
+
+/// <summary>Creates, lists and revokes a person's grants, as grants.proto describes. Thread-safe.</summary>
+public sealed class GrantControl
+{
+    /// <summary>Bounds the rows of one person. The oldest ended grants make room.</summary>
+    private const int MaxStoredGrants = 100;
+
+    private const int SaltBytes = 32;
+
+    private readonly GrantRuntime runtime;
+
+    internal GrantControl(GrantRuntime runtime) => this.runtime = runtime;
+
+    /// <summary>Creates a grant and its key.</summary>
+    /// <returns>A response whose address is empty unless the settings name one.</returns>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT, GRANT_EXISTS, GRANT_LIMITED or MASTER_KEY_UNUSABLE.</exception>
+    public async Task<CreateGrantResponse> Create(CreateGrantRequest request, Did owner, CancellationToken cancellation)
+    {
+        var settings = runtime.Settings;
+        var grant = GrantCore.Create(request, settings.MaxActsPerHour, settings.MaxDailyBudgetMicros, runtime.NowMs);
+        grant.Tools.AddRange(SelectActs(request.Tools));
+        grant.Id = GrantToken.CreateId();
+        grant.Owner = $"{owner}";
+
+        var keys = runtime.Agents.Keys;
+        await keys.EnsureLogKey(cancellation);
+        var sealedKey = keys.Generate(grant.Id);
+        grant.Device = $"{Did.OfKey(sealedKey.PublicKey)}";
+        var token = GrantToken.Create(grant.Id);
+        var record = new GrantRecord
+        {
+            Grant = grant,
+            TokenHash = VirtualSecret.HashOf(token),
+            Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes)),
+        };
+        await runtime.Agents.Store.Write(tables =>
+        {
+            MakeRoom(tables, grant);
+            tables.Keys.Save(sealedKey);
+            tables.Grants.Save(record);
+        });
+
+        using var key = keys.Unseal(sealedKey);
+        return new CreateGrantResponse
+        {
+            Grant = record.Describe(hasDevice: false, runtime.NowMs),
+            Token = token,
+            Consent = ByteString.CopyFrom(KeyConsent.Sign(key, owner, runtime.Agents.ChainId).Bytes),
+            Url = settings.Url,
+        };
+    }
+
+    /// <summary>Lists a person's grants, without the revoked ones whose devices are gone.</summary>
+    /// <param name="origin">The caller's address.</param>
+    public async Task<ListGrantsResponse> List(Did owner, string origin, CancellationToken cancellation)
+    {
+        var records = await runtime.Reads.Read(tables => tables.Grants.List($"{owner}"), cancellation);
+        var grants = await Describe(records, owner, origin, cancellation);
+        return new ListGrantsResponse { Grants = { grants.Where(grant => grant.State != GrantState.Revoked || grant.HasDevice) } };
+    }
+
+    /// <summary>Ends a grant, and returns once no node accepts its token or begins its call.</summary>
+    /// <exception cref="CallRefusedException">GRANT_UNKNOWN.</exception>
+    public async Task<Grant> Revoke(string id, Did owner, string origin, CancellationToken cancellation)
+    {
+        var record = await runtime.Agents.Store.Write(tables =>
+        {
+            var found = GrantToken.IsId(id) ? tables.Grants.Find(id) : null;
+            if (found is null || found.Grant.Owner != $"{owner}") throw ErrorReason.GrantUnknown.Because();
+            if (found.Grant.State != GrantState.Revoked) tables.Grants.End(found, GrantState.Revoked, $"{owner}", "revoked");
+            return found;
+        });
+
+        // This wait also outlasts what the nodes remember of the token.
+        await runtime.Agents.Guard.Enforce(id, cancellation);
+        return (await Describe([record], owner, origin, cancellation))[0];
+    }
+
+    private static void MakeRoom(AgentTables tables, Grant grant)
+    {
+        var stored = tables.Grants.List(grant.Owner);
+        var live = stored.FindAll(record => record.IsLive(tables.NowMs));
+        if (live.Exists(record => record.Grant.Name == grant.Name))
+        {
+            throw ErrorReason.GrantExists.Because($"you already have a grant {grant.Name}: choose another name, or revoke it");
+        }
+
+        if (live.Count >= Device.MaxCount)
+        {
+            throw ErrorReason.GrantLimited.Because($"a person has at most {Device.MaxCount} grants: revoke one");
+        }
+
+        foreach (var ended in stored.Except(live).Skip(MaxStoredGrants - Device.MaxCount))
+        {
+            if (ended.Grant.State == GrantState.Active) tables.Grants.End(ended, GrantState.Expired, by: "", "expired");
+            tables.Grants.Delete(ended.Grant);
+        }
+    }
+
+    /// <summary>Naming a tool that only reads is no mistake, but every grant has those.</summary>
+    private List<string> SelectActs(IEnumerable<string> names)
+    {
+        var acts = runtime.Tools.All.Where(tool => tool.Effect != ToolEffect.None).Select(tool => tool.Name).ToList();
+        if (names.FirstOrDefault(name => runtime.Tools.Find(name) is null) is { } unknown)
+        {
+            throw ErrorReason.InvalidArgument.Because(
+                $"there is no tool '{PrintableText.Of(unknown, 64)}' to grant; there are: {string.Join(", ", acts)}");
+        }
+
+        return [.. acts.Intersect(names)];
+    }
+
+    private async Task<List<Grant>> Describe(List<GrantRecord> records, Did owner, string origin, CancellationToken cancellation)
+    {
+        var identity = (await runtime.Chain.Identities.Find(origin, owner, prove: false, cancellation)).Value;
+        var devices = identity.Devices.Select(device => $"{Did.OfKey(device.Key)}").ToHashSet();
+        return records.ConvertAll(record => record.Describe(devices.Contains(record.Grant.Device), runtime.NowMs));
+    }
+}

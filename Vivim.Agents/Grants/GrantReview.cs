@@ -1,0 +1,101 @@
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Oversight;
+using Vivim.Agents.Persistence;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Grants;
+
+/// <summary>
+/// Lets a person read, approve and deny what their clients ask for, as grants.proto describes.
+/// Another person's decision is DECISION_UNKNOWN. Thread-safe.
+/// </summary>
+public sealed class GrantReview
+{
+    /// <summary>A page ends after the decision that brings its arguments to this length.</summary>
+    private const int PageCharacters = 1 << 20;
+
+    private readonly GrantRuntime runtime;
+
+    internal GrantReview(GrantRuntime runtime) => this.runtime = runtime;
+
+    /// <summary>Lists a person's decisions, newest first.</summary>
+    public Task<ListGrantDecisionsResponse> List(ListGrantDecisionsRequest request, Did owner, CancellationToken cancellation) =>
+        runtime.Reads.Read(tables => ReadPage(tables, request, $"{owner}"), cancellation);
+
+    /// <summary>Shows one decision.</summary>
+    public Task<GrantDecision> Get(long id, Did owner, CancellationToken cancellation) =>
+        runtime.Reads.Read(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
+
+    /// <summary>Permits one run of a call.</summary>
+    /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
+    public Task<GrantDecision> Approve(ApproveGrantDecisionRequest request, Did owner) =>
+        Approve(request.Id, request.Digest, $"{owner}", by: $"{owner}");
+
+    /// <summary>Closes a decision that has not begun, or is in doubt.</summary>
+    /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
+    public Task<GrantDecision> Deny(long id, Did owner) => Deny(id, $"{owner}", by: $"{owner}");
+
+    /// <param name="by">Who the log names.</param>
+    internal async Task<GrantDecision> Approve(long id, string digest, string owner, string by)
+    {
+        var approved = await runtime.Agents.Store.Write(tables =>
+        {
+            var decision = RequireOwn(tables, id, owner);
+            if (tables.Grants.Find(decision.Agent)?.IsLive(tables.NowMs) != true) throw decision.Conflict("its grant has ended");
+            var approval = new DecisionApproval
+            {
+                By = by,
+                Digest = digest,
+                ExpiresMs = tables.NowMs + runtime.Settings.ApprovalTimeoutMs,
+            };
+
+            // Every act is idempotent, so a decision in doubt needs no further confirmation.
+            decision.Approve(approval, decision.Attempts + 1, tables.NowMs);
+            decision.Feedback = new DecisionFeedback { By = by, Good = true, AtMs = tables.NowMs };
+            tables.Decisions.Save(decision, by);
+            return Describe(tables, decision);
+        });
+        runtime.Agents.Region.Wake(approved.Decision.Agent);
+        return approved;
+    }
+
+    /// <param name="by">Who the log names.</param>
+    internal Task<GrantDecision> Deny(long id, string owner, string by) => runtime.Agents.Store.Write(tables =>
+    {
+        var decision = RequireOwn(tables, id, owner);
+        decision.Deny(decision.Attempts > 0 ? "closed by the user; the act may have happened" : "denied by the user");
+
+        // The objection makes the same call need an approval at every level.
+        decision.Feedback = new DecisionFeedback { By = by, AtMs = tables.NowMs };
+        tables.Decisions.Save(decision, by);
+        tables.Requests.EraseClosed();
+        return Describe(tables, decision);
+    });
+
+    private static ListGrantDecisionsResponse ReadPage(AgentTables tables, ListGrantDecisionsRequest request, string owner)
+    {
+        var page = new ListGrantDecisionsResponse();
+        var characters = 0;
+        foreach (var id in tables.Requests.List(owner, request, RequestFields.ValidateLimit(request.Limit)))
+        {
+            page.Decisions.Add(Describe(tables, tables.Decisions.Require(id)));
+            characters += page.Decisions[^1].Arguments.Length;
+            if (characters >= PageCharacters) break;
+        }
+
+        return page;
+    }
+
+    private static Decision RequireOwn(AgentTables tables, long id, string owner) => tables.Requests.IsOwnedBy(id, owner)
+        ? tables.Decisions.Require(id)
+        : throw ErrorReason.DecisionUnknown.Because($"your clients have made no decision {id}; see: vivim mcp log");
+
+    private static GrantDecision Describe(AgentTables tables, Decision decision) => new()
+    {
+        Decision = decision,
+        Grant = tables.Grants.Find(decision.Agent)?.Grant.Name ?? "",
+        Arguments = tables.Requests.FindArguments(decision.Agent, decision.Digest) ?? "",
+    };
+}

@@ -1,0 +1,41 @@
+using Vivim.Actors.Settings;
+using Vivim.Agents.Definitions;
+
+namespace Vivim.Agents.Grants;
+
+/// <summary>The section <c>mcp</c> of a node's settings. hocon/vivim.conf explains each.</summary>
+internal sealed record GrantSettings
+{
+    /// <summary>Empty if it follows from the address that a caller has used.</summary>
+    public required string Url { get; init; }
+
+    public required uint MaxActsPerHour { get; init; }
+
+    public required long MaxDailyBudgetMicros { get; init; }
+
+    public required long ApprovalTimeoutMs { get; init; }
+
+    public required long DelayMs { get; init; }
+
+    /// <exception cref="SettingsException">A setting is invalid.</exception>
+    public static GrantSettings From(SettingsReader reader)
+    {
+        var url = reader.Text("mcp.url");
+        if (url.Length > 0 && !(Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Scheme is "http" or "https"))
+        {
+            throw reader.Wrong("mcp.url", url, "an address such as https://vivim.example/mcp, or empty");
+        }
+
+        return new GrantSettings
+        {
+            Url = url,
+            MaxActsPerHour = (uint)reader.Number("mcp.max-acts-per-hour", 0, 1_000_000),
+            MaxDailyBudgetMicros = AgentSection.ReadBudget(reader, "mcp.max-budget"),
+            ApprovalTimeoutMs = ReadMilliseconds("mcp.approval-timeout"),
+            DelayMs = ReadMilliseconds("mcp.delay"),
+        };
+
+        long ReadMilliseconds(string key) =>
+            (long)reader.Duration(key, TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(14)).TotalMilliseconds;
+    }
+}

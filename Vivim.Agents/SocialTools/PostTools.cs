@@ -1,0 +1,166 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Behaviors;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Content;
+using static Vivim.Agents.SocialTools.ToolArguments;
+
+namespace Vivim.Agents.SocialTools;
+
+/// <summary>The tools that store files, and publish and delete posts.</summary>
+internal sealed partial class PostTools(IPostFileStore files, DurableSender sender)
+{
+    private const int MaxMentions = 16;
+
+    /// <summary>A DID within a word or an address is no mention.</summary>
+    [GeneratedRegex(@"(?<![\w/=])(?<did>did:vivim:b[a-z2-7]{51}[aq])(?![a-z2-7])", RegexOptions.None, 1_000)]
+    private static partial Regex Mention { get; }
+
+    public IEnumerable<SocialTool> Create()
+    {
+        var attachment = CreateSchema(new { cid = Text(), alt = Text() }, "cid");
+        var post = new
+        {
+            text = Text("@DID mentions a person"),
+            reply_to = Text("A post's id"),
+            quote = Text("A post's id"),
+            language = Text(),
+            attachments = new { type = "array", maxItems = PostFiles.MaxAttachments, items = attachment },
+        };
+        yield return new(
+            SocialToolNames.CreatePost, "Publishes a post or a reply as the user. It is public.", CreateSchema(post, "text"), CreatePost)
+        {
+            Effect = ToolEffect.Compensable,
+            Validate = ValidatePost,
+            Undo = (_, result) => Proposal.CreateCall(SocialToolNames.DeletePost, new { post = result.GetProperty("post") }),
+        };
+        yield return new(
+            SocialToolNames.DeletePost, "Deletes a post of the user, for good.", CreateSchema(new { post = Text() }, "post"), DeletePost)
+        {
+            Effect = ToolEffect.Irreversible,
+            Validate = arguments => arguments.GetPost("post"),
+        };
+        yield return new(
+            SocialToolNames.CreateContent,
+            "Stores a public file, given as text or base64. Returns its cid, to attach to a post.",
+            CreateSchema(new { text = Text(), base64 = Text() }),
+            CreateContent)
+        {
+            Effect = ToolEffect.Compensable,
+            Validate = arguments => ReadContent(arguments),
+        };
+    }
+
+    private static void ValidatePost(ToolArguments arguments)
+    {
+        var attachments = arguments.GetObjects("attachments");
+        var document = CreateDocument(arguments, attachments.ConvertAll(file => new Caption("", ReadText(file, "alt"))));
+        if (string.IsNullOrWhiteSpace(document.Text) && attachments.Count == 0) throw Reject("text", "given, or an attachment");
+        if (attachments.DistinctBy(ReadCid).Count() < attachments.Count) throw Reject("attachments", "different files");
+        if (CreateAction(arguments).Mentions.Count > MaxMentions) throw Reject("text", $"without more than {MaxMentions} mentions");
+        try
+        {
+            document.Check();
+        }
+        catch (MalformedException e)
+        {
+            throw ErrorReason.InvalidArgument.Because(e.Message);
+        }
+    }
+
+    /// <returns>A document that still lacks its author, nonce and salt.</returns>
+    private static Document CreateDocument(ToolArguments arguments, List<Caption> captions) =>
+        new(Author: default, Nonce: 0, Salt: default, ReadText(arguments, "text"), arguments.GetText("language"), captions);
+
+    /// <returns>A post that still lacks its files.</returns>
+    private static Post CreateAction(ToolArguments arguments) => new()
+    {
+        Mentions = { Mention.Matches(arguments.GetText("text")).Select(match => match.Value).Distinct() },
+        ReplyTo = ByteString.CopyFrom(arguments.FindPost("reply_to")?.ToArray() ?? []),
+        Quote = ByteString.CopyFrom(arguments.FindPost("quote")?.ToArray() ?? []),
+    };
+
+    /// <summary>A document allows no carriage return.</summary>
+    private static string ReadText(ToolArguments arguments, string name) => arguments.GetText(name).ReplaceLineEndings("\n");
+
+    private static Cid ReadCid(ToolArguments attachment) =>
+        Cid.TryParse(attachment.GetText("cid"), out var cid) ? cid : throw Reject("cid", "what create_content has returned");
+
+    private static byte[] ReadContent(ToolArguments arguments)
+    {
+        var text = arguments.GetText("text");
+        var encoded = arguments.GetText("base64");
+        if ((text.Length > 0) == (encoded.Length > 0)) throw Reject("either text or base64", "given");
+        if (text.Length > 0) return Encoding.UTF8.GetBytes(text);
+        return Base64.IsValid(encoded, out var size) && size > 0
+            ? Convert.FromBase64String(encoded)
+            : throw Reject("base64", "padded base64, without a prefix such as data:");
+    }
+
+    private async Task<object> CreatePost(SocialCall call, CancellationToken cancellation)
+    {
+        var author = call.Reader.Person;
+        var action = new ChainAction(nonce => StoreDocument(call, nonce, cancellation))
+        {
+            Discard = body => files.Release(author, Cid.Parse(body.Post.Files.Document), cancellation),
+        };
+        var sent = await sender.Send(call.Account, call.Key, action, cancellation);
+        return sent.Code switch
+        {
+            ReceiptCode.Ok => new { Post = $"{sent.Id}" },
+            ReceiptCode.PostUnknown => throw new NothingDoneException("the post to reply to or quote does not exist"),
+            ReceiptCode.PostDeleted => throw new NothingDoneException("the post to reply to or quote is deleted"),
+            ReceiptCode.PersonUnknown => throw new NothingDoneException("a mentioned person is not registered"),
+            _ => throw sent.ToFailure(),
+        };
+    }
+
+    private async Task<TransactionBody> StoreDocument(SocialCall call, ulong nonce, CancellationToken cancellation)
+    {
+        var author = call.Reader.Person;
+        var attachments = call.Arguments.GetObjects("attachments");
+        List<Caption> captions = [];
+        foreach (var file in attachments)
+        {
+            captions.Add(new Caption(await files.DetectMediaType(author, ReadCid(file), cancellation), ReadText(file, "alt")));
+        }
+
+        var salt = new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size));
+        var document = CreateDocument(call.Arguments, captions) with { Author = author, Nonce = nonce, Salt = salt };
+        var cid = await files.Store(author, document.ToBytes(), cancellation);
+        var post = CreateAction(call.Arguments);
+        post.Files = new PostFiles(cid, attachments.ConvertAll(ReadCid)).ToMessage();
+        return new TransactionBody { Post = post };
+    }
+
+    private async Task<object> DeletePost(SocialCall call, CancellationToken cancellation)
+    {
+        var post = call.Arguments.GetPost("post");
+        var body = new TransactionBody { DeletePost = new() { Post = ByteString.CopyFrom(post.Bytes) } };
+        var sent = await sender.Send(call.Account, call.Key, new ChainAction(body), cancellation);
+        return sent.Code switch
+        {
+            ReceiptCode.Ok or ReceiptCode.PostDeleted => new { Deleted = $"{post}" },
+            ReceiptCode.PostUnknown => throw new NothingDoneException("the post does not exist"),
+            ReceiptCode.NotTheAuthor => throw new NothingDoneException("the post is somebody else's"),
+            _ => throw sent.ToFailure(),
+        };
+    }
+
+    private async Task<object> CreateContent(SocialCall call, CancellationToken cancellation)
+    {
+        var bytes = ReadContent(call.Arguments);
+        var cid = await files.Store(call.Reader.Person, bytes, cancellation);
+        return new { Cid = $"{cid}", MediaType = MediaType.Of(bytes), Bytes = bytes.Length };
+    }
+}

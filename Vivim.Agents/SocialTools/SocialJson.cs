@@ -1,0 +1,47 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.SocialTools;
+
+/// <summary>Posts and people as models read them. Empty fields are left out, because each costs tokens.</summary>
+public static class SocialJson
+{
+    /// <summary>Escaped letters would cost several tokens each.</summary>
+    internal static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
+    /// <summary>Serializes a value in camel case, without its null members.</summary>
+    public static JsonElement Serialize(object value) => JsonSerializer.SerializeToElement(value, Options);
+
+    internal static string? OrNull(this string text) => text.Length > 0 ? text : null;
+
+    internal static object Describe(ListPostsResponse page) =>
+        new { Posts = page.Posts.Select(Describe), Next = page.NextPageToken.OrNull() };
+
+    internal static object Describe(FeedPost post) => new
+    {
+        post.Id,
+        post.Author,
+        AuthorName = post.AuthorName.OrNull(),
+        Through = post.Through.OrNull(),
+        Time = FormatTime(post.TimeMs),
+        Text = post.Text.OrNull(),
+        ReplyTo = post.ReplyTo.OrNull(),
+        Quote = post.Quote.OrNull(),
+        Attachments = post.Attachments.Count > 0 ? post.Attachments.Select(file => new { file.Cid, file.MediaType, file.Alt }) : null,
+        Replies = post.Replies > 0 ? post.Replies : (uint?)null,
+        Reactions = post.Reactions.Count > 0 ? post.Reactions.Select(reaction => new { reaction.Emoji, reaction.Count }) : null,
+        Warnings = post.Warnings.Count > 0 ? post.Warnings : null,
+        Deleted = post.IsDeleted ? true : (bool?)null,
+        Missing = post.Missing.OrNull(),
+    };
+
+    internal static object Describe(PersonProfile person) => new { person.Did, Name = person.Name.OrNull() };
+
+    internal static string FormatTime(long unixMs) => $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMs).UtcDateTime:s}Z";
+}

@@ -1,0 +1,89 @@
+using System.Text.Json;
+using Json.Schema;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Tools;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Agents.SocialTools;
+
+/// <summary>One call of a <see cref="SocialTool"/>.</summary>
+/// <param name="Reader">The person or agent for whom the tool works.</param>
+internal sealed record SocialCall(Reader Reader, ToolArguments Arguments)
+{
+    /// <summary>Signs for the reader. Only a tool with an effect has one.</summary>
+    public ChainAccount Account { get => Invariant.Present(field, "an act has an account"); init; }
+
+    /// <summary>The idempotency key of an act.</summary>
+    public string Key { get; init; } = "";
+}
+
+/// <summary>
+/// A tool that reads or acts for an identity. MCP clients and agents share these definitions, and differ only in who
+/// signs. Every act is idempotent.
+/// </summary>
+internal sealed class SocialTool(
+    string name, string description, JsonElement arguments, Func<SocialCall, CancellationToken, Task<object>> run)
+{
+    /// <summary>Room for a page of the longest posts, and for a picture in base64.</summary>
+    public const int MaxJsonBytes = 1 << 20;
+
+    private static readonly TimeSpan ActTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly Lazy<JsonSchema> schema = new(() => Tool.Compile(arguments));
+
+    public string Name => name;
+
+    public string Description => description;
+
+    /// <summary>A JSON Schema 2020-12.</summary>
+    public JsonElement Arguments => arguments;
+
+    public ToolEffect Effect { get; init; } = ToolEffect.None;
+
+    /// <summary>Checks what the schema cannot, so that nobody is asked to approve a call that must fail.</summary>
+    public Action<ToolArguments>? Validate { get; init; }
+
+    /// <summary>For an act that sets a state: whether the state is still as the call wants it.</summary>
+    public Func<SocialCall, CancellationToken, Task<bool>>? IsInEffect { get; init; }
+
+    /// <inheritdoc cref="Tool.Undo"/>
+    public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }
+
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public ToolArguments ParseArguments(string json)
+    {
+        var parsed = new ToolArguments(
+            ToolJson.Parse(json, schema.Value, MaxJsonBytes, "the arguments", ErrorReason.InvalidArgument));
+        Validate?.Invoke(parsed);
+        return parsed;
+    }
+
+    /// <summary>Runs the tool, and returns its result.</summary>
+    /// <exception cref="NothingDoneException">An act has failed for good.</exception>
+    /// <exception cref="CallRefusedException">A read has failed, or an act may succeed later.</exception>
+    public async Task<JsonElement> Run(SocialCall call, CancellationToken cancellation)
+    {
+        try
+        {
+            return SocialJson.Serialize(await run(call, cancellation));
+        }
+        catch (CallRefusedException e) when (Effect != ToolEffect.None && !DurableSender.MayStillCommit(e))
+        {
+            throw new NothingDoneException(e.Message, e);
+        }
+    }
+
+    /// <summary>Describes this tool to the agents' runtime, which then runs it by a given function.</summary>
+    public Tool Bind(Func<JsonElement, string, CancellationToken, Task<string>> runAs) => new(name, description, arguments, runAs)
+    {
+        Effect = Effect,
+        IsIdempotent = true,
+        Timeout = ActTimeout,
+        MaxJsonBytes = MaxJsonBytes,
+        Undo = Undo,
+    };
+}

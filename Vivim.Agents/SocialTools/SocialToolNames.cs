@@ -1,0 +1,48 @@
+namespace Vivim.Agents.SocialTools;
+
+/// <summary>The names of the tools that work for an identity (docs/guides/mcp.md#tools).</summary>
+public static class SocialToolNames
+{
+    /// <summary>Reads the home or public feed, or an author's posts.</summary>
+    public const string ReadFeed = "read_feed";
+
+    /// <summary>Reads the thread of a post.</summary>
+    public const string ReadThread = "read_thread";
+
+    /// <summary>Reads the identity's own notifications.</summary>
+    public const string ReadNotifications = "read_notifications";
+
+    /// <summary>Reads a profile.</summary>
+    public const string ReadProfile = "read_profile";
+
+    /// <summary>Lists followees, followers and friends.</summary>
+    public const string ReadGraph = "read_graph";
+
+    /// <summary>Finds posts or people.</summary>
+    public const string Search = "search";
+
+    /// <summary>Says why a post is shown or hidden.</summary>
+    public const string ExplainPost = "explain_post";
+
+    /// <summary>Stores a file.</summary>
+    public const string CreateContent = "create_content";
+
+    /// <summary>Publishes a post.</summary>
+    public const string CreatePost = "create_post";
+
+    /// <summary>Deletes an own post.</summary>
+    public const string DeletePost = "delete_post";
+
+    /// <summary>Follows or unfollows a person.</summary>
+    public const string Follow = "follow";
+
+    /// <summary>Requests a friendship, or accepts a waiting request.</summary>
+    public const string SendFriendRequest = "send_friend_request";
+
+    /// <summary>All names, for checks that run before any tool exists.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [
+        ReadFeed, ReadThread, ReadNotifications, ReadProfile, ReadGraph, Search, ExplainPost,
+        CreateContent, CreatePost, DeletePost, Follow, SendFriendRequest,
+    ];
+}

@@ -1,0 +1,75 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using ModelContextProtocol;
+using ModelContextProtocol.AspNetCore;
+using ModelContextProtocol.Protocol;
+
+namespace Vivim.Mcp;
+
+/// <summary>
+/// Gives sessions to the clients that need one: those that the server may ask something, under a revision with a
+/// handshake. An id names the client's capabilities, so any node can take it up, also after a restart. It proves nothing.
+/// </summary>
+internal sealed class SessionIds : ISessionMigrationHandler
+{
+    public const string Header = "Mcp-Session-Id";
+
+    private const string Sampling = "sampling";
+    private const string Elicitation = "elicitation";
+    private const int RandomDigits = 32;
+
+    /// <summary>Returns an id if a message is the <c>initialize</c> of a client that needs a session.</summary>
+    public static string? CreateFor(ReadOnlySpan<byte> body)
+    {
+        if (ParseCapabilities(body) is not { } capabilities) return null;
+        List<string> parts = [RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true)];
+        if (capabilities.Sampling is not null) parts.Add(Sampling);
+        if (capabilities.ShowsForms()) parts.Add(Elicitation);
+        return parts.Count > 1 ? string.Join('.', parts) : null;
+    }
+
+    public ValueTask<InitializeRequestParams?> AllowSessionMigrationAsync(
+        HttpContext context, string sessionId, CancellationToken cancellationToken)
+    {
+        var parts = sessionId.Split('.');
+        if (parts is not ([{ Length: RandomDigits }, Sampling or Elicitation] or [{ Length: RandomDigits }, Sampling, Elicitation]))
+        {
+            return ValueTask.FromResult<InitializeRequestParams?>(null);
+        }
+
+        return ValueTask.FromResult<InitializeRequestParams?>(new InitializeRequestParams
+        {
+            // The specification says to assume this revision where the header is missing.
+            ProtocolVersion = context.Request.Headers[McpTransport.VersionHeader].FirstOrDefault() ?? "2025-03-26",
+            ClientInfo = new Implementation { Name = "unknown", Version = "unknown" },
+            Capabilities = new ClientCapabilities
+            {
+                Sampling = parts.Contains(Sampling) ? new() : null,
+                Elicitation = parts.Contains(Elicitation) ? new() { Form = new() } : null,
+            },
+        });
+    }
+
+    /// <summary>Stores nothing, since the id has all that a session needs.</summary>
+    public ValueTask OnSessionInitializedAsync(
+        HttpContext context, string sessionId, InitializeRequestParams initializeParams, CancellationToken cancellationToken) =>
+        ValueTask.CompletedTask;
+
+    private static ClientCapabilities? ParseCapabilities(ReadOnlySpan<byte> body)
+    {
+        if (body.IndexOf("\"initialize\""u8) < 0) return null;
+        try
+        {
+            var message = JsonSerializer.Deserialize<JsonRpcMessage>(body, McpJsonUtilities.DefaultOptions);
+            return message is JsonRpcRequest { Method: RequestMethods.Initialize, Params: { } parameters }
+                ? parameters.Deserialize<InitializeRequestParams>(McpJsonUtilities.DefaultOptions)?.Capabilities
+                : null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
+        {
+            // The SDK reads the message next, and answers with the error.
+            return null;
+        }
+    }
+}

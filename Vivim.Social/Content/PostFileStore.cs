@@ -1,0 +1,59 @@
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Social.Content;
+
+/// <summary>Stores the files of a person's posts under that person's quota, for other parts.</summary>
+public interface IPostFileStore
+{
+    /// <summary>Stores and pins a file that is not empty. Storing the same bytes again changes nothing.</summary>
+    /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED, UPLOADS_LIMITED or DISK_FULL.</exception>
+    Task<Cid> Store(Did owner, ReadOnlyMemory<byte> bytes, CancellationToken cancellation);
+
+    /// <summary>Detects the media type of a file that the owner has pinned.</summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
+    Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation);
+
+    /// <summary>Unpins a file that no post will name.</summary>
+    Task Release(Did owner, Cid cid, CancellationToken cancellation);
+}
+
+/// <inheritdoc/>
+internal sealed class PostFileStore(NodeContent content, ContentStores stores) : IPostFileStore
+{
+    public async Task<Cid> Store(Did owner, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    {
+        var caller = new ContentCaller($"{owner}", Origin: "agents");
+        var upload = await content.Uploads.Create(caller, new((ulong)bytes.Length, Reason: PostFiles.PinReason), cancellation);
+        try
+        {
+            var writer = await content.Uploads.Open(caller, upload.Id, cancellation);
+            await writer.Append(0, AsOnePiece(bytes), isAtomic: true);
+            return (await content.Uploads.Complete(caller, upload.Id, cancellation)).Cid;
+        }
+        finally
+        {
+            // Nobody will resume this session. A completed file and its pin stay.
+            await content.Uploads.Abort(caller, upload.Id, CancellationToken.None);
+        }
+    }
+
+    public async Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation)
+    {
+        var isPinned = await stores.Claims(claims => claims.Find($"{owner}", cid), cancellation) is not null;
+        if (!isPinned || await content.OpenPinned(cid, cancellation) is not { } reader)
+        {
+            throw ErrorReason.ContentUnknown.Because($"{cid} is not among the files that {owner} has stored here");
+        }
+
+        return MediaType.Of(await reader.ReadLeaf(0, cancellation));
+    }
+
+    public Task Release(Did owner, Cid cid, CancellationToken cancellation) => content.Posts.Release(owner, [cid], cancellation);
+
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> AsOnePiece(ReadOnlyMemory<byte> bytes)
+    {
+        yield return bytes;
+    }
+}

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { requireSession } from "../device/device.ts";
+import { AiClients } from "../grants/AiClients.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -8,7 +9,7 @@ import { useAccess } from "./access.ts";
 import { Devices } from "./Devices.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
-/** The account's part of the settings: its DID and its devices. */
+/** The account's part of the settings: its DID, its devices and its AI clients. */
 export default function AccountSettings(): ReactNode {
   const access = useAccess();
   const role = access.data?.role;
@@ -30,6 +31,7 @@ export default function AccountSettings(): ReactNode {
         {access.data && <Devices access={access.data} />}
         <ErrorAlert error={access.error} />
       </Card>
+      <AiClients hasSigningKey={role === "signing-key"} />
     </div>
   );
 }

@@ -55,8 +55,8 @@ function issueToken(key: Key): Promise<string> {
 /** For the calls that answer everybody alike. */
 export const anonymousTransport = createTransport(() => undefined);
 
-// Feeds refuse the token of a key that the chain does not know yet.
-const viewerTransport = createTransport(() => (device.session?.isConfirmed ? device.session.key : undefined));
+/** Names the signed-in person once the chain knows the key, because feeds refuse its token until then. */
+export const viewerTransport = createTransport(() => (device.session?.isConfirmed ? device.session.key : undefined));
 
 // The outbox may upload the first profile after the registration, but before the session is confirmed.
 const uploadTransport = createTransport(() => device.session?.key);

@@ -9,7 +9,7 @@ import { cn } from "../ui/cn.ts";
 import { QueryFallback } from "../ui/list.tsx";
 import { applyPending, type PendingChanges } from "./optimistic.ts";
 import { PostActions } from "./PostActions.tsx";
-import { describeAbsence, openThread, PostBody, PostTime } from "./PostParts.tsx";
+import { describeAbsence, openThread, PostAuthor, PostBody, PostTime } from "./PostParts.tsx";
 import { usePost } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
 import { useVerification } from "./verification.ts";
@@ -59,7 +59,9 @@ function PostCard({
       <article aria-current className="border-b px-4 pt-3 pb-1.5">
         <div className="mb-3 flex items-center gap-3">
           <AvatarLink did={post.author} />
-          <NameLink did={post.author} name={post.authorName} isStacked />
+          <div className="flex min-w-0 flex-wrap items-baseline-last gap-x-1">
+            <PostAuthor post={post} isStacked />
+          </div>
         </div>
         {body}
         <p className="border-b py-3 text-sm text-muted-foreground">
@@ -80,9 +82,10 @@ function PostCard({
         {variant === "ancestor" && <span className="mt-1 -mb-3.5 w-0.5 grow bg-border" />}
       </div>
       <div className="min-w-0 grow">
-        <div className="mb-0.5 flex items-baseline gap-1">
-          <NameLink did={post.author} name={post.authorName} />
-          <PostTime post={post} />
+        <div className={cn("mb-0.5 flex items-baseline gap-x-1", post.through && "flex-wrap")}>
+          <PostAuthor post={post}>
+            <PostTime post={post} />
+          </PostAuthor>
         </div>
         {variant === "feed" && post.replyToAuthor && (
           <div className="mb-0.5 flex items-center gap-1 text-sm whitespace-nowrap text-muted-foreground [&_bdi]:font-medium">

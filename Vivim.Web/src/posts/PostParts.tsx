@@ -7,7 +7,7 @@ import type { Content } from "../device/database.ts";
 import { createStore, useStore } from "../device/store.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { toNodeTime } from "../node/clock.ts";
-import { Mention } from "../people/Name.tsx";
+import { Mention, NameLink } from "../people/Name.tsx";
 import { Attachments } from "../pictures/Attachments.tsx";
 import { formatAge, formatDateTime } from "../text/format.ts";
 import { excerpt } from "../text/plain.ts";
@@ -18,6 +18,37 @@ import type { Verification } from "./verification.ts";
 
 const clock = createStore(Date.now());
 setInterval(() => clock.set(Date.now()), 30_000);
+
+type AuthorProps = { post: FeedPost; isStacked?: boolean; children?: ReactNode };
+
+/**
+ * A post's author, the AI client that has signed it, if any, and then `children`. The client follows the short DID,
+ * where no name can imitate it. The row around them must wrap if there is a client.
+ */
+export function PostAuthor({ post, isStacked, children }: AuthorProps): ReactNode {
+  const name = <NameLink did={post.author} name={post.authorName} isStacked={isStacked} />;
+  if (!post.through)
+    return (
+      <>
+        {name}
+        {children}
+      </>
+    );
+  return (
+    <>
+      <span className="flex min-w-0 items-baseline-last">
+        {name}
+        <span className="text-sm text-muted-foreground">,</span>
+      </span>{" "}
+      <span className="flex min-w-0 items-baseline gap-1">
+        <span title="An AI client posted this for its author" className="truncate text-sm text-muted-foreground">
+          through <bdi>{excerpt(post.through)}</bdi>
+        </span>
+        {children}
+      </span>
+    </>
+  );
+}
 
 /** A post's age, as the link to its thread. */
 export function PostTime({ post }: { post: FeedPost }): ReactNode {

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { Avatar } from "../people/Avatar.tsx";
-import { NameLink } from "../people/Name.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
+import { cn } from "../ui/cn.ts";
 import { Skeleton } from "../ui/skeleton.tsx";
-import { describeAbsence, openThread, PostBody, PostTime } from "./PostParts.tsx";
+import { describeAbsence, openThread, PostAuthor, PostBody, PostTime } from "./PostParts.tsx";
 import { ProofBadge } from "./ProofBadge.tsx";
 import { usePost } from "./queries.ts";
 import { useVerification } from "./verification.ts";
@@ -25,10 +25,11 @@ function Quote({ post }: { post: FeedPost }): ReactNode {
       onClick={(event) => openThread(event, post.id)}
       className="cursor-pointer rounded-xl border p-3 hover:border-input"
     >
-      <div className="mb-1 flex h-6 items-center gap-1.5">
+      <div className={cn("mb-1 flex min-h-6 items-center gap-x-1.5", post.through && "flex-wrap")}>
         <Avatar did={post.author} className="size-5" />
-        <NameLink did={post.author} name={post.authorName} />
-        <PostTime post={post} />
+        <PostAuthor post={post}>
+          <PostTime post={post} />
+        </PostAuthor>
         {verification.state !== "verified" && verification.state !== "checking" && (
           <ProofBadge verification={verification} />
         )}

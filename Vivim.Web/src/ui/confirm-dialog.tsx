@@ -8,21 +8,30 @@ type Props = {
   title: string;
   description: ReactNode;
   confirmLabel: string;
+  confirmVariant?: "default" | "destructive";
   onConfirm: () => Promise<unknown>;
   onClose: () => void;
+  children?: ReactNode;
 };
 
-/** Asks before a destructive step. It closes once the step has succeeded, and shows the error if it fails. */
-export function ConfirmDialog({ confirmLabel, onConfirm, ...props }: Props): ReactNode {
+/** Asks before a step that cannot be undone. It closes once the step has succeeded, and shows the error if it fails. */
+export function ConfirmDialog({
+  confirmLabel,
+  confirmVariant = "destructive",
+  onConfirm,
+  children,
+  ...props
+}: Props): ReactNode {
   const confirm = useMutation({ mutationFn: () => onConfirm(), onSuccess: () => props.onClose() });
   return (
     <Dialog role="alertdialog" {...props}>
+      {children}
       <ErrorAlert error={confirm.error} />
       <DialogFooter>
         <Button variant="secondary" onClick={props.onClose}>
           Cancel
         </Button>
-        <Button variant="destructive" disabled={confirm.isPending} onClick={() => confirm.mutate()}>
+        <Button variant={confirmVariant} disabled={confirm.isPending} onClick={() => confirm.mutate()}>
           {confirmLabel}
         </Button>
       </DialogFooter>

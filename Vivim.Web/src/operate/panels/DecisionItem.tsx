@@ -1,15 +1,8 @@
 import type { ReactNode } from "react";
 import { type Decision, DecisionState, ToolEffect } from "../../gen/vivim/v1/agents_pb.js";
 import { neutralizeBidi } from "../../text/plain.ts";
-import { Badge } from "../../ui/badge.tsx";
 import { formatCall, formatEnum, formatNumber, formatTime } from "../format.ts";
-
-const VARIANTS: Partial<Record<DecisionState, "success" | "warning" | "destructive">> = {
-  [DecisionState.AWAITING_APPROVAL]: "warning",
-  [DecisionState.IN_DOUBT]: "destructive",
-  [DecisionState.DONE]: "success",
-  [DecisionState.FAILED]: "destructive",
-};
+import { DecisionBadge } from "./DecisionBadge.tsx";
 
 /** A decision with its whole call. A model may have written any of its texts. */
 export function DecisionItem({ decision, children }: { decision: Decision; children?: ReactNode }): ReactNode {
@@ -20,7 +13,7 @@ export function DecisionItem({ decision, children }: { decision: Decision; child
         <p className="font-semibold">
           Decision {id} of {decision.agent}
         </p>
-        <Badge variant={VARIANTS[state] ?? "secondary"}>{formatEnum(DecisionState[state])}</Badge>
+        <DecisionBadge state={state} />
       </div>
       <p>{neutralizeBidi(decision.task?.summary ?? "")}</p>
       {call && <code className="block rounded-xl bg-muted p-3 text-xs whitespace-pre-wrap">{formatCall(call)}</code>}

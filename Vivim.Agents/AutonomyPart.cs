@@ -118,14 +118,14 @@ public sealed class AutonomyPart : INodePart
         database is AgentFile ? node.Own(new AgentFile(node.Folder.PathOf(AgentData.File))) : database;
 
     private static GrantRuntime CreateGrantRuntime(
-        PartContext node, AgentRuntime runtime, AgentStore reads, SocialToolRegistry tools, Reasoner reasoner) => new(
-        runtime,
-        GrantSettings.From(node.Settings),
-        reads,
-        node.Offers.Require<IChain>(),
-        tools,
-        new Sampler(runtime, reasoner, node.Offers.Require<AiCalls>(), new AgentBudgets(node.Offers.Require<KeyLedger>())),
-        node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock)));
+        PartContext node, AgentRuntime runtime, AgentStore reads, SocialToolRegistry tools, Reasoner reasoner)
+    {
+        var offers = node.Offers;
+        var settings = GrantSettings.From(node.Settings);
+        var sampler = new Sampler(runtime, settings, reasoner, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        var outcomes = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
+        return new GrantRuntime(runtime, settings, reads, offers.Require<IChain>(), tools, sampler, outcomes);
+    }
 
     private static SqlDatabase OpenDatabase(PartContext node)
     {

@@ -13,6 +13,12 @@ if (args is ["bare-proxy", var port, var upstream])
     return 0;
 }
 
+if (args is ["bare-mcp", var mcpPort, var results])
+{
+    await BareMcpServer.Serve(int.Parse(mcpPort), results);
+    return 0;
+}
+
 if (args is ["transport-peer"])
 {
     await TransportPeer.Serve();
@@ -23,6 +29,7 @@ object? report = args switch
 {
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
+    ["mcp"] => await McpBenchmark.Run(),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
     ["chain"] => await ChainBenchmark.Run(null, CancellationToken.None),
     ["chain", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ChainBenchmark.Run(paced, CancellationToken.None),
@@ -47,7 +54,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|"
+        + "agents|mcp|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using ModelContextProtocol.AspNetCore;
 using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Mcp;
 
@@ -45,8 +46,10 @@ public sealed class McpTransport : IAsyncDisposable
 
     /// <summary>Serves a POST whose token is checked.</summary>
     /// <param name="body">The whole body, which the caller has read.</param>
+    /// <exception cref="CallRefusedException">REQUEST_MALFORMED.</exception>
     public Task Serve(HttpContext http, ArraySegment<byte> body, GrantDelegate caller)
     {
+        body = JsonBody.Validate(body);
         http.User = new McpCaller(caller, http.RequestAborted);
         http.Request.Body = new MemoryStream(body.Array!, body.Offset, body.Count, writable: false);
         var headers = http.Request.Headers;

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using ModelContextProtocol;
 using ModelContextProtocol.AspNetCore;
 using ModelContextProtocol.Protocol;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Mcp;
 
@@ -20,6 +21,8 @@ internal sealed class SessionIds : ISessionMigrationHandler
     private const int RandomDigits = 32;
 
     /// <summary>Returns an id if a message is the <c>initialize</c> of a client that needs a session.</summary>
+    /// <param name="body">Valid JSON.</param>
+    /// <exception cref="CallRefusedException">REQUEST_MALFORMED.</exception>
     public static string? CreateFor(ReadOnlySpan<byte> body)
     {
         if (ParseCapabilities(body) is not { } capabilities) return null;
@@ -58,18 +61,18 @@ internal sealed class SessionIds : ISessionMigrationHandler
 
     private static ClientCapabilities? ParseCapabilities(ReadOnlySpan<byte> body)
     {
-        if (body.IndexOf("\"initialize\""u8) < 0) return null;
+        var reader = new Utf8JsonReader(body);
+        var message = JsonElement.ParseValue(ref reader);
+        var isInitialize = message.ValueKind == JsonValueKind.Object
+            && message.TryGetProperty("method", out var method) && $"{method}" == RequestMethods.Initialize;
+        if (!isInitialize || !message.TryGetProperty("params", out var parameters)) return null;
         try
         {
-            var message = JsonSerializer.Deserialize<JsonRpcMessage>(body, McpJsonUtilities.DefaultOptions);
-            return message is JsonRpcRequest { Method: RequestMethods.Initialize, Params: { } parameters }
-                ? parameters.Deserialize<InitializeRequestParams>(McpJsonUtilities.DefaultOptions)?.Capabilities
-                : null;
+            return parameters.Deserialize<InitializeRequestParams>(McpJsonUtilities.DefaultOptions)?.Capabilities;
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
+        catch (JsonException e)
         {
-            // The SDK reads the message next, and answers with the error.
-            return null;
+            throw ErrorReason.RequestMalformed.Because($"the parameters of initialize are invalid at {e.Path}");
         }
     }
 }

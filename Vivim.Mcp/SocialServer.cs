@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
@@ -37,6 +38,7 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         options.ServerInstructions = Instructions;
         options.Capabilities = new() { Extensions = new Dictionary<string, object> { [UiResources.Extension] = new JsonObject() } };
         options.Filters.Message.IncomingFilters.Add(CancelWhenAborted);
+        options.Filters.Message.IncomingFilters.Add(ExplainInvalidParameters);
 
         var handlers = options.Handlers;
         handlers.ListToolsHandler = (request, _) => ValueTask.FromResult(McpTools.List(request.GetDelegate()));
@@ -54,6 +56,19 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         var aborted = context is { JsonRpcMessage: JsonRpcRequest, User: McpCaller caller } ? caller.Aborted : default;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, aborted);
         await next(context, either.Token);
+    };
+
+    /// <summary>The SDK would only say that an error has occurred.</summary>
+    private static McpMessageHandler ExplainInvalidParameters(McpMessageHandler next) => async (context, cancellation) =>
+    {
+        try
+        {
+            await next(context, cancellation);
+        }
+        catch (JsonException e)
+        {
+            throw ToProtocolError(ErrorReason.InvalidArgument.Because($"the parameters do not fit the method: {e.Message}"));
+        }
     };
 
     private static bool IsFailure(Exception exception) => exception is not (InputRequiredException or McpProtocolException);

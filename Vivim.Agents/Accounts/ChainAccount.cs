@@ -30,6 +30,8 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// <summary>The account's did:vivim, whether or not it is registered yet. For a device's key, set its owner.</summary>
     public Did Did { get; init; } = DeriveDid(key.PublicKey);
 
+    private ulong Lifetime => Math.Min(ExpiryHeights, chain.Genesis.Parameters.MaxExpiryAhead);
+
     /// <summary>Derives the did:vivim whose signing key and only rotation key is this key.</summary>
     public static Did DeriveDid(PublicKey key) => Did.OfRegistration(CreateRegistration(key).ToByteArray());
 
@@ -65,6 +67,9 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// <summary>Signs an action. The same action and position always give the same bytes.</summary>
     /// <param name="action">A body with only its action set.</param>
     public TransactionEnvelope Sign(V1.TransactionBody action, AccountPosition position) => Sign(action, Did, position);
+
+    /// <summary>Returns the first height at which a block may include a transaction that this class has signed.</summary>
+    public ulong GetFirstHeight(V1.TransactionBody signed) => signed.ExpiryHeight - Lifetime + 1;
 
     /// <summary>Submits a transaction and waits for its receipt. Submitting the same bytes again is harmless.</summary>
     /// <exception cref="CallRefusedException">
@@ -197,7 +202,7 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
             ChainId = chain.Genesis.ChainId,
             Sender = sender.ToString(),
             Nonce = position.Nonce,
-            ExpiryHeight = position.Height + Math.Min(ExpiryHeights, chain.Genesis.Parameters.MaxExpiryAhead),
+            ExpiryHeight = position.Height + Lifetime,
         };
         return TransactionEnvelope.Sign(body, key);
     }

@@ -68,6 +68,11 @@ internal sealed class DurableSender(IChain chain, AgentStore store)
                 return await Conclude(new SentAction(id, receipt.Code), action, body);
             }
 
+            if (nonces.NextNonce > body.Nonce && chain.Blocks.SizeOf(account.GetFirstHeight(body)) == 0)
+            {
+                throw ErrorReason.OutcomeUnknown.Because($"this node no longer has the blocks that may include transaction {id}");
+            }
+
             if (nonces.NextNonce > body.Nonce || nonces.Height >= body.ExpiryHeight)
             {
                 await action.Discard(body);

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
+using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Loop;
 using Vivim.Protocol.Errors;
@@ -57,16 +58,17 @@ internal sealed class DelegateActor : ReceiveActor
         var record = await store.Read(tables => tables.Grants.Find(id), stopping);
         if (record?.Grant.State != GrantState.Active)
         {
-            await store.Write(tables => tables.Grants.CloseDecisions(id));
+            await store.Write(tables => tables.Grants.CloseIfEnded(id));
             return;
         }
 
         var agent = new DelegateProfile(runtime, record).Create();
         var incarnation = await store.Write(tables => Incarnation.Claim(tables, agent));
-        foreach (var decision in await new DecisionRunner(runtime.Agents, incarnation).RunDue(stopping))
-        {
-            runtime.Outcomes.Publish(decision.Digest);
-        }
+        var finished = await new DecisionRunner(runtime.Agents, incarnation).RunDue(stopping);
+
+        // A revocation leaves a running call open.
+        if (finished.Exists(decision => decision.IsOpen())) await store.Write(tables => tables.Grants.CloseIfEnded(id));
+        finished.ForEach(decision => runtime.Outcomes.Publish(decision.Digest));
     }
 
     private void OnRunEnded(RunEnded run)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
@@ -13,6 +14,8 @@ namespace Vivim.Agents.Grants;
 /// <summary>Turns a client's calls into logged decisions, and waits for their outcomes.</summary>
 internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Reader reader)
 {
+    private const string Stopped = "the node's operator has stopped all agents";
+
     /// <summary>Most clients give a request a minute.</summary>
     private static readonly TimeSpan OutcomeTimeout = TimeSpan.FromSeconds(45);
 
@@ -28,11 +31,9 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
         var proposal = new Proposal(request.ToLoggedCall(record), "the client asks for it", Confidence: 1) { DecidedBy = "client" };
         var agent = new DelegateProfile(runtime, record).Create();
         var decision = agent.Draft(request.ToTask(record), proposal);
-
-        // A follow that was taken back meanwhile is asked for anew, however recent it is.
-        var isInEffect = request.Tool.IsInEffect is not { } check || await check(new SocialCall(reader, request.Arguments), cancellation);
+        var undone = await FindUndone(request, decision.Task, cancellation);
         var status = await runtime.Agents.Store.Write(tables =>
-            FindOriginal(tables, request, decision, isInEffect) is { } original
+            FindOriginal(tables, request, decision) is { } original && original.Id != undone
                 ? new DecisionStatus(original, IsRetry: true)
                 : new DecisionStatus(Record(tables, agent, request, decision)));
         if (status.Decision.State == DecisionState.Scheduled) runtime.Agents.Region.Wake(Id);
@@ -49,6 +50,11 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
             using var listener = runtime.Outcomes.Listen(status.Decision.Digest);
             status = status with { Decision = await Read(status.Decision.Id, cancellation) };
             if (!IsImminent(status.Decision) || runtime.Agents.Stopping.IsCancellationRequested) break;
+            if (await runtime.Reads.Read(tables => tables.Agents.ReadStop().Stopped, cancellation))
+            {
+                throw ErrorReason.AgentsStopped.Because($"{Stopped}, so decision {status.Decision.Id} waits until they resume");
+            }
+
             await listener.Signalled.WaitAsync(PollInterval, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
         }
@@ -67,31 +73,54 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
     private bool IsImminent(Decision decision) => decision.State == DecisionState.Started
         || (decision.State == DecisionState.Scheduled && decision.DueMs - runtime.NowMs < PollInterval.TotalMilliseconds);
 
-    private Decision? FindOriginal(AgentTables tables, DelegateRequest request, Decision decision, bool isInEffect)
+    /// <summary>Returns the id of the same call's last decision, if its act has been taken back since.</summary>
+    private async Task<long?> FindUndone(DelegateRequest request, AgentTask task, CancellationToken cancellation)
+    {
+        if (request.Key.Length > 0 || request.Tool.IsInEffect is not { } isInEffect) return null;
+        var earlier = await runtime.Reads.Read(tables => tables.Decisions.FindLatest(Id, task.Id), cancellation);
+        if (earlier?.State != DecisionState.Done) return null;
+        var call = new SocialCall(reader, request.Arguments);
+        return await isInEffect(call, JsonElement.Parse(earlier.Result), cancellation) ? null : earlier.Id;
+    }
+
+    /// <summary>Finds the decision of which a call is a retry.</summary>
+    private Decision? FindOriginal(AgentTables tables, DelegateRequest request, Decision decision)
     {
         if (tables.Decisions.FindLatest(Id, decision.Task.Id) is not { } earlier) return null;
-        if (request.Key.Length == 0) return GrantCore.IsRetry(earlier, tables.NowMs) && (earlier.IsOpen() || isInEffect) ? earlier : null;
-        return earlier.Call.Equals(decision.Call)
-            ? earlier
-            : throw earlier.Conflict($"it has used this {DelegateRequest.KeyArgument} for other arguments");
+        if (request.Key.Length > 0)
+        {
+            return earlier.Call.Equals(decision.Call)
+                ? earlier
+                : throw earlier.Conflict($"it has used this {DelegateRequest.KeyArgument} for other arguments");
+        }
+
+        // After follow and unfollow, another follow is meant, even while the first two still wait.
+        var contrary = request.Reverse() is { } reverse ? tables.Decisions.FindLatest(Id, reverse.ToTask(record).Id) : null;
+        var isSuperseded = contrary is not null && contrary.Id > earlier.Id && contrary.IsOpen();
+        return GrantCore.IsRetry(earlier, tables.NowMs) && !isSuperseded ? earlier : null;
     }
 
     private Decision Record(AgentTables tables, AgentProfile agent, DelegateRequest request, Decision decision)
     {
         var current = GrantCore.RequireLive(tables.Grants.Find(Id), tables.NowMs);
-        if (tables.Agents.ReadStop().Stopped)
-        {
-            throw ErrorReason.AgentsStopped.Because("the node's operator has stopped all agents, so clients can only read for now");
-        }
-
-        GrantCore.CountAct(current, [.. tables.Requests.MeasureOpen(Id), request.Json.Length], tables.NowMs);
+        var owner = current.Grant.Owner;
+        if (tables.Agents.ReadStop().Stopped) throw ErrorReason.AgentsStopped.Because($"{Stopped}, so clients can only read for now");
+        GrantCore.RequireRoom([.. tables.Requests.MeasureOpen(owner), request.Json.Length]);
+        GrantCore.CountAct(current, tables.Grants.List(owner), runtime.Settings.MaxActsPerHour, tables.NowMs);
         tables.Grants.Save(current);
         if (!tables.Agents.Get(Id).Running) StartDelegate(tables);
 
         tables.Decisions.Identify(decision);
+
+        // The client cannot approve what somebody has denied with a key.
+        if (tables.Decisions.FindObjection(decision) is { } denied && denied.Feedback.By != GrantReview.NameClientOf(owner))
+        {
+            decision.Level = AutonomyLevel.Manual;
+        }
+
         new ApprovalGate(tables, agent).Admit(decision);
         tables.Decisions.Save(decision);
-        tables.Requests.Add(decision, current.Grant.Owner, request.Json);
+        tables.Requests.Add(decision, owner, request.Json);
         return decision;
     }
 

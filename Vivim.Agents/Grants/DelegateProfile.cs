@@ -66,8 +66,13 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
 
     private async Task<string> Run(SocialTool tool, JsonElement logged, string digest, CancellationToken cancellation)
     {
+        var owner = Did.Parse(Grant.Owner);
+        var hasSent = await runtime.Agents.Store.Read(tables => tables.Transactions.Find(digest) is not null, cancellation);
         try
         {
+            // Not every act needs a signature. Asking the pool first brings this node's ledger up to date.
+            await runtime.Chain.Sending.Nonces(SocialToolRegistry.Origin, owner, cancellation);
+            await runtime.RequireDevice(Grant, SocialToolRegistry.Origin, cancellation);
             var (json, sealedKey) = await runtime.Agents.Store.Read(tables => Load(tables, digest), cancellation);
             var request = new DelegateRequest(tool, tool.ParseArguments(json), Key: "");
             if (!JsonElement.DeepEquals(logged, JsonElement.Parse(request.ToLoggedCall(record).Arguments)))
@@ -76,7 +81,6 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
             }
 
             using var key = runtime.Agents.Keys.Unseal(sealedKey);
-            var owner = Did.Parse(Grant.Owner);
             var call = new SocialCall(new Reader(owner, SocialToolRegistry.Origin), request.Arguments)
             {
                 Account = new ChainAccount(runtime.Chain, key, runtime.Agents.Clock) { Did = owner },
@@ -84,7 +88,7 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
             };
             return (await tool.Run(call, cancellation)).GetRawText();
         }
-        catch (CallRefusedException e) when (!DurableSender.MayStillCommit(e))
+        catch (CallRefusedException e) when (!hasSent && !DurableSender.MayStillCommit(e))
         {
             throw new NothingDoneException(e.Message, e);
         }

@@ -22,17 +22,16 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public static DelegateRequest Parse(SocialTool tool, IEnumerable<KeyValuePair<string, JsonElement>> arguments)
     {
-        try
-        {
-            var members = Normalize(arguments);
-            var key = tool.Effect != ToolEffect.None && members.Remove(KeyArgument, out var given) ? $"{given}" : "";
-            return new DelegateRequest(tool, tool.ParseArguments(members.ToJsonString(SocialJson.Options)), key);
-        }
-        catch (Exception e) when (e is InvalidOperationException or ArgumentException)
-        {
-            throw ErrorReason.InvalidArgument.Because("the arguments have half a surrogate pair, or a property twice");
-        }
+        // Some models give null for what they leave out.
+        var members = Normalize(arguments, value => value.ValueKind == JsonValueKind.Null);
+        var key = tool.Effect != ToolEffect.None && members.Remove(KeyArgument, out var given) ? $"{given}" : "";
+        var valid = tool.ParseArguments(members.ToJsonString(SocialJson.Options));
+        return new DelegateRequest(tool, DropDefaults(valid.Json), key);
     }
+
+    /// <summary>Returns the call that takes this one back, if the same tool can.</summary>
+    public DelegateRequest? Reverse() =>
+        Tool.Reverse is { } reverse ? new DelegateRequest(Tool, DropDefaults(reverse(Arguments)), Key: "") : null;
 
     /// <summary>The call as the log shows it. The hash binds an approval to the arguments, and reveals nothing of them.</summary>
     public ToolCall ToLoggedCall(GrantRecord grant) => Proposal.CreateCall(Tool.Name, new { hash = Hash(grant, $"{Tool.Name} {Json}") });
@@ -48,16 +47,22 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     private static string Hash(GrantRecord grant, string text) =>
         Convert.ToHexStringLower(HMACSHA256.HashData(grant.Salt.Span, Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>Sorts the members. Some models give null for what they leave out.</summary>
-    private static JsonObject Normalize(IEnumerable<KeyValuePair<string, JsonElement>> members) => new(members
-        .Where(member => member.Value.ValueKind != JsonValueKind.Null)
-        .OrderBy(member => member.Key, StringComparer.Ordinal)
-        .Select(member => KeyValuePair.Create(member.Key, Normalize(member.Value))));
+    /// <summary>This follows the validation, so that an unknown argument such as <c>"public": false</c> is refused.</summary>
+    private static ToolArguments DropDefaults(JsonElement arguments) =>
+        new(SocialJson.Serialize(Normalize(arguments, value => value.GetRawText() is "false" or "\"\"" or "[]")!));
 
-    private static JsonNode? Normalize(JsonElement value) => value.ValueKind switch
+    /// <summary>Sorts the members at every level, and leaves out those whose values count as absent.</summary>
+    private static JsonObject Normalize(IEnumerable<KeyValuePair<string, JsonElement>> members, Predicate<JsonElement> isAbsent) =>
+        new(members
+            .Where(member => !isAbsent(member.Value))
+            .OrderBy(member => member.Key, StringComparer.Ordinal)
+            .Select(member => KeyValuePair.Create(member.Key, Normalize(member.Value, isAbsent))));
+
+    private static JsonNode? Normalize(JsonElement value, Predicate<JsonElement> isAbsent) => value.ValueKind switch
     {
-        JsonValueKind.Object => Normalize(value.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, member.Value))),
-        JsonValueKind.Array => new JsonArray([.. value.EnumerateArray().Select(Normalize)]),
+        JsonValueKind.Object =>
+            Normalize(value.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, member.Value)), isAbsent),
+        JsonValueKind.Array => new JsonArray([.. value.EnumerateArray().Select(item => Normalize(item, isAbsent))]),
         JsonValueKind.String => JsonValue.Create(value.GetString()),
         _ => JsonValue.Create(value),
     };

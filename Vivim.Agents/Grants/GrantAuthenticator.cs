@@ -41,17 +41,8 @@ public sealed class GrantAuthenticator
         var record = await runtime.Reads.Read(tables => tables.Grants.Find(id), cancellation);
         if (record is null || !GrantToken.Matches(token, record)) throw ErrorReason.GrantInvalid.Because();
         var grant = GrantCore.RequireLive(record, runtime.NowMs).Grant;
-
-        // So removing the device, or rotating the keys, ends the grant without this cluster's help.
-        var owner = Did.Parse(grant.Owner);
-        var key = Did.Parse(grant.Device).Key;
-        var identity = await runtime.Chain.Identities.Find(origin, owner, prove: false, cancellation);
-        if (!identity.Value.Devices.Any(device => device.Key == key && device.IsValidAt(identity.Height + 1)))
-        {
-            throw ErrorReason.GrantRevoked.Because($"the key of the grant {grant.Name} is no device of its owner: make a new grant");
-        }
-
-        return new CheckedGrant(record, owner, startedAt);
+        await runtime.RequireDevice(grant, origin, cancellation);
+        return new CheckedGrant(record, Did.Parse(grant.Owner), startedAt);
     }
 
     private sealed record CheckedGrant(GrantRecord Record, Did Owner, long CheckedAt);

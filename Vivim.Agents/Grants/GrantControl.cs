@@ -24,9 +24,10 @@ public sealed class GrantControl
     internal GrantControl(GrantRuntime runtime) => this.runtime = runtime;
 
     /// <summary>Creates a grant and its key.</summary>
+    /// <param name="origin">The caller's address.</param>
     /// <returns>A response whose address is empty unless the settings name one.</returns>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT, GRANT_EXISTS, GRANT_LIMITED or MASTER_KEY_UNUSABLE.</exception>
-    public async Task<CreateGrantResponse> Create(CreateGrantRequest request, Did owner, CancellationToken cancellation)
+    public async Task<CreateGrantResponse> Create(CreateGrantRequest request, Did owner, string origin, CancellationToken cancellation)
     {
         var settings = runtime.Settings;
         var grant = GrantCore.Create(request, settings.MaxActsPerHour, settings.MaxDailyBudgetMicros, runtime.NowMs);
@@ -45,8 +46,10 @@ public sealed class GrantControl
             TokenHash = VirtualSecret.HashOf(token),
             Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes)),
         };
+        var devices = await runtime.ListDevices(owner, origin, cancellation);
         await runtime.Agents.Store.Write(tables =>
         {
+            EndReplaced(tables, grant, devices);
             MakeRoom(tables, grant);
             tables.Keys.Save(sealedKey);
             tables.Grants.Save(record);
@@ -88,6 +91,19 @@ public sealed class GrantControl
         return (await Describe([record], owner, origin, cancellation))[0];
     }
 
+    /// <summary>A grant without a device does not work, so it gives up its name and its place.</summary>
+    private static void EndReplaced(AgentTables tables, Grant grant, HashSet<string> devices)
+    {
+        var live = tables.Grants.List(grant.Owner).FindAll(record => record.IsLive(tables.NowMs));
+        foreach (var old in live.Where(record => !devices.Contains(record.Grant.Device)))
+        {
+            if (old.Grant.Name == grant.Name || live.Count >= Device.MaxCount)
+            {
+                tables.Grants.End(old, GrantState.Revoked, grant.Owner, "replaced");
+            }
+        }
+    }
+
     private static void MakeRoom(AgentTables tables, Grant grant)
     {
         var stored = tables.Grants.List(grant.Owner);
@@ -102,11 +118,10 @@ public sealed class GrantControl
             throw ErrorReason.GrantLimited.Because($"a person has at most {Device.MaxCount} grants: revoke one");
         }
 
-        foreach (var ended in stored.Except(live).Skip(MaxStoredGrants - Device.MaxCount))
-        {
-            if (ended.Grant.State == GrantState.Active) tables.Grants.End(ended, GrantState.Expired, by: "", "expired");
-            tables.Grants.Delete(ended.Grant);
-        }
+        if (stored.Count < MaxStoredGrants) return;
+        var oldest = stored.FindLast(record => record.Grant.State != GrantState.Active && !record.HasUsage(tables.NowMs))
+            ?? throw ErrorReason.GrantLimited.Because($"you have used {MaxStoredGrants} grants today: try again tomorrow");
+        tables.Grants.Delete(oldest.Grant);
     }
 
     /// <summary>Naming a tool that only reads is no mistake, but every grant has those.</summary>
@@ -124,8 +139,7 @@ public sealed class GrantControl
 
     private async Task<List<Grant>> Describe(List<GrantRecord> records, Did owner, string origin, CancellationToken cancellation)
     {
-        var identity = (await runtime.Chain.Identities.Find(origin, owner, prove: false, cancellation)).Value;
-        var devices = identity.Devices.Select(device => $"{Did.OfKey(device.Key)}").ToHashSet();
+        var devices = await runtime.ListDevices(owner, origin, cancellation);
         return records.ConvertAll(record => record.Describe(devices.Contains(record.Grant.Device), runtime.NowMs));
     }
 }

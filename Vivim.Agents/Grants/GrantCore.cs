@@ -30,6 +30,7 @@ internal static class GrantCore
             ChosenName.IsValid(request.Name, Device.MaxNameLength), $"a grant's name has {ChosenName.FormOf(Device.MaxNameLength)}");
         Require(Enum.IsDefined(request.Level), "the level is not one of AutonomyLevel");
         Require(request.CallsPerMinute <= MaxCallsPerMinute, $"a grant allows at most {MaxCallsPerMinute} calls a minute");
+        Require(request.Tools.Count == 0 || maxActsPerHour > 0, "at this node, clients may only read");
         Require(request.ActsPerHour <= maxActsPerHour, $"at this node, a grant allows at most {maxActsPerHour} acts an hour");
         Require(
             request.DailyBudgetMicros >= 0 && request.DailyBudgetMicros <= maxBudgetMicros,
@@ -81,51 +82,66 @@ internal static class GrantCore
     public static bool IsRetry(Decision earlier, long nowMs) =>
         earlier.IsOpen() || (earlier.State == DecisionState.Done && nowMs - earlier.UpdatedMs < RetryWindowMs);
 
-    /// <summary>Counts a new act.</summary>
-    /// <param name="openLengths">The lengths of the arguments of the grant's open decisions, this one included.</param>
+    /// <summary>Checks that a person's open decisions have room for another.</summary>
+    /// <param name="openLengths">The lengths of their arguments, the new one's included.</param>
     /// <exception cref="CallRefusedException">GRANT_LIMITED.</exception>
-    public static void CountAct(GrantRecord record, IReadOnlyList<int> openLengths, long nowMs)
+    public static void RequireRoom(IReadOnlyList<int> openLengths)
     {
-        if (openLengths.Count > MaxOpenDecisions || openLengths.Sum() > MaxOpenCharacters)
-        {
-            throw ErrorReason.GrantLimited.Because(
-                $"at most {MaxOpenDecisions} calls and {MaxOpenCharacters >> 20} MiB of arguments may wait: "
-                + "the user must approve or deny some first");
-        }
+        if (openLengths.Count <= MaxOpenDecisions && openLengths.Sum() <= MaxOpenCharacters) return;
+        throw ErrorReason.GrantLimited.Because(
+            $"at most {MaxOpenDecisions} calls and {MaxOpenCharacters >> 20} MiB of arguments may wait: "
+            + "the user must approve or deny some first");
+    }
 
-        var hour = nowMs / TimeSpan.MillisecondsPerHour;
-        var acts = record.Hour == hour ? record.ActsInHour : 0;
+    /// <summary>Counts a new act against its grant, and against the node's limit for one person.</summary>
+    /// <param name="ofOwner">All of the owner's grants. The ended ones count too, so a new grant resets nothing.</param>
+    /// <exception cref="CallRefusedException">GRANT_LIMITED.</exception>
+    public static void CountAct(GrantRecord record, IEnumerable<GrantRecord> ofOwner, uint maxOfPerson, long nowMs)
+    {
+        var acts = GetActs(record, nowMs);
         if (acts >= record.Grant.ActsPerHour)
         {
             throw ErrorReason.GrantLimited.Because(
                 $"the grant allows {record.Grant.ActsPerHour} acts in an hour: try again after the full hour");
         }
 
-        record.Hour = hour;
+        if (ofOwner.Sum(one => GetActs(one, nowMs)) >= maxOfPerson)
+        {
+            throw ErrorReason.GrantLimited.Because($"this node allows a person's clients {maxOfPerson} acts in an hour");
+        }
+
+        record.Hour = nowMs / TimeSpan.MillisecondsPerHour;
         record.ActsInHour = acts + 1;
     }
 
-    /// <summary>Charges the worst case of a model's call to the budget.</summary>
+    /// <summary>Charges the worst case of a model's call to a grant, within the node's limit for one person.</summary>
+    /// <inheritdoc cref="CountAct" path="/param"/>
     /// <exception cref="CallRefusedException">BUDGET_EXCEEDED.</exception>
-    public static void Reserve(GrantRecord record, long micros, long nowMs)
+    public static void Reserve(GrantRecord record, IEnumerable<GrantRecord> ofOwner, long maxOfPerson, long micros, long nowMs)
     {
         var spent = GetSpend(record, nowMs);
-        var left = record.Grant.DailyBudgetMicros - spent;
-        if (micros > left || record.Grant.DailyBudgetMicros == 0)
+        var left = Math.Min(record.Grant.DailyBudgetMicros - spent, maxOfPerson - ofOwner.Sum(one => GetSpend(one, nowMs)));
+        if (micros > left || left <= 0)
         {
             throw ErrorReason.BudgetExceeded.Because(
-                $"the call may cost {FormatDollars(micros)}, and the grant has {FormatDollars(left)} left today");
+                $"the call may cost {FormatDollars(micros)}, and the grant has {FormatDollars(Math.Max(0, left))} left today");
         }
 
         record.Day = nowMs / TimeSpan.MillisecondsPerDay;
         record.Grant.SpentTodayMicros = spent + micros;
     }
 
+    /// <summary>Whether a grant counts against its owner's limits now.</summary>
+    public static bool HasUsage(this GrantRecord record, long nowMs) => GetActs(record, nowMs) > 0 || GetSpend(record, nowMs) > 0;
+
     /// <summary>Returns what a call has not used, unless the budget has renewed since its reservation.</summary>
     public static void Refund(GrantRecord record, long micros, long reservedAtMs)
     {
         if (record.Day == reservedAtMs / TimeSpan.MillisecondsPerDay) record.Grant.SpentTodayMicros -= micros;
     }
+
+    private static uint GetActs(GrantRecord record, long nowMs) =>
+        record.Hour == nowMs / TimeSpan.MillisecondsPerHour ? record.ActsInHour : 0;
 
     private static long GetSpend(GrantRecord record, long nowMs) =>
         record.Day == nowMs / TimeSpan.MillisecondsPerDay ? record.Grant.SpentTodayMicros : 0;

@@ -77,7 +77,7 @@ public sealed class GrantDelegate
         if (isApproved is not null && status.AcceptsClientApproval)
         {
             var review = new GrantReview(runtime);
-            var by = $"{Owner}, in the client";
+            var by = GrantReview.NameClientOf(Grant.Owner);
             var answered = isApproved.Value
                 ? await review.Approve(decision, status.Decision.Digest, Grant.Owner, by)
                 : await review.Deny(decision, Grant.Owner, by);
@@ -109,5 +109,5 @@ public sealed class GrantDelegate
     private DelegateRequest Parse(string name, Arguments arguments) => runtime.Tools.Find(name) is { } tool && IsGranted(tool)
         ? DelegateRequest.Parse(tool, arguments)
         : throw ErrorReason.ToolForbidden.Because(
-            $"the grant {Grant.Name} does not allow {name}: the user can make one that does, with: vivim mcp grant --tool {name}");
+            $"the grant {Grant.Name} does not allow {name}: the user can make one that does: vivim mcp grant --name NAME --tool {name}");
 }

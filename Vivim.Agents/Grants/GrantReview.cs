@@ -2,6 +2,7 @@ using Vivim.Agents.Decisions;
 using Vivim.Agents.Oversight;
 using Vivim.Agents.Persistence;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -29,13 +30,26 @@ public sealed class GrantReview
         runtime.Reads.Read(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
 
     /// <summary>Permits one run of a call.</summary>
-    /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
-    public Task<GrantDecision> Approve(ApproveGrantDecisionRequest request, Did owner) =>
-        Approve(request.Id, request.Digest, $"{owner}", by: $"{owner}");
+    /// <param name="device">The device that approves, or null for the signing key. It must be permitted the act itself.</param>
+    /// <exception cref="CallRefusedException">DECISION_CONFLICT or SIGNER_NOT_AUTHORIZED.</exception>
+    public async Task<GrantDecision> Approve(
+        ApproveGrantDecisionRequest request, Did owner, Device? device, CancellationToken cancellation)
+    {
+        var tool = (await Get(request.Id, owner, cancellation)).Decision.Call.Tool;
+        if (device is not null && GrantPermissions.Derive([tool]).Except(device.Permissions).Any())
+        {
+            throw ErrorReason.SignerNotAuthorized.Because($"the device {device.Name} may not do what {tool} does, so it cannot approve it");
+        }
+
+        return await Approve(request.Id, request.Digest, $"{owner}", by: $"{owner}");
+    }
 
     /// <summary>Closes a decision that has not begun, or is in doubt.</summary>
     /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
     public Task<GrantDecision> Deny(long id, Did owner) => Deny(id, $"{owner}", by: $"{owner}");
+
+    /// <summary>Who the log names if only the client says that its user has answered.</summary>
+    internal static string NameClientOf(string owner) => $"{owner}, in the client";
 
     /// <param name="by">Who the log names.</param>
     internal async Task<GrantDecision> Approve(long id, string digest, string owner, string by)

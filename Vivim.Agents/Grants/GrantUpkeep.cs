@@ -20,7 +20,7 @@ internal sealed class GrantUpkeep(AgentStore store)
         tables.Requests.HasClosedArguments()
         || tables.Grants.ListLive(endsByMs: tables.NowMs).Count > 0
         || tables.Grants.ListEnded(tables.NowMs - RetentionMs).Count > 0
-        || tables.Transactions.HasBefore(tables.NowMs - RetentionMs);
+        || tables.Transactions.HasBefore(GetOldestNeededMs(tables));
 
     private static void CleanUp(AgentTables tables)
     {
@@ -31,6 +31,10 @@ internal sealed class GrantUpkeep(AgentStore store)
 
         tables.Grants.ListEnded(tables.NowMs - RetentionMs).ForEach(old => tables.Grants.Delete(old.Grant));
         tables.Requests.EraseClosed();
-        tables.Transactions.DeleteBefore(tables.NowMs - RetentionMs);
+        tables.Transactions.DeleteBefore(GetOldestNeededMs(tables));
     }
+
+    /// <summary>A decision in doubt never expires, and needs its transaction so as not to be repeated.</summary>
+    private static long GetOldestNeededMs(AgentTables tables) =>
+        (tables.Decisions.FindOldestOpen()?.CreatedMs ?? tables.NowMs) - RetentionMs;
 }

@@ -19,7 +19,7 @@ public sealed record Sample(string Text, string Model, string Agent, long CostMi
 /// Answers a client's prompt with the model of the best agent that has the capability <c>sampling</c>. The call must
 /// fit the agent's budget and the grant's. The model gets no tools. Thread-safe.
 /// </summary>
-internal sealed class Sampler(AgentRuntime runtime, Reasoner reasoner, AiCalls calls, AgentBudgets budgets)
+internal sealed class Sampler(AgentRuntime runtime, GrantSettings settings, Reasoner reasoner, AiCalls calls, AgentBudgets budgets)
 {
     private static readonly AgentAssignment Assignment = new() { Task = new() { Capability = "sampling" } };
 
@@ -57,11 +57,12 @@ internal sealed class Sampler(AgentRuntime runtime, Reasoner reasoner, AiCalls c
     }
 
     /// <returns>The time of the reservation.</returns>
-    private static long Reserve(AgentTables tables, string grant, AgentProfile agent, AiCall call)
+    private long Reserve(AgentTables tables, string grant, AgentProfile agent, AiCall call)
     {
         tables.Agents.RequireActive(agent.Name);
         var record = GrantCore.RequireLive(tables.Grants.Find(grant), tables.NowMs);
-        GrantCore.Reserve(record, call.ReservedMicros, tables.NowMs);
+        GrantCore.Reserve(
+            record, tables.Grants.List(record.Grant.Owner), settings.MaxDailyBudgetMicros, call.ReservedMicros, tables.NowMs);
         tables.Grants.Save(record);
         tables.Log.Append(new DecisionLogEntry
         {
@@ -93,7 +94,7 @@ internal sealed class Sampler(AgentRuntime runtime, Reasoner reasoner, AiCalls c
             if (await reasoner.DescribeMethod(agent, cancellation) != AgentDefinition.Rules) return agent;
         }
 
-        throw ErrorReason.NoCapableAgent.Because(
-            "this node lends no model: its operator would have to add a provider's key, and run: vivim agents start sampler");
+        var remedy = ranked.Count == 0 ? "run: vivim agents start sampler" : $"give the agent {ranked[0].Name} a provider's key";
+        throw ErrorReason.NoCapableAgent.Because($"the client offers no model, and this node lends none: its operator would have to {remedy}");
     }
 }

@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Oversight;
@@ -57,6 +59,7 @@ public sealed class AgentControl
     /// <summary>Stops an agent, and returns once it can begin no call.</summary>
     public async Task<Agent> Stop(StopAgentRequest request, string by, CancellationToken cancellation)
     {
+        if (AgentDefinition.IsDelegate(request.Name)) return await RevokeGrant(request, by, cancellation);
         var name = runtime.Registry.Require(request.Name).Name;
         await runtime.Store.Write(tables =>
         {
@@ -90,6 +93,20 @@ public sealed class AgentControl
             tables.Agents.ReadStop() is { Stopped: false } ended ? ended : tables.Agents.SetStop(isStopped: false, by, reason: ""));
         runtime.Log.LogInformation("{Operator} has resumed the agents", by);
         return stop;
+    }
+
+    /// <summary>Only a grant's owner could start its delegate again, so stopping one revokes the grant.</summary>
+    private async Task<Agent> RevokeGrant(StopAgentRequest request, string by, CancellationToken cancellation)
+    {
+        var id = RequestFields.ValidateName("agent", request.Name);
+        var grant = await runtime.Store.Write(tables =>
+        {
+            var record = tables.Grants.Find(id) ?? throw ErrorReason.AgentUnknown.Because($"there is no agent or grant {id}");
+            if (record.Grant.State == GrantState.Active) tables.Grants.End(record, GrantState.Revoked, by, Shorten(request.Reason));
+            return record.Grant;
+        });
+        await runtime.Guard.Enforce(id, cancellation);
+        return new Agent { Name = id, Did = grant.Device, Owner = grant.Owner, Level = grant.Level };
     }
 
     /// <summary>A stop is never refused for the length of its reason.</summary>

@@ -90,7 +90,9 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
 
     /// <summary>Finds an agent's newest decision of a task.</summary>
     public Decision? FindLatest(string agent, string task) =>
-        Select("task = @p0 AND d.agent = @p1", task, agent).MaxBy(decision => decision.Id);
+        Select("id = (SELECT max(id) FROM agent_decision WHERE task = @p0 AND agent = @p1)", task, agent).FirstOrDefault();
+
+    public Decision? FindOldestOpen() => Select($"id IN (SELECT id FROM agent_decision WHERE {IsOpen}) ORDER BY id LIMIT 1").FirstOrDefault();
 
     /// <summary>Lists all decisions in an open state, oldest first.</summary>
     public List<Decision> ListInState(DecisionState state) =>

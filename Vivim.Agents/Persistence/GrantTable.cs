@@ -58,12 +58,13 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
             tables.Log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = id, By = by, Detail = reason });
         }
 
-        CloseDecisions(id, by);
+        CloseIfEnded(id, by);
     }
 
     /// <summary>Closes the decisions of an ended grant, except one whose call may still be running.</summary>
-    public void CloseDecisions(string id, string by = "")
+    public void CloseIfEnded(string id, string by = "")
     {
+        if (Find(id)?.Grant.State == GrantState.Active) return;
         foreach (var decision in tables.Decisions.ListOpen(id))
         {
             if (decision.State == DecisionState.Started && tables.NowMs < decision.DueMs) continue;

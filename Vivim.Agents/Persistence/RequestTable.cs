@@ -29,11 +29,11 @@ internal sealed class RequestTable(Sql sql)
         row => row.GetString(0),
         grant, digest).FirstOrDefault();
 
-    /// <summary>Lists the lengths of the arguments of a grant's open decisions.</summary>
-    public List<int> MeasureOpen(string grant) => sql.Query(
-        $"SELECT length(arguments) FROM agent_request WHERE arguments <> '' AND grant_id = @p0 AND {IsOpen}",
+    /// <summary>Lists the lengths of the arguments of a person's open decisions.</summary>
+    public List<int> MeasureOpen(string owner) => sql.Query(
+        $"SELECT length(arguments) FROM agent_request WHERE arguments <> '' AND owner = @p0 AND {IsOpen}",
         row => row.GetInt32(0),
-        grant);
+        owner);
 
     public bool IsOwnedBy(long decision, string owner) =>
         sql.Query("SELECT 1 FROM agent_request WHERE decision = @p0 AND owner = @p1", _ => true, decision, owner).Count > 0;

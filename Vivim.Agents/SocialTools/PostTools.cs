@@ -6,10 +6,12 @@ using Google.Protobuf;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
@@ -18,7 +20,7 @@ using static Vivim.Agents.SocialTools.ToolArguments;
 namespace Vivim.Agents.SocialTools;
 
 /// <summary>The tools that store files, and publish and delete posts.</summary>
-internal sealed partial class PostTools(IPostFileStore files, DurableSender sender)
+internal sealed partial class PostTools(IChain chain, IPostFileStore files, DurableSender sender)
 {
     private const int MaxMentions = 16;
 
@@ -38,10 +40,11 @@ internal sealed partial class PostTools(IPostFileStore files, DurableSender send
             attachments = new { type = "array", maxItems = PostFiles.MaxAttachments, items = attachment },
         };
         yield return new(
-            SocialToolNames.CreatePost, "Publishes a post or a reply as the user. It is public.", CreateSchema(post, "text"), CreatePost)
+            SocialToolNames.CreatePost, "Publishes a post or a reply as the user. It is public.", CreateSchema(post), CreatePost)
         {
             Effect = ToolEffect.Compensable,
             Validate = ValidatePost,
+            IsInEffect = (call, result, cancellation) => IsPublished(call, new ToolArguments(result).GetPost("post"), cancellation),
             Undo = (_, result) => Proposal.CreateCall(SocialToolNames.DeletePost, new { post = result.GetProperty("post") }),
         };
         yield return new(
@@ -58,6 +61,8 @@ internal sealed partial class PostTools(IPostFileStore files, DurableSender send
         {
             Effect = ToolEffect.Compensable,
             Validate = arguments => ReadContent(arguments),
+            IsInEffect = (call, result, cancellation) =>
+                files.IsPinned(call.Reader.Person, ReadCid(new ToolArguments(result)), cancellation),
         };
     }
 
@@ -141,6 +146,13 @@ internal sealed partial class PostTools(IPostFileStore files, DurableSender send
         var post = CreateAction(call.Arguments);
         post.Files = new PostFiles(cid, attachments.ConvertAll(ReadCid)).ToMessage();
         return new TransactionBody { Post = post };
+    }
+
+    /// <summary>A post that this node does not have yet counts, or a retry here would repeat it.</summary>
+    private async Task<bool> IsPublished(SocialCall call, Hash256 post, CancellationToken cancellation)
+    {
+        var found = await chain.State.Get(call.Reader.Origin, [SocialKey.Post(post)], cancellation);
+        return found.Value[0] is not { } bytes || !PostRecord.FromBytes(bytes).IsDeleted;
     }
 
     private async Task<object> DeletePost(SocialCall call, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
@@ -25,8 +26,9 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
         {
             Effect = ToolEffect.Reversible,
             Validate = arguments => arguments.GetPerson(Person),
-            IsInEffect = IsFollowInEffect,
-            Undo = (arguments, _) => Reverse(new ToolArguments(arguments)),
+            IsInEffect = (call, _, cancellation) => IsFollowInEffect(call, cancellation),
+            Reverse = ReverseFollow,
+            Undo = (arguments, _) => Proposal.CreateCall(SocialToolNames.Follow, ReverseFollow(new ToolArguments(arguments))),
         };
         yield return new(
             SocialToolNames.SendFriendRequest,
@@ -36,12 +38,12 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
         {
             Effect = ToolEffect.Compensable,
             Validate = arguments => arguments.GetPerson(Person),
-            IsInEffect = async (call, cancellation) => IsWanted(call, await FindFriendship(call, cancellation)),
+            IsInEffect = async (call, _, cancellation) => IsWanted(call, await FindFriendship(call, cancellation)),
         };
     }
 
-    private static ToolCall Reverse(ToolArguments follow) =>
-        Proposal.CreateCall(SocialToolNames.Follow, new { did = follow.GetText(Person), unfollow = !follow.GetFlag(Unfollow) });
+    private static JsonElement ReverseFollow(ToolArguments follow) =>
+        SocialJson.Serialize(new { did = follow.GetText(Person), unfollow = !follow.GetFlag(Unfollow) });
 
     private static bool IsWanted(SocialCall call, FriendshipRecord? friendship) =>
         friendship is not null && (friendship.IsAccepted || friendship.Requester == call.Reader.Person);

@@ -31,7 +31,8 @@ internal sealed class SocialTool(
     /// <summary>Room for a page of the longest posts, and for a picture in base64.</summary>
     public const int MaxJsonBytes = 1 << 20;
 
-    private static readonly TimeSpan ActTimeout = TimeSpan.FromMinutes(1);
+    /// <summary>An act needs a block or two. After a timeout or a crash, it is safely tried again.</summary>
+    private static readonly TimeSpan ActTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Lazy<JsonSchema> schema = new(() => Tool.Compile(arguments));
 
@@ -47,8 +48,11 @@ internal sealed class SocialTool(
     /// <summary>Checks what the schema cannot, so that nobody is asked to approve a call that must fail.</summary>
     public Action<ToolArguments>? Validate { get; init; }
 
-    /// <summary>For an act that sets a state: whether the state is still as the call wants it.</summary>
-    public Func<SocialCall, CancellationToken, Task<bool>>? IsInEffect { get; init; }
+    /// <summary>Takes an act that is done, and its result, and tells whether nobody has taken it back since.</summary>
+    public Func<SocialCall, JsonElement, CancellationToken, Task<bool>>? IsInEffect { get; init; }
+
+    /// <summary>For a tool that can take its own acts back: returns the arguments of the contrary call.</summary>
+    public Func<ToolArguments, JsonElement>? Reverse { get; init; }
 
     /// <inheritdoc cref="Tool.Undo"/>
     public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }

@@ -29,7 +29,7 @@ internal sealed class SocialToolRegistry
         All =
         [
             .. new ReadingTools(chain, social).Create(),
-            .. new PostTools(files, sender).Create(),
+            .. new PostTools(chain, files, sender).Create(),
             .. new RelationTools(chain, sender).Create(),
         ];
     }

@@ -28,6 +28,7 @@ internal sealed class GrantOptions
     private readonly Option<string> level = new Option<string>("--level")
     {
         Description = "What the client does without asking you (default advisory: nothing)",
+        HelpName = string.Join('|', Levels.Keys),
     }.AcceptOnlyFromAmong([.. Levels.Keys]);
 
     private readonly Option<uint> rate = CreateCount("--rate", "Calls a minute (default 600)");

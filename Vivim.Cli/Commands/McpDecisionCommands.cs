@@ -82,7 +82,7 @@ internal static class McpDecisionCommands
             foreach (var argument in JsonElement.Parse(entry.Arguments).EnumerateObject())
             {
                 page.Line($"  {argument.Name}");
-                page.Quote($"{argument.Value}");
+                page.Quote(argument.Value.ValueKind == JsonValueKind.True ? "true" : $"{argument.Value}");
             }
         }
 

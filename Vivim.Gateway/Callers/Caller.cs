@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Vivim.Gateway.Limits;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Callers;
@@ -28,8 +29,8 @@ internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
     /// <summary>The did:key of the token, in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
     public Did? Key { get; init; }
 
-    /// <summary>Whether a person's token is by a device that an AI uses.</summary>
-    public bool IsAgent { get; init; }
+    /// <summary>The device that has signed a person's token, or null for the signing key.</summary>
+    public Device? Device { get; init; }
 
     /// <summary>The address, by which turns and registrations are shared: many identities at one address get no more of them.</summary>
     public string Origin => Address.ToString();

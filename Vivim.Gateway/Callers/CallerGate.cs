@@ -5,7 +5,6 @@ using Vivim.Chain.Queries;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -130,7 +129,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         if (tokens.IsOperator(key, network)) return anonymous with { Kind = CallerKind.Operator, Did = key };
         var found = await offers.Require<IChain>().Identities.Find(anonymous.Origin, key, prove: false, cancellation);
         var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
-        var isAgent = found.Value.Devices.Any(device => device.Key == key.Key && device.Purpose == Device.AgentPurpose);
-        return isPerson ? anonymous with { Kind = CallerKind.Person, Did = found.Value.Did, IsAgent = isAgent } : anonymous;
+        var device = found.Value.Devices.FirstOrDefault(one => one.Key == key.Key);
+        return isPerson ? anonymous with { Kind = CallerKind.Person, Did = found.Value.Did, Device = device } : anonymous;
     }
 }

@@ -7,6 +7,7 @@ using Vivim.Agents.Grants;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -20,7 +21,7 @@ internal sealed class GrantsService(Offered<GrantControl> control, Offered<Grant
 {
     public override async Task<V1.CreateGrantResponse> CreateGrant(V1.CreateGrantRequest request, ServerCallContext context)
     {
-        var created = await control.Value.Create(request, RequireOwner(context), context.CancellationToken);
+        var created = await control.Value.Create(request, RequireOwner(context), context.Caller().Origin, context.CancellationToken);
         if (created.Url.Length == 0) created.Url = GuessUrl(context.GetHttpContext().Request);
         return created;
     }
@@ -42,14 +43,14 @@ internal sealed class GrantsService(Offered<GrantControl> control, Offered<Grant
         review.Value.Get(request.Id, RequireOwner(context), context.CancellationToken);
 
     public override Task<V1.GrantDecision> ApproveGrantDecision(V1.ApproveGrantDecisionRequest request, ServerCallContext context) =>
-        review.Value.Approve(request, RequireOwner(context));
+        review.Value.Approve(request, RequireOwner(context), context.Caller().Device, context.CancellationToken);
 
     public override Task<V1.GrantDecision> DenyGrantDecision(V1.DenyGrantDecisionRequest request, ServerCallContext context) =>
         review.Value.Deny(request.Id, RequireOwner(context));
 
     /// <summary>Another cluster may hold the key of an agent's device, and must not approve anything with it here.</summary>
     private static Did RequireOwner(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, IsAgent: false, Did: { } person }
+        context.Caller() is { Kind: CallerKind.Person, Device: not { Purpose: Device.AgentPurpose }, Did: { } person }
             ? person
             : throw ErrorReason.NotAPerson.Because("only a person manages grants, and not with an operator's key or an agent's");
 

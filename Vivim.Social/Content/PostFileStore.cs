@@ -11,6 +11,9 @@ public interface IPostFileStore
     /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED, UPLOADS_LIMITED or DISK_FULL.</exception>
     Task<Cid> Store(Did owner, ReadOnlyMemory<byte> bytes, CancellationToken cancellation);
 
+    /// <summary>Whether the owner has a pin on a file.</summary>
+    Task<bool> IsPinned(Did owner, Cid cid, CancellationToken cancellation);
+
     /// <summary>Detects the media type of a file that the owner has pinned.</summary>
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
     Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation);
@@ -39,10 +42,12 @@ internal sealed class PostFileStore(NodeContent content, ContentStores stores) :
         }
     }
 
+    public Task<bool> IsPinned(Did owner, Cid cid, CancellationToken cancellation) =>
+        stores.Claims(claims => claims.Find($"{owner}", cid) is not null, cancellation);
+
     public async Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation)
     {
-        var isPinned = await stores.Claims(claims => claims.Find($"{owner}", cid), cancellation) is not null;
-        if (!isPinned || await content.OpenPinned(cid, cancellation) is not { } reader)
+        if (!await IsPinned(owner, cid, cancellation) || await content.OpenPinned(cid, cancellation) is not { } reader)
         {
             throw ErrorReason.ContentUnknown.Because($"{cid} is not among the files that {owner} has stored here");
         }

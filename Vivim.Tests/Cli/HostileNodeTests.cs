@@ -29,7 +29,7 @@ public sealed class HostileNodeTests : IDisposable
     [
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
         "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
-        "node", "config",
+        "node", "config", "mcp stdio",
     ];
 
     /// <summary>Every other command, with what it needs.</summary>
@@ -165,6 +165,12 @@ public sealed class HostileNodeTests : IDisposable
         ["agents log"] = [],
         ["agents feedback"] = [],
         ["agents assign"] = ["repair", "gc-local", "--wait", "0s"],
+        ["mcp grant"] = ["--name", "laptop"],
+        ["mcp list"] = [],
+        ["mcp revoke"] = ["laptop"],
+        ["mcp log"] = [],
+        ["mcp approve"] = ["1", "--wait", "0s"],
+        ["mcp deny"] = ["1"],
         ["audit"] = [],
         ["backup create"] = [],
         ["proof follow"] = [Examples.Bob.Did.ToString(), Examples.Alice.Did.ToString()],
@@ -183,7 +189,7 @@ public sealed class HostileNodeTests : IDisposable
         "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
         "keys create", "keys prices", "ai ask", "ai recall", "reputation explain", "reputation rings",
-        "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit",
+        "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit", "mcp list",
     ];
 
     private readonly TemporaryFolder folder = new();

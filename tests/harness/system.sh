@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai cluster clients web deploy readme release compose)
+system_parts=(lint node ai mcp cluster clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -26,6 +26,12 @@ system_ai() {
   install_debian bubblewrap
   install_node
   run_system_tests Ai
+}
+
+system_mcp() {
+  install_node
+  prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
+  run_system_tests Mcp
 }
 
 system_cluster() {
@@ -80,6 +86,15 @@ system_release() {
 system_compose() {
   install_docker
   step "docker compose" 25 tests/compose.sh --short
+}
+
+install_mcp_tools() {
+  require tests/interop/node_modules/.bin/node
+  if ! node -e 'process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)'; then
+    echo "SKIPPED: MCP's tools need Node.js 22"
+    exit "$SKIPPED"
+  fi
+  npm ci --prefix tests/interop/mcp --ignore-scripts --no-audit --no-fund --loglevel error
 }
 
 install_web() {

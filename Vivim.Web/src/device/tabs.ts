@@ -18,6 +18,8 @@ type Messages = {
   uploadProgress: { cid: string; fraction: number };
   /** An outbox entry has succeeded at this height. */
   sent: { id: number; entry: Entry; height: bigint };
+  /** The user has taken this entry out of the outbox. */
+  discarded: number;
   /** The stream is running, after a time in which events may have been missed. */
   streamOpened: null;
   /** The chain has a new block. */

@@ -1,16 +1,16 @@
 import { Bot } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { AutonomyLevel } from "../gen/vivim/v1/agents_pb.js";
 import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
 import { formatEnum, formatMicros } from "../operate/format.ts";
-import { enqueue } from "../outbox/outbox.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { formatDateTime, pluralize } from "../text/format.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { toastError } from "../ui/toast.tsx";
+import { removeDevice } from "./create.ts";
 import { grants, refreshGrants } from "./queries.ts";
+import { LEVELS } from "./terms.ts";
 
 type Props = { grant: Grant; hasSigningKey: boolean };
 
@@ -18,14 +18,6 @@ const VARIANTS: Partial<Record<GrantState, "success" | "warning">> = {
   [GrantState.ACTIVE]: "success",
   [GrantState.NO_DEVICE]: "warning",
   [GrantState.EXPIRED]: "warning",
-};
-
-const LEVELS: Partial<Record<AutonomyLevel, string>> = {
-  [AutonomyLevel.MANUAL]: "Manual: you approve each act here or at the command line",
-  [AutonomyLevel.ADVISORY]: "Advisory: you approve each act, here or in the client",
-  [AutonomyLevel.ASSISTED]: "Assisted: it acts after a delay, in which you can deny",
-  [AutonomyLevel.AUTONOMOUS]: "Autonomous: you approve only irreversible acts",
-  [AutonomyLevel.FULLY_AUTONOMOUS]: "Fully autonomous: it acts without asking",
 };
 
 const LEFTOVER_DEVICE = "Its key stays among your devices until you remove it with your signing key.";
@@ -61,9 +53,10 @@ export function GrantRow({ grant, hasSigningKey }: Props): ReactNode {
 function Terms({ grant }: { grant: Grant }): ReactNode {
   const canAct = grant.tools.length > 0;
   const calls = `${pluralize(grant.callsPerMinute, "call")} a minute`;
+  const level = LEVELS.find((one) => one.level === grant.level);
   const terms = {
     Tools: canAct ? grant.tools.join(", ") : "read-only",
-    Level: LEVELS[grant.level] ?? "unknown",
+    Level: level ? `${level.name}. ${level.rule}` : "unknown",
     Rate: canAct ? `${calls}, ${pluralize(grant.actsPerHour, "act")} an hour` : calls,
     Budget: `${formatMicros(grant.dailyBudgetMicros)} a day, ${formatMicros(grant.spentTodayMicros)} spent today`,
     Expiry: formatDateTime(grant.expiresMs),
@@ -119,8 +112,4 @@ function LeftoverDevice({ grant, hasSigningKey }: Props): ReactNode {
       )}
     </>
   );
-}
-
-function removeDevice({ name, device }: Grant): Promise<void> {
-  return enqueue(`Revoke the device ${name}`, { case: "removeDevice", value: { key: device } });
 }

@@ -60,7 +60,8 @@ function OpenRequest({ request }: Props): ReactNode {
   const [isApproving, setApproving] = useState(false);
   const { id, state } = request.decision;
   const deny = useMutation({ mutationFn: () => grants.denyGrantDecision({ id }), onSettled: refreshGrants });
-  const canApprove = state === DecisionState.AWAITING_APPROVAL || state === DecisionState.SCHEDULED;
+  const isInDoubt = state === DecisionState.IN_DOUBT;
+  const canApprove = isInDoubt || state === DecisionState.AWAITING_APPROVAL || state === DecisionState.SCHEDULED;
   return (
     <li className="space-y-2 rounded-xl border p-3 text-sm">
       <Summary request={request} />
@@ -69,11 +70,11 @@ function OpenRequest({ request }: Props): ReactNode {
         <div className="flex gap-2">
           {canApprove && (
             <Button size="sm" onClick={() => setApproving(true)}>
-              Approve
+              {isInDoubt ? "Finish" : "Approve"}
             </Button>
           )}
           <Button variant="secondary" size="sm" disabled={deny.isPending} onClick={() => deny.mutate()}>
-            {state === DecisionState.IN_DOUBT ? "Dismiss" : "Deny"}
+            {isInDoubt ? "Dismiss" : "Deny"}
           </Button>
         </div>
       )}
@@ -87,11 +88,16 @@ function OpenRequest({ request }: Props): ReactNode {
 function ApprovalDialog({ request, onClose }: Props & { onClose: () => void }): ReactNode {
   const [{ decision, grant, arguments: json }] = useState(request);
   const { id, digest, call } = decision;
+  const isInDoubt = decision.state === DecisionState.IN_DOUBT;
   return (
     <ConfirmDialog
-      title={`Let ${grant} run ${call?.tool}?`}
-      description="It runs once, in your name, with exactly these arguments."
-      confirmLabel="Approve"
+      title={`Let ${grant} ${isInDoubt ? "finish" : "run"} ${call?.tool}?`}
+      description={
+        isInDoubt
+          ? "It may have run already. The node tries it once more, unless it finds that it has."
+          : "It runs once, in your name, with exactly these arguments."
+      }
+      confirmLabel={isInDoubt ? "Finish" : "Approve"}
       confirmVariant="default"
       onConfirm={() => grants.approveGrantDecision({ id, digest }).finally(refreshGrants)}
       onClose={onClose}

@@ -31,7 +31,7 @@ export default function AccountSettings(): ReactNode {
         {access.data && <Devices access={access.data} />}
         <ErrorAlert error={access.error} />
       </Card>
-      <AiClients hasSigningKey={role === "signing-key"} />
+      <AiClients role={role} />
     </div>
   );
 }

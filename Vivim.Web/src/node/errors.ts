@@ -14,6 +14,7 @@ const EXPLANATIONS: Record<string, string> = {
   POST_DELETED: "The post that this refers to has been deleted.",
   PERSON_UNKNOWN: "This names a DID that nobody on this chain has.",
   TOO_MANY_EDITS: "A post can be edited at most 99 times.",
+  TOO_MANY_DEVICES: "An account has at most 16 devices, and each grant takes one. Revoke one first.",
   ALREADY_REQUESTED: "There is already a friendship or a friend request between you.",
   NO_REQUEST: "The friend request has been withdrawn.",
 };

@@ -1,7 +1,7 @@
 // Everything that the user does on the chain waits here, durably and in order.
 import { type Content, DURABLE, type Entry, openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
-import { publish } from "../device/tabs.ts";
+import { publish, subscribe } from "../device/tabs.ts";
 import { type Action, createEntry, isSameAction } from "./entry.ts";
 
 /** An entry with its key in the outbox. */
@@ -11,6 +11,44 @@ const MAX_ENTRIES = 200;
 
 /** Adds an action of the user, and returns once it is on the disk. A double click adds it only once. */
 export async function enqueue(summary: string, action: Action, content?: Content): Promise<void> {
+  await addEntry(summary, action, content);
+}
+
+/**
+ * Adds an action that is of no use without its caller, and returns once the chain has accepted it.
+ * A refusal or `signal` discards the entry, unless it is signed and still under way.
+ */
+export async function enqueueAndWait(summary: string, action: Action, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  const database = await openDatabase();
+  // No tab can report on the entry before these listeners exist: they follow in the task that commits it.
+  const id = await addEntry(summary, action);
+  if (id === undefined) throw new Error("This action is already in the outbox.");
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const abort = () => reject(signal.reason);
+  const subscriptions = [
+    subscribe("sent", (sent) => sent.id === id && resolve()),
+    subscribe("discarded", (discarded) => discarded === id && reject(new Error("The action has been discarded."))),
+    subscribe("outboxChanged", async () => {
+      const failure = (await database.get("outbox", id))?.failure;
+      if (failure !== undefined) reject(new Error(failure));
+    }),
+  ];
+  signal.addEventListener("abort", abort);
+  try {
+    signal.throwIfAborted();
+    await promise;
+  } catch (error) {
+    await discardEntry(id);
+    throw error;
+  } finally {
+    signal.removeEventListener("abort", abort);
+    for (const unsubscribe of subscriptions) unsubscribe();
+  }
+}
+
+/** Returns the new entry's key, or undefined if the last entry already does the same. */
+async function addEntry(summary: string, action: Action, content?: Content): Promise<number | undefined> {
   const database = await openDatabase();
   if ((await database.count("outbox")) >= MAX_ENTRIES) {
     throw new Error(`The outbox is full: it holds at most ${MAX_ENTRIES} actions.`);
@@ -18,9 +56,10 @@ export async function enqueue(summary: string, action: Action, content?: Content
   const { store, done } = database.transaction("outbox", "readwrite", DURABLE);
   const entry = createEntry(summary, requireSession().did, action, content);
   const last = await store.openCursor(null, "prev");
-  if (last && last.value.failure === undefined && isSameAction(last.value, entry)) return;
-  await Promise.all([store.add(entry), done]);
+  if (last && last.value.failure === undefined && isSameAction(last.value, entry)) return undefined;
+  const [id] = await Promise.all([store.add(entry), done]);
   publish("outboxChanged", null);
+  return id;
 }
 
 /** Returns all entries, oldest first. */
@@ -40,7 +79,12 @@ export function canDiscard(entry: Entry): boolean {
 
 /** Removes an entry, unless it has been signed meanwhile. */
 export async function discardEntry(id: number): Promise<void> {
-  await updateEntry(id, (entry) => (canDiscard(entry) ? undefined : entry));
+  let isDiscarded = false;
+  await updateEntry(id, (entry) => {
+    isDiscarded = canDiscard(entry);
+    return isDiscarded ? undefined : entry;
+  });
+  if (isDiscarded) publish("discarded", id);
 }
 
 /** Puts a failed entry back in line. */

@@ -4,12 +4,19 @@ import { type ComponentProps, type MouseEvent, type ReactNode, useState } from "
 import { Button } from "./button.tsx";
 import { cn } from "./cn.ts";
 
-type Props = ComponentProps<typeof Radix.Content> & { title: string; description?: ReactNode; onClose: () => void };
+type Props = ComponentProps<typeof Radix.Content> & {
+  title: string;
+  description?: ReactNode;
+  /** Escape and the backdrop then do nothing, where a slip would lose something for good. */
+  needsButtonToClose?: boolean;
+  onClose: () => void;
+};
 
 /** A modal dialog that is open while it is mounted. Closing returns the focus to the control that opened it. */
 export function Dialog({
   title,
   description,
+  needsButtonToClose = false,
   onClose,
   onEscapeKeyDown,
   className,
@@ -20,7 +27,7 @@ export function Dialog({
 
   function handleEscape(event: KeyboardEvent): void {
     // In an input method, Escape cancels only the word that is being composed.
-    if (event.isComposing) event.preventDefault();
+    if (event.isComposing || needsButtonToClose) event.preventDefault();
     onEscapeKeyDown?.(event);
   }
 
@@ -28,7 +35,7 @@ export function Dialog({
   function handleBackdropPress(event: MouseEvent): void {
     if (event.target !== event.currentTarget) return;
     event.preventDefault();
-    if (event.button === 0 && event.detail <= 1) onClose();
+    if (event.button === 0 && event.detail <= 1 && !needsButtonToClose) onClose();
   }
 
   return (

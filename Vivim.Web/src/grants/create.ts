@@ -1,0 +1,58 @@
+// Makes a grant with this browser's signing key: docs/spec/grants.md#making-a-grant.
+import { device, requireSession } from "../device/device.ts";
+import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
+import { proveKeys } from "../node/facts.ts";
+import { decodeBody } from "../outbox/entry.ts";
+import { enqueue, enqueueAndWait, listEntries } from "../outbox/outbox.ts";
+import { keyOf } from "../protocol/did.ts";
+import { ensure } from "../protocol/encoding.ts";
+import { isSignedBy } from "../protocol/signature.ts";
+import { encodeConsent } from "../protocol/signing.ts";
+import { grants, refreshGrants } from "./queries.ts";
+import { derivePermissions, type Terms } from "./terms.ts";
+
+const AGENT_PURPOSE = "agent";
+const DAY_MS = 86_400_000;
+
+/** Returns the token once the chain has the grant's device. A refusal or `signal` revokes the grant. */
+export async function createGrant({ name, tools, level, lifetimeDays }: Terms, signal: AbortSignal): Promise<string> {
+  // This call ignores the signal, because only its answer names the grant to revoke.
+  const lifetimeMs = BigInt(lifetimeDays * DAY_MS);
+  const { grant, token, consent } = await grants.createGrant({ name, tools, level, lifetimeMs });
+  ensure(grant, "it has no grant");
+  try {
+    const statement = encodeConsent(device.genesis.chainId, requireSession().did);
+    ensure(isSignedBy(keyOf(grant.device), statement, consent), "the grant's key has not consented");
+    await removeEndedDevices(signal);
+    // Only the key comes from the node, which thus cannot obtain more than the user has ticked.
+    const entry = { key: grant.device, name, purpose: AGENT_PURPOSE, permissions: derivePermissions(tools) };
+    await enqueueAndWait(`Add the device ${name}`, { case: "addDevice", value: { device: entry, consent } }, signal);
+    return token;
+  } catch (error) {
+    // Nobody will see this token, and the grant would keep its name taken.
+    await grants.revokeGrant({ id: grant.id }).catch(console.warn);
+    throw error;
+  } finally {
+    void refreshGrants();
+  }
+}
+
+/** Puts the removal of a grant's device into the outbox. */
+export function removeDevice(grant: Grant): Promise<void> {
+  return enqueue(`Revoke the device ${grant.name}`, { case: "removeDevice", value: { key: grant.device } });
+}
+
+/** The devices of ended grants would use up the sixteen. The outbox keeps its order, so this need not wait. */
+async function removeEndedDevices(signal: AbortSignal): Promise<void> {
+  const leaving = (await listEntries()).flatMap(({ entry }) => {
+    const { action } = decodeBody(entry);
+    return action.case === "removeDevice" && entry.failure === undefined ? action.value.key : [];
+  });
+  const [listed, { devices }] = await Promise.all([grants.listGrants({}, { signal }), proveKeys(requireSession().did)]);
+  for (const grant of listed.grants) {
+    const hasEnded = grant.state === GrantState.EXPIRED || grant.state === GrantState.REVOKED;
+    // The proof keeps a node from naming one of the user's own devices.
+    const isAgent = devices.some(({ key, purpose }) => key === grant.device && purpose === AGENT_PURPOSE);
+    if (hasEnded && isAgent && !leaving.includes(grant.device)) await removeDevice(grant);
+  }
+}

@@ -1,0 +1,42 @@
+// What a person chooses for a new grant: docs/guides/mcp.md#grants.
+import { AutonomyLevel } from "../gen/vivim/v1/agents_pb.js";
+import { DevicePermission } from "../gen/vivim/v1/transaction_pb.js";
+
+/** Rates and the budget are left to the node. A grant without tools only reads. */
+export type Terms = { name: string; tools: string[]; level: AutonomyLevel; lifetimeDays: number };
+
+type Tool = { name: string; effect: string; permission?: DevicePermission };
+
+/** The tools with an effect. Storing a file sends no transaction, so it needs no permission. */
+export const TOOLS: Tool[] = [
+  { name: "create_post", effect: "Publish posts", permission: DevicePermission.POST },
+  { name: "delete_post", effect: "Delete any of your posts", permission: DevicePermission.POST },
+  { name: "create_content", effect: "Store public files" },
+  { name: "follow", effect: "Follow and unfollow", permission: DevicePermission.FOLLOW },
+  { name: "send_friend_request", effect: "Ask for and accept friendships", permission: DevicePermission.FRIEND },
+];
+
+/** The levels, from the strictest. */
+export const LEVELS = [
+  { level: AutonomyLevel.MANUAL, name: "Manual", rule: "You approve each act here or at the command line." },
+  { level: AutonomyLevel.ADVISORY, name: "Advisory", rule: "You approve each act, here or in the client." },
+  {
+    level: AutonomyLevel.ASSISTED,
+    name: "Assisted",
+    rule: "It acts after a delay in which you can deny, but you approve each deletion.",
+  },
+  { level: AutonomyLevel.AUTONOMOUS, name: "Autonomous", rule: "It acts at once, but you approve each deletion." },
+  { level: AutonomyLevel.FULLY_AUTONOMOUS, name: "Fully autonomous", rule: "It acts and deletes without asking." },
+];
+
+/** Returns the permissions for some tools, ascending. A device needs one, so a reader's is TOKEN. */
+export function derivePermissions(tools: string[]): DevicePermission[] {
+  const needed = new Set(TOOLS.flatMap(({ name, permission }) => (tools.includes(name) ? (permission ?? []) : [])));
+  return needed.size > 0 ? [...needed].sort((a, b) => a - b) : [DevicePermission.TOKEN];
+}
+
+/** The server's entry in `mcp.json`, as most AI clients read it. */
+export function formatConfiguration(origin: string, token: string): string {
+  const vivim = { type: "http", url: `${origin}/mcp`, headers: { Authorization: `Bearer ${token}` } };
+  return JSON.stringify({ mcpServers: { vivim } }, null, 2);
+}

@@ -39,7 +39,8 @@ namespace Vivim.Agents;
 /// <summary>
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AgentsPart"/>, and offers
 /// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
-/// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and <see cref="GrantAuthenticator"/>.
+/// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and
+/// <see cref="GrantAuthenticator"/>.
 /// </summary>
 public sealed class AutonomyPart : INodePart
 {
@@ -113,7 +114,9 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new GrantAuthenticator(grants));
     }
 
-    /// <summary>Anybody can make the node look for a grant. Those reads get their own connection, and delay no stop.</summary>
+    /// <summary>
+    /// Anybody can make the node look for a grant. Those reads get their own connection, and delay no stop.
+    /// </summary>
     private static SqlDatabase OpenReader(PartContext node, SqlDatabase database) =>
         database is AgentFile ? node.Own(new AgentFile(node.Folder.PathOf(AgentData.File))) : database;
 
@@ -122,7 +125,8 @@ public sealed class AutonomyPart : INodePart
     {
         var offers = node.Offers;
         var settings = GrantSettings.From(node.Settings);
-        var sampler = new Sampler(runtime, settings, reasoner, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        var sampler = new Sampler(
+            runtime, settings, reasoner, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
         var outcomes = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
         return new GrantRuntime(runtime, settings, reads, offers.Require<IChain>(), tools, sampler, outcomes);
     }

@@ -23,7 +23,8 @@ internal static class BareMcpServer
         builder.Services.AddMcpServer().WithHttpTransport().WithCallToolHandler((request, _) =>
         {
             var (json, text) = results[request.Params.Name];
-            return ValueTask.FromResult(new CallToolResult { Content = [new TextContentBlock { Text = text }], StructuredContent = json });
+            return ValueTask.FromResult(
+                new CallToolResult { Content = [new TextContentBlock { Text = text }], StructuredContent = json });
         });
         await using var app = builder.Build();
         app.MapMcp("/mcp");

@@ -49,10 +49,12 @@ internal static class McpBenchmark
         using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"));
         try
         {
+            var address = folder.PathOf("data/address");
             await Wait.UntilAsync(
-                () => Task.FromResult(File.Exists(folder.PathOf("data/address"))), TimeSpan.FromMinutes(2), "the node serves", default);
+                () => Task.FromResult(File.Exists(address)), TimeSpan.FromMinutes(2), "the node serves", default);
             using var client = VivimClient.Connect(new Uri($"http://127.0.0.1:{grpcPort}"));
-            var grants = (await Task.WhenAll(Enumerable.Range(0, People).Select(i => CreatePerson(client, i)))).SelectMany(own => own).ToList();
+            var people = await Task.WhenAll(Enumerable.Range(0, People).Select(i => CreatePerson(client, i)));
+            var grants = people.SelectMany(own => own).ToList();
             var idle = await MeasureIdle(node.Id, grants);
             return idle with { Rates = await MeasureRates(grants[0], folder) };
         }
@@ -71,13 +73,19 @@ internal static class McpBenchmark
         List<CreateGrantResponse> grants = [];
         for (var i = 0; i < GrantsOfPerson; i++)
         {
-            var request = new CreateGrantRequest { Name = $"client{i}", Tools = { SocialToolNames.All }, CallsPerMinute = 10_000_000 };
+            var request = new CreateGrantRequest
+            {
+                Name = $"client{i}",
+                Tools = { SocialToolNames.All },
+                CallsPerMinute = 10_000_000,
+            };
             grants.Add(await client.Grants(key).CreateAsync(person, request));
         }
 
         if (number > 0) return grants;
         await person.SetProfileAsync(new Draft("Alice\nReads a lot."));
-        await Task.WhenAll(Enumerable.Range(0, 30).Select(i => person.PostAsync(new Draft($"{i}: {new string('x', 200)}"))));
+        await Task.WhenAll(
+            Enumerable.Range(0, 30).Select(i => person.PostAsync(new Draft($"{i}: {new string('x', 200)}"))));
         return grants;
     }
 
@@ -109,7 +117,8 @@ internal static class McpBenchmark
         await File.WriteAllTextAsync(folder.PathOf("results.json"), results.ToJsonString());
 
         var port = FreePort.Next();
-        string[] command = ["dotnet", typeof(McpBenchmark).Assembly.Location, "bare-mcp", $"{port}", folder.PathOf("results.json")];
+        string[] command =
+            ["dotnet", typeof(McpBenchmark).Assembly.Location, "bare-mcp", $"{port}", folder.PathOf("results.json")];
         using var server = LoggedProcess.Start(command, folder.PathOf("bare.log"));
         try
         {

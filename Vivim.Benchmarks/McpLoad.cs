@@ -34,7 +34,10 @@ internal sealed class McpLoad(Uri url, string token) : IDisposable
             {
                 using var response = await SendCall(tool, body);
                 var answer = await response.Content.ReadAsByteArrayAsync();
-                if (answer.AsSpan().IndexOf("\"structuredContent\""u8) < 0) throw new InvalidDataException(Encoding.UTF8.GetString(answer));
+                if (answer.AsSpan().IndexOf("\"structuredContent\""u8) < 0)
+                {
+                    throw new InvalidDataException(Encoding.UTF8.GetString(answer));
+                }
             }
 
             return count;
@@ -68,13 +71,15 @@ internal sealed class McpLoad(Uri url, string token) : IDisposable
             ["io.modelcontextprotocol/protocolVersion"] = Newest,
             ["io.modelcontextprotocol/clientCapabilities"] = new { },
         };
-        return JsonSerializer.SerializeToUtf8Bytes(new { jsonrpc = "2.0", id = 1, method = "tools/call", @params = new { name, _meta = meta } });
+        return JsonSerializer.SerializeToUtf8Bytes(
+            new { jsonrpc = "2.0", id = 1, method = "tools/call", @params = new { name, _meta = meta } });
     }
 
     private static async Task<JsonNode> ReadResult(HttpResponseMessage response)
     {
         var text = await response.Content.ReadAsStringAsync();
-        return JsonNode.Parse(text[text.IndexOf('{', StringComparison.Ordinal)..])!["result"] ?? throw new InvalidDataException(text);
+        return JsonNode.Parse(text[text.IndexOf('{', StringComparison.Ordinal)..])!["result"]
+            ?? throw new InvalidDataException(text);
     }
 
     private Task<HttpResponseMessage> SendCall(string tool, byte[] body) =>

@@ -27,7 +27,8 @@ public sealed class GrantClient
     public async Task<V1.CreateGrantResponse> CreateAsync(
         Person owner, V1.CreateGrantRequest request, CancellationToken cancellationToken = default)
     {
-        var created = await calls.CallAsync(o => grants.CreateGrantAsync(request, o), cancellationToken).ConfigureAwait(false);
+        var created = await calls.CallAsync(o => grants.CreateGrantAsync(request, o), cancellationToken)
+            .ConfigureAwait(false);
         if (!Did.TryParseKey(created.Grant?.Device, out var key) || created.Consent.Length != Signature.Size)
         {
             throw new VivimException("MALFORMED", "the node has answered without a device's key and its consent");
@@ -36,8 +37,10 @@ public sealed class GrantClient
         try
         {
             await RemoveEndedDevicesAsync(owner, cancellationToken).ConfigureAwait(false);
-            var device = new Device(key, request.Name, Device.AgentPurpose, GrantPermissions.Derive(request.Tools), LastHeight: 0);
-            await owner.AddDeviceAsync(device, new Signature(created.Consent.Span), cancellationToken).ConfigureAwait(false);
+            var device = new Device(
+                key, request.Name, Device.AgentPurpose, GrantPermissions.Derive(request.Tools), LastHeight: 0);
+            await owner.AddDeviceAsync(device, new Signature(created.Consent.Span), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (VivimException)
         {
@@ -56,7 +59,9 @@ public sealed class GrantClient
     public async Task<IReadOnlyList<V1.Grant>> ListAsync(CancellationToken cancellationToken = default) =>
         (await calls.CallAsync(o => grants.ListGrantsAsync(new(), o), cancellationToken).ConfigureAwait(false)).Grants;
 
-    /// <summary>Ends a grant at all nodes of the cluster. Its device stays until <see cref="RemoveDeviceAsync"/>.</summary>
+    /// <summary>
+    /// Ends a grant at all nodes of the cluster. Its device stays until <see cref="RemoveDeviceAsync"/>.
+    /// </summary>
     /// <exception cref="VivimException">GRANT_UNKNOWN.</exception>
     public Task<V1.Grant> RevokeAsync(string id, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => grants.RevokeGrantAsync(new() { Id = id }, o), cancellationToken);
@@ -75,7 +80,8 @@ public sealed class GrantClient
     /// <summary>Lists what the person's clients have asked to do, newest first.</summary>
     public async Task<IReadOnlyList<V1.GrantDecision>> ListDecisionsAsync(
         V1.ListGrantDecisionsRequest request, CancellationToken cancellationToken = default) =>
-        (await calls.CallAsync(o => grants.ListGrantDecisionsAsync(request, o), cancellationToken).ConfigureAwait(false)).Decisions;
+        (await calls.CallAsync(o => grants.ListGrantDecisionsAsync(request, o), cancellationToken)
+            .ConfigureAwait(false)).Decisions;
 
     /// <summary>Shows one decision.</summary>
     /// <exception cref="VivimException">DECISION_UNKNOWN.</exception>
@@ -96,7 +102,8 @@ public sealed class GrantClient
     private async Task RemoveEndedDevicesAsync(Person owner, CancellationToken cancellationToken)
     {
         var all = await ListAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var ended in all.Where(grant => grant is { HasDevice: true, State: V1.GrantState.Expired or V1.GrantState.Revoked }))
+        var allEnded = all.Where(grant => grant.State is V1.GrantState.Expired or V1.GrantState.Revoked);
+        foreach (var ended in allEnded.Where(grant => grant.HasDevice))
         {
             await RemoveDeviceAsync(owner, ended, cancellationToken).ConfigureAwait(false);
         }

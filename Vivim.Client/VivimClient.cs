@@ -115,7 +115,8 @@ public sealed partial class VivimClient : IDisposable
     public PeopleClient People(SigningKey? key = null) => new(new TokenCalls(this, key, time), new V1.People.PeopleClient(channel));
 
     /// <summary>Manages the grants of a person's AI clients, with that person's key.</summary>
-    public GrantClient Grants(SigningKey key) => new(this, new TokenCalls(this, key, time), new V1.Grants.GrantsClient(channel));
+    public GrantClient Grants(SigningKey key) =>
+        new(this, new TokenCalls(this, key, time), new V1.Grants.GrantsClient(channel));
 
     /// <summary>Admits browsers to the page /operate, with an operator's key.</summary>
     public AdmissionOperator OperateAdmissions(SigningKey key) =>

@@ -27,7 +27,8 @@ internal static class Approvals
         var call = request.Params;
         if (call.RequestState is { } state)
         {
-            return await grant.Answer(McpArguments.ParseDecisionId(state), call.Name, arguments.All, ReadAnswer(call), cancellation);
+            return await grant.Answer(
+                McpArguments.ParseDecisionId(state), call.Name, arguments.All, ReadAnswer(call), cancellation);
         }
 
         var status = await grant.Act(call.Name, arguments.All, cancellation);
@@ -36,7 +37,8 @@ internal static class Approvals
         if (message.Length > MaxQuestionLength) return status;
 
         var question = InputRequest.ForElicitation(new() { Message = message, RequestedSchema = new() });
-        throw new InputRequiredException(new Dictionary<string, InputRequest> { [Question] = question }, $"{status.Decision.Id}");
+        throw new InputRequiredException(
+            new Dictionary<string, InputRequest> { [Question] = question }, $"{status.Decision.Id}");
     }
 
     /// <returns>Null if the user has dismissed the question, or the client has sent no answer.</returns>
@@ -60,7 +62,10 @@ internal static class Approvals
         foreach (var (name, value) in arguments.All.Where(argument => argument.Value.ValueKind != JsonValueKind.Null))
         {
             message.Append($"\n{name}:");
-            foreach (var line in $"{value}".ReplaceLineEndings("\n").Split('\n')) message.Append($"\n| {PrintableText.Of(line)}");
+            foreach (var line in $"{value}".ReplaceLineEndings("\n").Split('\n'))
+            {
+                message.Append($"\n| {PrintableText.Of(line)}");
+            }
         }
 
         return message.ToString();

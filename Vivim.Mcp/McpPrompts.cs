@@ -48,7 +48,8 @@ internal static class McpPrompts
     };
 
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT, or the refusal of a resource.</exception>
-    public static async Task<GetPromptResult> Get(GrantDelegate grant, GetPromptRequestParams? request, CancellationToken cancellation)
+    public static async Task<GetPromptResult> Get(
+        GrantDelegate grant, GetPromptRequestParams? request, CancellationToken cancellation)
     {
         var arguments = McpArguments.Of(request?.Arguments);
         var recipe = request?.Name switch
@@ -57,8 +58,9 @@ internal static class McpPrompts
                 "Catch me up from my notifications and my home feed. Begin with whoever waits for my answer.",
                 [ResourceUris.Notifications, ResourceUris.HomeFeed]),
             DraftReply => PlanReply(arguments),
-            ExplainDecision => PlanExplanation(arguments),
-            var other => throw ErrorReason.InvalidArgument.Because($"there is no prompt '{PrintableText.Of(other ?? "", 64)}'"),
+            ExplainDecision => PlanExplanation(arguments.GetText("decision"), arguments.GetText("post")),
+            var other =>
+                throw ErrorReason.InvalidArgument.Because($"there is no prompt '{PrintableText.Of(other ?? "", 64)}'"),
         };
 
         List<ContentBlock> blocks = [new TextContentBlock { Text = $"{recipe.Instruction}\nI am {grant.Owner}. {Warning}" }];
@@ -67,25 +69,29 @@ internal static class McpPrompts
             blocks.Add(new EmbeddedResourceBlock { Resource = await McpResources.Read(grant, uri, cancellation) });
         }
 
-        return new GetPromptResult { Messages = [.. blocks.Select(block => new PromptMessage { Role = Role.User, Content = block })] };
+        var messages = blocks.Select(block => new PromptMessage { Role = Role.User, Content = block });
+        return new GetPromptResult { Messages = [.. messages] };
     }
 
-    /// <summary>The id is in the instruction, but a prompt is sent only if its resource has proven it to be an id.</summary>
+    /// <summary>
+    /// The id is in the instruction, but a prompt is sent only if its resource has proven it to be an id.
+    /// </summary>
     private static Recipe PlanReply(McpArguments arguments)
     {
         var post = Uri.EscapeDataString(arguments.GetText("post"));
         var intent = arguments.GetText("intent") is { Length: > 0 } given ? $"\nWhat I want to say: {given}" : "";
         return new Recipe(
-            $"Draft my reply to the post {post} in the attached thread. Show it to me, and publish nothing until I agree.{intent}",
+            $"Draft my reply to the post {post} in the attached thread. " +
+            $"Show it to me, and publish nothing until I agree.{intent}",
             [$"vivim://post/{post}/thread"]);
     }
 
-    private static Recipe PlanExplanation(McpArguments arguments) => (arguments.GetText("decision"), arguments.GetText("post")) switch
+    private static Recipe PlanExplanation(string decision, string post) => (decision, post) switch
     {
-        ([_, ..] decision, "") => new Recipe(
+        ([_, ..], "") => new Recipe(
             "Explain the attached decision about an act in my name: where it stands, why, and what I can do.",
             [$"vivim://decision/{McpArguments.ParseDecisionId(decision)}"]),
-        ("", [_, ..] post) => new Recipe(
+        ("", [_, ..]) => new Recipe(
             "Explain from the attached findings why I do or do not see this post, who has decided so, and what I can do.",
             [$"vivim://post/{Uri.EscapeDataString(post)}/why"]),
         _ => throw ErrorReason.InvalidArgument.Because("give either decision or post"),

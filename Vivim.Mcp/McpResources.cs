@@ -7,7 +7,9 @@ using Vivim.Mcp.Apps;
 
 namespace Vivim.Mcp;
 
-/// <summary>Lists and reads resources. What is private has no DID in its address, and is always the grant's owner's.</summary>
+/// <summary>
+/// Lists and reads resources. What is private has no DID in its address, and is always the grant's owner's.
+/// </summary>
 internal static class McpResources
 {
     private const string Json = "application/json";
@@ -32,7 +34,10 @@ internal static class McpResources
             DescribeTemplate("feed", "vivim://feed/{type}{?page}", "The feed home, public or notifications."),
             DescribeTemplate("user_profile", "vivim://user/{did}/profile", "A person's profile."),
             DescribeTemplate("user_posts", "vivim://user/{did}/posts{?page}", "A person's posts."),
-            DescribeTemplate("social_graph", "vivim://user/{did}/graph{?relation,page}", "The relations following, followers and friends."),
+            DescribeTemplate(
+                "social_graph",
+                "vivim://user/{did}/graph{?relation,page}",
+                "The relations following, followers and friends."),
             DescribeTemplate("thread", "vivim://post/{id}/thread{?page}", "The conversation that a post belongs to."),
             DescribeTemplate("post_explanation", "vivim://post/{id}/why", "Why a post is shown, hidden or labeled."),
             DescribeTemplate("decision", "vivim://decision/{id}", "What has become of an act of this client."),
@@ -45,7 +50,8 @@ internal static class McpResources
         var query = ResourceUris.Parse(uri);
         var page = JsonObject.Create(await query.Read(grant, cancellation))!;
         LinkNextPage(page, $"{query.Address}?");
-        foreach (var (relation, list) in page.Where(member => query.Tool == SocialToolNames.ReadGraph && member.Value is JsonObject))
+        var isGraph = query.Tool == SocialToolNames.ReadGraph;
+        foreach (var (relation, list) in page.Where(member => isGraph && member.Value is JsonObject))
         {
             LinkNextPage(list!.AsObject(), $"{query.Address}?relation={relation}&");
         }

@@ -24,7 +24,8 @@ internal static class McpTools
         new() { Tools = [.. grant.ListTools().Append(Summaries.Tool).Append(ReadDecisionTool).Select(Declare)] };
 
     /// <exception cref="InputRequiredException">The client must ask its user or its model first.</exception>
-    public static async Task<CallToolResult> Call(RequestContext<CallToolRequestParams> request, CancellationToken cancellation)
+    public static async Task<CallToolResult> Call(
+        RequestContext<CallToolRequestParams> request, CancellationToken cancellation)
     {
         var grant = request.GetDelegate();
         var name = request.Params?.Name ?? "";
@@ -38,7 +39,8 @@ internal static class McpTools
         switch (grant.FindEffect(name))
         {
             case null:
-                throw new McpProtocolException($"there is no tool '{PrintableText.Of(name, 64)}'", McpErrorCode.InvalidParams);
+                throw new McpProtocolException(
+                    $"there is no tool '{PrintableText.Of(name, 64)}'", McpErrorCode.InvalidParams);
             case ToolEffect.None:
                 return ToResult(await grant.Read(name, arguments.All, cancellation));
             default:
@@ -58,7 +60,9 @@ internal static class McpTools
         Meta = UiResources.LinkFrom(tool.Name),
     };
 
-    /// <summary>The text serves clients that read no structured content, and those that cannot show a UI resource.</summary>
+    /// <summary>
+    /// The text serves clients that read no structured content, and those that cannot show a UI resource.
+    /// </summary>
     private static CallToolResult ToResult(JsonElement json, bool isError = false) => new()
     {
         Content = [new TextContentBlock { Text = json.GetRawText() }],

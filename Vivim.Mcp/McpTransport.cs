@@ -64,7 +64,11 @@ public sealed class McpTransport : IAsyncDisposable
     {
         foreach (var container in containers)
         {
-            foreach (var service in container.GetServices<IHostedService>()) await service.StopAsync(CancellationToken.None);
+            foreach (var service in container.GetServices<IHostedService>())
+            {
+                await service.StopAsync(CancellationToken.None);
+            }
+
             await container.DisposeAsync();
         }
     }
@@ -93,7 +97,8 @@ public sealed class McpTransport : IAsyncDisposable
             routes.MapMcp();
             endpoints.AddRange(routes.DataSources.SelectMany(source => source.Endpoints));
         });
-        return endpoints.Single(endpoint =>
-            endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods.Contains(HttpMethods.Post)).RequestDelegate!;
+        var post = endpoints.Single(endpoint =>
+            endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods.Contains(HttpMethods.Post));
+        return post.RequestDelegate!;
     }
 }

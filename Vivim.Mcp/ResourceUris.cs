@@ -14,7 +14,11 @@ internal sealed record ResourceQuery(string Address, string? Tool, IReadOnlyDict
 {
     public async Task<JsonElement> Read(GrantDelegate grant, CancellationToken cancellation)
     {
-        if (Tool is null) return (await grant.ReadDecision(McpArguments.ParseDecisionId(Arguments["id"]), cancellation)).ToJson();
+        if (Tool is null)
+        {
+            return (await grant.ReadDecision(McpArguments.ParseDecisionId(Arguments["id"]), cancellation)).ToJson();
+        }
+
         var arguments = Arguments
             .Select(argument => KeyValuePair.Create(argument.Key, JsonSerializer.SerializeToElement(argument.Value)));
         return await grant.Read(Tool, arguments, cancellation);
@@ -40,7 +44,8 @@ internal static class ResourceUris
         // A client that expands a template escapes the colons of a DID.
         var query = Array.ConvertAll(segments, Uri.UnescapeDataString) switch
         {
-            ["feed", "notifications"] => new ResourceQuery(address, SocialToolNames.ReadNotifications, new Dictionary<string, string>()),
+            ["feed", "notifications"] =>
+                new ResourceQuery(address, SocialToolNames.ReadNotifications, new Dictionary<string, string>()),
             ["feed", ("home" or "public") and var feed] => Create(SocialToolNames.ReadFeed, "feed", feed),
             ["user", [_, ..] did, "profile"] => Create(SocialToolNames.ReadProfile, "did", did),
             ["user", [_, ..] did, "graph"] => Create(SocialToolNames.ReadGraph, "did", did),
@@ -61,7 +66,11 @@ internal static class ResourceUris
         var arguments = new Dictionary<string, string>(query.Arguments);
         foreach (var (name, value) in QueryHelpers.ParseQuery(parameters).Where(parameter => parameter.Value != ""))
         {
-            if (name is not ("page" or "relation")) throw ErrorReason.InvalidArgument.Because("a query has only page and relation");
+            if (name is not ("page" or "relation"))
+            {
+                throw ErrorReason.InvalidArgument.Because("a query has only page and relation");
+            }
+
             arguments[name] = value.ToString();
         }
 

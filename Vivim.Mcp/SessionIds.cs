@@ -36,7 +36,7 @@ internal sealed class SessionIds : ISessionMigrationHandler
         HttpContext context, string sessionId, CancellationToken cancellationToken)
     {
         var parts = sessionId.Split('.');
-        if (parts is not ([{ Length: RandomDigits }, Sampling or Elicitation] or [{ Length: RandomDigits }, Sampling, Elicitation]))
+        if (parts is not [{ Length: RandomDigits }, .. [Sampling] or [Elicitation] or [Sampling, Elicitation]])
         {
             return ValueTask.FromResult<InitializeRequestParams?>(null);
         }

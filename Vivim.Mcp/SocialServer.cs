@@ -36,7 +36,8 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
     {
         options.ServerInfo = Identity;
         options.ServerInstructions = Instructions;
-        options.Capabilities = new() { Extensions = new Dictionary<string, object> { [UiResources.Extension] = new JsonObject() } };
+        var extensions = new Dictionary<string, object> { [UiResources.Extension] = new JsonObject() };
+        options.Capabilities = new() { Extensions = extensions };
         options.Filters.Message.IncomingFilters.Add(CancelWhenAborted);
         options.Filters.Message.IncomingFilters.Add(ExplainInvalidParameters);
 
@@ -67,11 +68,13 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         }
         catch (JsonException e)
         {
-            throw ToProtocolError(ErrorReason.InvalidArgument.Because($"the parameters do not fit the method: {e.Message}"));
+            throw ToProtocolError(
+                ErrorReason.InvalidArgument.Because($"the parameters do not fit the method: {e.Message}"));
         }
     };
 
-    private static bool IsFailure(Exception exception) => exception is not (InputRequiredException or McpProtocolException);
+    private static bool IsFailure(Exception exception) =>
+        exception is not (InputRequiredException or McpProtocolException);
 
     private static bool IsCallersFault(ErrorReason reason) =>
         reason == ErrorReason.InvalidArgument || reason.Code == Grpc.Core.StatusCode.NotFound;
@@ -80,7 +83,8 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         new(Describe(refusal), IsCallersFault(refusal.Reason) ? McpErrorCode.InvalidParams : McpErrorCode.InternalError);
 
     /// <summary>A refusal is a result, so that the model reads it and can correct its call.</summary>
-    private async ValueTask<CallToolResult> CallTool(RequestContext<CallToolRequestParams> request, CancellationToken cancellation)
+    private async ValueTask<CallToolResult> CallTool(
+        RequestContext<CallToolRequestParams> request, CancellationToken cancellation)
     {
         try
         {
@@ -88,7 +92,8 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         }
         catch (Exception e) when (IsFailure(e))
         {
-            return new CallToolResult { IsError = true, Content = [new TextContentBlock { Text = Describe(explain(e, cancellation)) }] };
+            var text = Describe(explain(e, cancellation));
+            return new CallToolResult { IsError = true, Content = [new TextContentBlock { Text = text }] };
         }
     }
 
@@ -113,7 +118,8 @@ public sealed class SocialServer(Func<Exception, CancellationToken, CallRefusedE
         }
     }
 
-    private async ValueTask<GetPromptResult> GetPrompt(RequestContext<GetPromptRequestParams> request, CancellationToken cancellation)
+    private async ValueTask<GetPromptResult> GetPrompt(
+        RequestContext<GetPromptRequestParams> request, CancellationToken cancellation)
     {
         try
         {

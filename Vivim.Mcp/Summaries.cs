@@ -44,7 +44,8 @@ internal static class Summaries
         if (request.GetCapabilities().Sampling is null)
         {
             var sample = await grant.Sample(Instructions, data, cancellation);
-            return SocialJson.Serialize(new { Summary = sample.Text, sample.Model, By = $"the agent {sample.Agent}", sample.CostMicros });
+            return SocialJson.Serialize(
+                new { Summary = sample.Text, sample.Model, By = $"the agent {sample.Agent}", sample.CostMicros });
         }
 
         var sampling = InputRequest.ForSampling(new CreateMessageRequestParams

@@ -28,7 +28,8 @@ public sealed class SettingsReader
     private const string SecretFile = "-file";
 
     /// <summary>The command line reads these variables, often in the same shell or container as the node.</summary>
-    private static readonly string[] ClientVariables = ["VIVIM_NODE", "VIVIM_KEY", "VIVIM_MCP_TOKEN", "VIVIM_OPERATOR_KEY"];
+    private static readonly string[] ClientVariables =
+        ["VIVIM_NODE", "VIVIM_KEY", "VIVIM_MCP_TOKEN", "VIVIM_OPERATOR_KEY"];
 
     private readonly Dictionary<string, string> values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> sources = new(StringComparer.Ordinal);

@@ -43,7 +43,8 @@ internal sealed class DurableSender(IChain chain, AgentStore store)
     /// <summary>Sends the action unless this key has sent it, and waits for the receipt.</summary>
     /// <exception cref="NothingDoneException">The chain will not include it.</exception>
     /// <exception cref="CallRefusedException">It may still commit. Call again with the same key.</exception>
-    public async Task<SentAction> Send(ChainAccount account, string key, ChainAction action, CancellationToken cancellation)
+    public async Task<SentAction> Send(
+        ChainAccount account, string key, ChainAction action, CancellationToken cancellation)
     {
         var envelope = await store.Read(tables => tables.Transactions.Find(key), cancellation)
             ?? await SignAndStore(account, key, action, replaced: null, cancellation);
@@ -70,7 +71,8 @@ internal sealed class DurableSender(IChain chain, AgentStore store)
 
             if (nonces.NextNonce > body.Nonce && chain.Blocks.SizeOf(account.GetFirstHeight(body)) == 0)
             {
-                throw ErrorReason.OutcomeUnknown.Because($"this node no longer has the blocks that may include transaction {id}");
+                throw ErrorReason.OutcomeUnknown.Because(
+                    $"this node no longer has the blocks that may include transaction {id}");
             }
 
             if (nonces.NextNonce > body.Nonce || nonces.Height >= body.ExpiryHeight)

@@ -13,7 +13,9 @@ internal sealed class Leases(AgentTables tables, AgentRegistry registry)
 {
     private const int MaxLeases = 5;
 
-    /// <summary>Orders the capable agents: first who has lost this task least often, is least busy, and is rated best.</summary>
+    /// <summary>
+    /// Orders the capable agents: first who has lost this task least often, is least busy, and is rated best.
+    /// </summary>
     public List<AgentProfile> Rank(AgentAssignment assignment)
     {
         var load = tables.Assignments.ListLeased().CountBy(leased => leased.Agent).ToDictionary();

@@ -16,7 +16,8 @@ public sealed record DecisionStatus(Decision Decision, bool IsRetry = false)
     /// <summary>
     /// Whether the client may ask its user for the approval. At the level manual, only the owner's own key approves.
     /// </summary>
-    public bool AcceptsClientApproval => Decision is { State: DecisionState.AwaitingApproval, Level: > AutonomyLevel.Manual };
+    public bool AcceptsClientApproval =>
+        Decision is { State: DecisionState.AwaitingApproval, Level: > AutonomyLevel.Manual };
 
     /// <summary>Describes the decision to a model, with what to do next.</summary>
     public JsonElement ToJson() => SocialJson.Serialize(new
@@ -41,7 +42,8 @@ public sealed record DecisionStatus(Decision Decision, bool IsRetry = false)
         DecisionState.Scheduled when Decision is { Approval: null, Attempts: 0, Level: AutonomyLevel.Assisted } =>
             $"It runs at {SocialJson.FormatTime(Decision.DueMs)}, unless the user runs: vivim mcp deny {Decision.Id}",
         DecisionState.Scheduled or DecisionState.Started => "It is under way. Check it with read_decision.",
-        DecisionState.InDoubt => $"It may have happened. The user can safely finish it with: vivim mcp approve {Decision.Id}",
+        DecisionState.InDoubt =>
+            $"It may have happened. The user can safely finish it with: vivim mcp approve {Decision.Id}",
         _ => null,
     };
 }

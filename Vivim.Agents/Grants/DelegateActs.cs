@@ -28,7 +28,8 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
     /// <exception cref="CallRefusedException">GRANT_LIMITED, AGENTS_STOPPED or DECISION_CONFLICT.</exception>
     public async Task<DecisionStatus> Propose(DelegateRequest request, CancellationToken cancellation)
     {
-        var proposal = new Proposal(request.ToLoggedCall(record), "the client asks for it", Confidence: 1) { DecidedBy = "client" };
+        var proposal =
+            new Proposal(request.ToLoggedCall(record), "the client asks for it", Confidence: 1) { DecidedBy = "client" };
         var agent = new DelegateProfile(runtime, record).Create();
         var decision = agent.Draft(request.ToTask(record), proposal);
         var undone = await FindUndone(request, decision.Task, cancellation);
@@ -52,10 +53,12 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
             if (!IsImminent(status.Decision) || runtime.Agents.Stopping.IsCancellationRequested) break;
             if (await runtime.Reads.Read(tables => tables.Agents.ReadStop().Stopped, cancellation))
             {
-                throw ErrorReason.AgentsStopped.Because($"{Stopped}, so decision {status.Decision.Id} waits until they resume");
+                throw ErrorReason.AgentsStopped.Because(
+                    $"{Stopped}, so decision {status.Decision.Id} waits until they resume");
             }
 
-            await listener.Signalled.WaitAsync(PollInterval, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await listener.Signalled.WaitAsync(PollInterval, clock, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
         }
 
@@ -65,9 +68,13 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
     /// <summary>Reads a decision of this grant.</summary>
     /// <exception cref="CallRefusedException">DECISION_UNKNOWN.</exception>
     public Task<Decision> Read(long id, CancellationToken cancellation) => runtime.Reads.Read(
-        tables => tables.Requests.IsOwnedBy(id, record.Grant.Owner) && tables.Decisions.Require(id) is var own && own.Agent == Id
-            ? own
-            : throw ErrorReason.DecisionUnknown.Because($"this client has made no decision {id}"),
+        tables =>
+        {
+            var decision = tables.Requests.IsOwnedBy(id, record.Grant.Owner) ? tables.Decisions.Require(id) : null;
+            return decision?.Agent == Id
+                ? decision
+                : throw ErrorReason.DecisionUnknown.Because($"this client has made no decision {id}");
+        },
         cancellation);
 
     private bool IsImminent(Decision decision) => decision.State == DecisionState.Started
@@ -95,7 +102,9 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
         }
 
         // After follow and unfollow, another follow is meant, even while the first two still wait.
-        var contrary = request.Reverse() is { } reverse ? tables.Decisions.FindLatest(Id, reverse.ToTask(record).Id) : null;
+        var contrary = request.Reverse() is { } reverse
+            ? tables.Decisions.FindLatest(Id, reverse.ToTask(record).Id)
+            : null;
         var isSuperseded = contrary is not null && contrary.Id > earlier.Id && contrary.IsOpen();
         return GrantCore.IsRetry(earlier, tables.NowMs) && !isSuperseded ? earlier : null;
     }
@@ -104,7 +113,11 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
     {
         var current = GrantCore.RequireLive(tables.Grants.Find(Id), tables.NowMs);
         var owner = current.Grant.Owner;
-        if (tables.Agents.ReadStop().Stopped) throw ErrorReason.AgentsStopped.Because($"{Stopped}, so clients can only read for now");
+        if (tables.Agents.ReadStop().Stopped)
+        {
+            throw ErrorReason.AgentsStopped.Because($"{Stopped}, so clients can only read for now");
+        }
+
         GrantCore.RequireRoom([.. tables.Requests.MeasureOpen(owner), request.Json.Length]);
         GrantCore.CountAct(current, tables.Grants.List(owner), runtime.Settings.MaxActsPerHour, tables.NowMs);
         tables.Grants.Save(current);

@@ -24,7 +24,8 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
     /// <summary>The kind of all of a delegate's tasks.</summary>
     public const string Capability = "delegate";
 
-    private static readonly JsonElement LoggedArguments = ToolArguments.CreateSchema(new { hash = ToolArguments.Text() }, "hash");
+    private static readonly JsonElement LoggedArguments = ToolArguments.CreateSchema(
+        new { hash = ToolArguments.Text() }, "hash");
 
     private Grant Grant => record.Grant;
 
@@ -51,8 +52,10 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
             VoteTimeoutMs = 0,
             DelayMs = runtime.Settings.DelayMs,
         };
-        var context = new AgentContext(Grant.Id, _ => throw new NotSupportedException("a delegate's key is opened for one act"));
-        var tools = new Lazy<Toolbox>(() => new Toolbox(runtime.Tools.All.Select(Bind), runtime.Agents.Clock, runtime.Agents.Log));
+        var context = new AgentContext(
+            Grant.Id, _ => throw new NotSupportedException("a delegate's key is opened for one act"));
+        var tools = new Lazy<Toolbox>(
+            () => new Toolbox(runtime.Tools.All.Select(Bind), runtime.Agents.Clock, runtime.Agents.Log));
         return new AgentProfile(definition, new CustomBehavior(definition), context, tools);
     }
 
@@ -67,7 +70,8 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
     private async Task<string> Run(SocialTool tool, JsonElement logged, string digest, CancellationToken cancellation)
     {
         var owner = Did.Parse(Grant.Owner);
-        var hasSent = await runtime.Agents.Store.Read(tables => tables.Transactions.Find(digest) is not null, cancellation);
+        var hasSent = await runtime.Agents.Store.Read(
+            tables => tables.Transactions.Find(digest) is not null, cancellation);
         try
         {
             // Not every act needs a signature. Asking the pool first brings this node's ledger up to date.

@@ -10,7 +10,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Grants;
 
-/// <summary>A client's valid call of a tool. Calls that differ only in the order or spelling of their JSON are equal.</summary>
+/// <summary>
+/// A client's valid call of a tool. Calls that differ only in the order or spelling of their JSON are equal.
+/// </summary>
 /// <param name="Key">The client's idempotency key, or empty.</param>
 internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments, string Key)
 {
@@ -33,8 +35,11 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     public DelegateRequest? Reverse() =>
         Tool.Reverse is { } reverse ? new DelegateRequest(Tool, DropDefaults(reverse(Arguments)), Key: "") : null;
 
-    /// <summary>The call as the log shows it. The hash binds an approval to the arguments, and reveals nothing of them.</summary>
-    public ToolCall ToLoggedCall(GrantRecord grant) => Proposal.CreateCall(Tool.Name, new { hash = Hash(grant, $"{Tool.Name} {Json}") });
+    /// <summary>
+    /// The call as the log shows it. The hash binds an approval to the arguments, and reveals nothing of them.
+    /// </summary>
+    public ToolCall ToLoggedCall(GrantRecord grant) =>
+        Proposal.CreateCall(Tool.Name, new { hash = Hash(grant, $"{Tool.Name} {Json}") });
 
     /// <summary>The task has the same id for the same key or, without one, for the same call.</summary>
     public AgentTask ToTask(GrantRecord grant) => new()
@@ -47,12 +52,15 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     private static string Hash(GrantRecord grant, string text) =>
         Convert.ToHexStringLower(HMACSHA256.HashData(grant.Salt.Span, Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>This follows the validation, so that an unknown argument such as <c>"public": false</c> is refused.</summary>
+    /// <summary>
+    /// This follows the validation, so that an unknown argument such as <c>"public": false</c> is refused.
+    /// </summary>
     private static ToolArguments DropDefaults(JsonElement arguments) =>
         new(SocialJson.Serialize(Normalize(arguments, value => value.GetRawText() is "false" or "\"\"" or "[]")!));
 
     /// <summary>Sorts the members at every level, and leaves out those whose values count as absent.</summary>
-    private static JsonObject Normalize(IEnumerable<KeyValuePair<string, JsonElement>> members, Predicate<JsonElement> isAbsent) =>
+    private static JsonObject Normalize(
+        IEnumerable<KeyValuePair<string, JsonElement>> members, Predicate<JsonElement> isAbsent) =>
         new(members
             .Where(member => !isAbsent(member.Value))
             .OrderBy(member => member.Key, StringComparer.Ordinal)

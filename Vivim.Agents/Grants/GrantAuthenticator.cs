@@ -24,7 +24,8 @@ public sealed class GrantAuthenticator
     public async ValueTask<GrantDelegate> Authenticate(string token, string origin, CancellationToken cancellation)
     {
         var id = GrantToken.ParseId(token) ?? throw ErrorReason.GrantInvalid.Because();
-        var isFresh = cache.TryGetValue(id, out var known) && runtime.Agents.Clock.GetElapsedTime(known.CheckedAt) < CacheLifetime;
+        var isFresh = cache.TryGetValue(id, out var known)
+            && runtime.Agents.Clock.GetElapsedTime(known.CheckedAt) < CacheLifetime;
         if (known is null || !isFresh || !GrantToken.Matches(token, known.Record))
         {
             known = await Check(id, token, origin, cancellation);

@@ -27,7 +27,8 @@ public sealed class GrantControl
     /// <param name="origin">The caller's address.</param>
     /// <returns>A response whose address is empty unless the settings name one.</returns>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT, GRANT_EXISTS, GRANT_LIMITED or MASTER_KEY_UNUSABLE.</exception>
-    public async Task<CreateGrantResponse> Create(CreateGrantRequest request, Did owner, string origin, CancellationToken cancellation)
+    public async Task<CreateGrantResponse> Create(
+        CreateGrantRequest request, Did owner, string origin, CancellationToken cancellation)
     {
         var settings = runtime.Settings;
         var grant = GrantCore.Create(request, settings.MaxActsPerHour, settings.MaxDailyBudgetMicros, runtime.NowMs);
@@ -71,7 +72,8 @@ public sealed class GrantControl
     {
         var records = await runtime.Reads.Read(tables => tables.Grants.List($"{owner}"), cancellation);
         var grants = await Describe(records, owner, origin, cancellation);
-        return new ListGrantsResponse { Grants = { grants.Where(grant => grant.State != GrantState.Revoked || grant.HasDevice) } };
+        grants.RemoveAll(grant => grant is { State: GrantState.Revoked, HasDevice: false });
+        return new ListGrantsResponse { Grants = { grants } };
     }
 
     /// <summary>Ends a grant, and returns once no node accepts its token or begins its call.</summary>
@@ -82,7 +84,11 @@ public sealed class GrantControl
         {
             var found = GrantToken.IsId(id) ? tables.Grants.Find(id) : null;
             if (found is null || found.Grant.Owner != $"{owner}") throw ErrorReason.GrantUnknown.Because();
-            if (found.Grant.State != GrantState.Revoked) tables.Grants.End(found, GrantState.Revoked, $"{owner}", "revoked");
+            if (found.Grant.State != GrantState.Revoked)
+            {
+                tables.Grants.End(found, GrantState.Revoked, $"{owner}", "revoked");
+            }
+
             return found;
         });
 
@@ -110,7 +116,8 @@ public sealed class GrantControl
         var live = stored.FindAll(record => record.IsLive(tables.NowMs));
         if (live.Exists(record => record.Grant.Name == grant.Name))
         {
-            throw ErrorReason.GrantExists.Because($"you already have a grant {grant.Name}: choose another name, or revoke it");
+            throw ErrorReason.GrantExists.Because(
+                $"you already have a grant {grant.Name}: choose another name, or revoke it");
         }
 
         if (live.Count >= Device.MaxCount)
@@ -137,7 +144,8 @@ public sealed class GrantControl
         return [.. acts.Intersect(names)];
     }
 
-    private async Task<List<Grant>> Describe(List<GrantRecord> records, Did owner, string origin, CancellationToken cancellation)
+    private async Task<List<Grant>> Describe(
+        List<GrantRecord> records, Did owner, string origin, CancellationToken cancellation)
     {
         var devices = await runtime.ListDevices(owner, origin, cancellation);
         return records.ConvertAll(record => record.Describe(devices.Contains(record.Grant.Device), runtime.NowMs));

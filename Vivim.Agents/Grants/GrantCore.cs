@@ -27,7 +27,8 @@ internal static class GrantCore
     {
         var lifetimeMs = request.LifetimeMs == 0 ? DefaultLifetimeMs : request.LifetimeMs;
         Require(
-            ChosenName.IsValid(request.Name, Device.MaxNameLength), $"a grant's name has {ChosenName.FormOf(Device.MaxNameLength)}");
+            ChosenName.IsValid(request.Name, Device.MaxNameLength),
+            $"a grant's name has {ChosenName.FormOf(Device.MaxNameLength)}");
         Require(Enum.IsDefined(request.Level), "the level is not one of AutonomyLevel");
         Require(request.CallsPerMinute <= MaxCallsPerMinute, $"a grant allows at most {MaxCallsPerMinute} calls a minute");
         Require(request.Tools.Count == 0 || maxActsPerHour > 0, "at this node, clients may only read");
@@ -117,10 +118,12 @@ internal static class GrantCore
     /// <summary>Charges the worst case of a model's call to a grant, within the node's limit for one person.</summary>
     /// <inheritdoc cref="CountAct" path="/param"/>
     /// <exception cref="CallRefusedException">BUDGET_EXCEEDED.</exception>
-    public static void Reserve(GrantRecord record, IEnumerable<GrantRecord> ofOwner, long maxOfPerson, long micros, long nowMs)
+    public static void Reserve(
+        GrantRecord record, IEnumerable<GrantRecord> ofOwner, long maxOfPerson, long micros, long nowMs)
     {
         var spent = GetSpend(record, nowMs);
-        var left = Math.Min(record.Grant.DailyBudgetMicros - spent, maxOfPerson - ofOwner.Sum(one => GetSpend(one, nowMs)));
+        var left = Math.Min(
+            record.Grant.DailyBudgetMicros - spent, maxOfPerson - ofOwner.Sum(one => GetSpend(one, nowMs)));
         if (micros > left || left <= 0)
         {
             throw ErrorReason.BudgetExceeded.Because(
@@ -132,7 +135,8 @@ internal static class GrantCore
     }
 
     /// <summary>Whether a grant counts against its owner's limits now.</summary>
-    public static bool HasUsage(this GrantRecord record, long nowMs) => GetActs(record, nowMs) > 0 || GetSpend(record, nowMs) > 0;
+    public static bool HasUsage(this GrantRecord record, long nowMs) =>
+        GetActs(record, nowMs) > 0 || GetSpend(record, nowMs) > 0;
 
     /// <summary>Returns what a call has not used, unless the budget has renewed since its reservation.</summary>
     public static void Refund(GrantRecord record, long micros, long reservedAtMs)

@@ -8,7 +8,8 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
-using Arguments = System.Collections.Generic.IEnumerable<System.Collections.Generic.KeyValuePair<string, System.Text.Json.JsonElement>>;
+using Arguments = System.Collections.Generic.IEnumerable<
+    System.Collections.Generic.KeyValuePair<string, System.Text.Json.JsonElement>>;
 
 namespace Vivim.Agents.Grants;
 
@@ -54,7 +55,11 @@ public sealed class GrantDelegate
     public Task<JsonElement> Read(string tool, Arguments arguments, CancellationToken cancellation)
     {
         var request = Parse(tool, arguments);
-        if (request.Tool.Effect != ToolEffect.None) throw new InvalidOperationException($"{tool} must pass the approval gate");
+        if (request.Tool.Effect != ToolEffect.None)
+        {
+            throw new InvalidOperationException($"{tool} must pass the approval gate");
+        }
+
         return request.Tool.Run(new SocialCall(reader, request.Arguments), cancellation);
     }
 
@@ -71,7 +76,8 @@ public sealed class GrantDelegate
         var status = await ReadDecision(decision, cancellation);
         if (!status.Decision.Call.Equals(Parse(tool, arguments).ToLoggedCall(record)))
         {
-            throw status.Decision.Conflict("it is about another call: an approval holds only for the arguments that the user saw");
+            throw status.Decision.Conflict(
+                "it is about another call: an approval holds only for the arguments that the user saw");
         }
 
         if (isApproved is not null && status.AcceptsClientApproval)
@@ -88,7 +94,8 @@ public sealed class GrantDelegate
     }
 
     /// <summary>Reads a decision that this grant has made.</summary>
-    public async Task<DecisionStatus> ReadDecision(long id, CancellationToken cancellation) => new(await Acts.Read(id, cancellation));
+    public async Task<DecisionStatus> ReadDecision(long id, CancellationToken cancellation) =>
+        new(await Acts.Read(id, cancellation));
 
     /// <summary>Asks the model of the cluster's best agent, within its budget and the grant's.</summary>
     /// <param name="instructions">Must hold no stranger's text.</param>
@@ -106,8 +113,10 @@ public sealed class GrantDelegate
 
     private bool IsGranted(SocialTool tool) => tool.Effect == ToolEffect.None || Grant.Tools.Contains(tool.Name);
 
-    private DelegateRequest Parse(string name, Arguments arguments) => runtime.Tools.Find(name) is { } tool && IsGranted(tool)
-        ? DelegateRequest.Parse(tool, arguments)
-        : throw ErrorReason.ToolForbidden.Because(
-            $"the grant {Grant.Name} does not allow {name}: the user can make one that does: vivim mcp grant --name NAME --tool {name}");
+    private DelegateRequest Parse(string name, Arguments arguments) =>
+        runtime.Tools.Find(name) is { } tool && IsGranted(tool)
+            ? DelegateRequest.Parse(tool, arguments)
+            : throw ErrorReason.ToolForbidden.Because(
+                $"the grant {Grant.Name} does not allow {name}: " +
+                $"the user can make one that does: vivim mcp grant --name NAME --tool {name}");
 }

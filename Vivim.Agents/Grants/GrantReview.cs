@@ -22,7 +22,8 @@ public sealed class GrantReview
     internal GrantReview(GrantRuntime runtime) => this.runtime = runtime;
 
     /// <summary>Lists a person's decisions, newest first.</summary>
-    public Task<ListGrantDecisionsResponse> List(ListGrantDecisionsRequest request, Did owner, CancellationToken cancellation) =>
+    public Task<ListGrantDecisionsResponse> List(
+        ListGrantDecisionsRequest request, Did owner, CancellationToken cancellation) =>
         runtime.Reads.Read(tables => ReadPage(tables, request, $"{owner}"), cancellation);
 
     /// <summary>Shows one decision.</summary>
@@ -38,7 +39,8 @@ public sealed class GrantReview
         var tool = (await Get(request.Id, owner, cancellation)).Decision.Call.Tool;
         if (device is not null && GrantPermissions.Derive([tool]).Except(device.Permissions).Any())
         {
-            throw ErrorReason.SignerNotAuthorized.Because($"the device {device.Name} may not do what {tool} does, so it cannot approve it");
+            throw ErrorReason.SignerNotAuthorized.Because(
+                $"the device {device.Name} may not do what {tool} does, so it cannot approve it");
         }
 
         return await Approve(request.Id, request.Digest, $"{owner}", by: $"{owner}");
@@ -57,7 +59,11 @@ public sealed class GrantReview
         var approved = await runtime.Agents.Store.Write(tables =>
         {
             var decision = RequireOwn(tables, id, owner);
-            if (tables.Grants.Find(decision.Agent)?.IsLive(tables.NowMs) != true) throw decision.Conflict("its grant has ended");
+            if (tables.Grants.Find(decision.Agent)?.IsLive(tables.NowMs) != true)
+            {
+                throw decision.Conflict("its grant has ended");
+            }
+
             var approval = new DecisionApproval
             {
                 By = by,

@@ -23,14 +23,17 @@ internal sealed record GrantRuntime(
 {
     public long NowMs => Agents.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Lists the did:keys of a person's devices. Removing one, or rotating the keys, disables its grant.</summary>
+    /// <summary>
+    /// Lists the did:keys of a person's devices. Removing one, or rotating the keys, disables its grant.
+    /// </summary>
     /// <param name="origin">Whose turn the read takes.</param>
     public async Task<HashSet<string>> ListDevices(Did owner, string origin, CancellationToken cancellation)
     {
         var identity = await Chain.Identities.Find(origin, owner, prove: false, cancellation);
         return
         [
-            .. identity.Value.Devices.Where(device => device.IsValidAt(identity.Height + 1)).Select(device => $"{Did.OfKey(device.Key)}"),
+            .. identity.Value.Devices.Where(device => device.IsValidAt(identity.Height + 1))
+                .Select(device => $"{Did.OfKey(device.Key)}"),
         ];
     }
 
@@ -38,6 +41,7 @@ internal sealed record GrantRuntime(
     public async Task RequireDevice(Grant grant, string origin, CancellationToken cancellation)
     {
         if ((await ListDevices(Did.Parse(grant.Owner), origin, cancellation)).Contains(grant.Device)) return;
-        throw ErrorReason.GrantRevoked.Because($"the key of the grant {grant.Name} is no device of its owner: make a new grant");
+        throw ErrorReason.GrantRevoked.Because(
+            $"the key of the grant {grant.Name} is no device of its owner: make a new grant");
     }
 }

@@ -3,7 +3,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Grants;
 
-/// <summary>Destroys the keys of expired grants, and deletes what nobody needs any more. Two nodes may do so at once.</summary>
+/// <summary>
+/// Destroys the keys of expired grants, and deletes what nobody needs any more. Two nodes may do so at once.
+/// </summary>
 internal sealed class GrantUpkeep(AgentStore store)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);

@@ -19,7 +19,8 @@ public sealed record Sample(string Text, string Model, string Agent, long CostMi
 /// Answers a client's prompt with the model of the best agent that has the capability <c>sampling</c>. The call must
 /// fit the agent's budget and the grant's. The model gets no tools. Thread-safe.
 /// </summary>
-internal sealed class Sampler(AgentRuntime runtime, GrantSettings settings, Reasoner reasoner, AiCalls calls, AgentBudgets budgets)
+internal sealed class Sampler(
+    AgentRuntime runtime, GrantSettings settings, Reasoner reasoner, AiCalls calls, AgentBudgets budgets)
 {
     private static readonly AgentAssignment Assignment = new() { Task = new() { Capability = "sampling" } };
 
@@ -75,12 +76,16 @@ internal sealed class Sampler(AgentRuntime runtime, GrantSettings settings, Reas
     }
 
     /// <summary>A call in doubt keeps its whole reservation, and so does one that a crash has interrupted.</summary>
-    private static void Refund(AgentTables tables, string grant, List<AiCall> settled, Dictionary<string, long> reservedAtMs)
+    private static void Refund(
+        AgentTables tables, string grant, List<AiCall> settled, Dictionary<string, long> reservedAtMs)
     {
         if (tables.Grants.Find(grant) is not { } record) return;
         foreach (var call in settled.DistinctBy(call => call.Id).Where(call => call.Phase != AiCallPhase.InDoubt))
         {
-            if (reservedAtMs.TryGetValue(call.Id, out var atMs)) GrantCore.Refund(record, call.ReservedMicros - call.CostMicros, atMs);
+            if (reservedAtMs.TryGetValue(call.Id, out var atMs))
+            {
+                GrantCore.Refund(record, call.ReservedMicros - call.CostMicros, atMs);
+            }
         }
 
         tables.Grants.Save(record);
@@ -88,13 +93,17 @@ internal sealed class Sampler(AgentRuntime runtime, GrantSettings settings, Reas
 
     private async Task<AgentProfile> FindAgent(CancellationToken cancellation)
     {
-        var ranked = await runtime.Store.Read(tables => new Leases(tables, runtime.Registry).Rank(Assignment), cancellation);
+        var ranked = await runtime.Store.Read(
+            tables => new Leases(tables, runtime.Registry).Rank(Assignment), cancellation);
         foreach (var agent in ranked)
         {
             if (await reasoner.DescribeMethod(agent, cancellation) != AgentDefinition.Rules) return agent;
         }
 
-        var remedy = ranked.Count == 0 ? "run: vivim agents start sampler" : $"give the agent {ranked[0].Name} a provider's key";
-        throw ErrorReason.NoCapableAgent.Because($"the client offers no model, and this node lends none: its operator would have to {remedy}");
+        var remedy = ranked.Count == 0
+            ? "run: vivim agents start sampler"
+            : $"give the agent {ranked[0].Name} a provider's key";
+        throw ErrorReason.NoCapableAgent.Because(
+            $"the client offers no model, and this node lends none: its operator would have to {remedy}");
     }
 }

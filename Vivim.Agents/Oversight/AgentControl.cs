@@ -101,8 +101,13 @@ public sealed class AgentControl
         var id = RequestFields.ValidateName("agent", request.Name);
         var grant = await runtime.Store.Write(tables =>
         {
-            var record = tables.Grants.Find(id) ?? throw ErrorReason.AgentUnknown.Because($"there is no agent or grant {id}");
-            if (record.Grant.State == GrantState.Active) tables.Grants.End(record, GrantState.Revoked, by, Shorten(request.Reason));
+            var record = tables.Grants.Find(id)
+                ?? throw ErrorReason.AgentUnknown.Because($"there is no agent or grant {id}");
+            if (record.Grant.State == GrantState.Active)
+            {
+                tables.Grants.End(record, GrantState.Revoked, by, Shorten(request.Reason));
+            }
+
             return record.Grant;
         });
         await runtime.Guard.Enforce(id, cancellation);

@@ -35,7 +35,9 @@ internal static class AgentData
 /// <summary>A connection to a lone node's file <c>agents.db</c>.</summary>
 internal sealed class AgentFile : FileDatabase
 {
-    /// <summary>Opens or creates the file. A deleted row is overwritten, so that a draft or a revoked key is gone.</summary>
+    /// <summary>
+    /// Opens or creates the file. A deleted row is overwritten, so that a draft or a revoked key is gone.
+    /// </summary>
     public AgentFile(string path)
         : base(path, AgentData.Schema) => Execute("PRAGMA secure_delete = ON");
 }

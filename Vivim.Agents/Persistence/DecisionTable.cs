@@ -92,7 +92,8 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
     public Decision? FindLatest(string agent, string task) =>
         Select("id = (SELECT max(id) FROM agent_decision WHERE task = @p0 AND agent = @p1)", task, agent).FirstOrDefault();
 
-    public Decision? FindOldestOpen() => Select($"id IN (SELECT id FROM agent_decision WHERE {IsOpen}) ORDER BY id LIMIT 1").FirstOrDefault();
+    public Decision? FindOldestOpen() =>
+        Select($"id IN (SELECT id FROM agent_decision WHERE {IsOpen}) ORDER BY id LIMIT 1").FirstOrDefault();
 
     /// <summary>Lists all decisions in an open state, oldest first.</summary>
     public List<Decision> ListInState(DecisionState state) =>

@@ -26,7 +26,8 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
     public List<GrantRecord> List(string owner) => Select("owner = @p0 ORDER BY created_ms DESC, id", owner);
 
     /// <summary>Lists the first grants that still have their keys, and end by a time.</summary>
-    public List<GrantRecord> ListLive(long endsByMs) => Select($"is_live = 1 AND ends_ms <= @p0 LIMIT {BatchSize}", endsByMs);
+    public List<GrantRecord> ListLive(long endsByMs) =>
+        Select($"is_live = 1 AND ends_ms <= @p0 LIMIT {BatchSize}", endsByMs);
 
     /// <summary>Lists the first grants that had ended by a time.</summary>
     public List<GrantRecord> ListEnded(long byMs) => Select($"is_live = 0 AND ends_ms <= @p0 LIMIT {BatchSize}", byMs);
@@ -44,7 +45,9 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
             record.ToByteArray());
     }
 
-    /// <summary>Ends a grant: destroys its key, stops its delegate, and closes the decisions that have not begun.</summary>
+    /// <summary>
+    /// Ends a grant: destroys its key, stops its delegate, and closes the decisions that have not begun.
+    /// </summary>
     /// <param name="by">The person who ends it, if any.</param>
     public void End(GrantRecord record, GrantState state, string by, string reason)
     {
@@ -70,7 +73,8 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
             if (decision.State == DecisionState.Started && tables.NowMs < decision.DueMs) continue;
             var mayHaveActed = decision.Attempts > 0 || decision.State == DecisionState.InDoubt;
             decision.MoveTo(
-                DecisionState.Denied, mayHaveActed ? "the grant has ended; the act may have happened" : "the grant has ended");
+                DecisionState.Denied,
+                mayHaveActed ? "the grant has ended; the act may have happened" : "the grant has ended");
             tables.Decisions.Save(decision, by);
         }
 

@@ -52,7 +52,8 @@ internal sealed class RequestTable(Sql sql)
         sql.Query($"SELECT 1 FROM agent_request WHERE arguments <> '' AND NOT {IsOpen} LIMIT 1", _ => true).Count > 0;
 
     /// <summary>Erases the arguments of all closed decisions.</summary>
-    public void EraseClosed() => sql.Execute($"UPDATE agent_request SET arguments = '' WHERE arguments <> '' AND NOT {IsOpen}");
+    public void EraseClosed() =>
+        sql.Execute($"UPDATE agent_request SET arguments = '' WHERE arguments <> '' AND NOT {IsOpen}");
 
     public void DeleteAll(string owner, string grant) =>
         sql.Execute("DELETE FROM agent_request WHERE owner = @p0 AND grant_id = @p1", owner, grant);

@@ -15,9 +15,12 @@ internal sealed class TransactionTable(Sql sql, long nowMs)
         """;
 
     public TransactionEnvelope? Find(string key) =>
-        sql.Query("SELECT envelope FROM agent_transaction WHERE name = @p0", row => Decode((byte[])row[0]), key).FirstOrDefault();
+        sql.Query("SELECT envelope FROM agent_transaction WHERE name = @p0", row => Decode((byte[])row[0]), key)
+            .FirstOrDefault();
 
-    /// <summary>Stores a transaction if the key still has the expected one, and returns the one that it has then.</summary>
+    /// <summary>
+    /// Stores a transaction if the key still has the expected one, and returns the one that it has then.
+    /// </summary>
     public TransactionEnvelope Exchange(string key, TransactionEnvelope? expected, TransactionEnvelope envelope)
     {
         if (Find(key) is { } present && present != expected) return present;

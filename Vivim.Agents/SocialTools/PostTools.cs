@@ -40,15 +40,23 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
             attachments = new { type = "array", maxItems = PostFiles.MaxAttachments, items = attachment },
         };
         yield return new(
-            SocialToolNames.CreatePost, "Publishes a post or a reply as the user. It is public.", CreateSchema(post), CreatePost)
+            SocialToolNames.CreatePost,
+            "Publishes a post or a reply as the user. It is public.",
+            CreateSchema(post),
+            CreatePost)
         {
             Effect = ToolEffect.Compensable,
             Validate = ValidatePost,
-            IsInEffect = (call, result, cancellation) => IsPublished(call, new ToolArguments(result).GetPost("post"), cancellation),
-            Undo = (_, result) => Proposal.CreateCall(SocialToolNames.DeletePost, new { post = result.GetProperty("post") }),
+            IsInEffect = (call, result, cancellation) =>
+                IsPublished(call, new ToolArguments(result).GetPost("post"), cancellation),
+            Undo = (_, result) =>
+                Proposal.CreateCall(SocialToolNames.DeletePost, new { post = result.GetProperty("post") }),
         };
         yield return new(
-            SocialToolNames.DeletePost, "Deletes a post of the user, for good.", CreateSchema(new { post = Text() }, "post"), DeletePost)
+            SocialToolNames.DeletePost,
+            "Deletes a post of the user, for good.",
+            CreateSchema(new { post = Text() }, "post"),
+            DeletePost)
         {
             Effect = ToolEffect.Irreversible,
             Validate = arguments => arguments.GetPost("post"),
@@ -70,9 +78,17 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
     {
         var attachments = arguments.GetObjects("attachments");
         var document = CreateDocument(arguments, attachments.ConvertAll(file => new Caption("", ReadText(file, "alt"))));
-        if (string.IsNullOrWhiteSpace(document.Text) && attachments.Count == 0) throw Reject("text", "given, or an attachment");
+        if (string.IsNullOrWhiteSpace(document.Text) && attachments.Count == 0)
+        {
+            throw Reject("text", "given, or an attachment");
+        }
+
         if (attachments.DistinctBy(ReadCid).Count() < attachments.Count) throw Reject("attachments", "different files");
-        if (CreateAction(arguments).Mentions.Count > MaxMentions) throw Reject("text", $"without more than {MaxMentions} mentions");
+        if (CreateAction(arguments).Mentions.Count > MaxMentions)
+        {
+            throw Reject("text", $"without more than {MaxMentions} mentions");
+        }
+
         try
         {
             document.Check();
@@ -96,10 +112,13 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
     };
 
     /// <summary>A document allows no carriage return.</summary>
-    private static string ReadText(ToolArguments arguments, string name) => arguments.GetText(name).ReplaceLineEndings("\n");
+    private static string ReadText(ToolArguments arguments, string name) =>
+        arguments.GetText(name).ReplaceLineEndings("\n");
 
     private static Cid ReadCid(ToolArguments attachment) =>
-        Cid.TryParse(attachment.GetText("cid"), out var cid) ? cid : throw Reject("cid", "what create_content has returned");
+        Cid.TryParse(attachment.GetText("cid"), out var cid)
+            ? cid
+            : throw Reject("cid", "what create_content has returned");
 
     private static byte[] ReadContent(ToolArguments arguments)
     {
@@ -137,7 +156,8 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
         List<Caption> captions = [];
         foreach (var file in attachments)
         {
-            captions.Add(new Caption(await files.DetectMediaType(author, ReadCid(file), cancellation), ReadText(file, "alt")));
+            captions.Add(
+                new Caption(await files.DetectMediaType(author, ReadCid(file), cancellation), ReadText(file, "alt")));
         }
 
         var salt = new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size));

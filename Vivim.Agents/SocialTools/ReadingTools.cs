@@ -8,7 +8,9 @@ using static Vivim.Agents.SocialTools.ToolArguments;
 
 namespace Vivim.Agents.SocialTools;
 
-/// <summary>The tools that read what an identity may see. Its own mutes apply, and it gets only its own notifications.</summary>
+/// <summary>
+/// The tools that read what an identity may see. Its own mutes apply, and it gets only its own notifications.
+/// </summary>
 internal sealed class ReadingTools(IChain chain, ISocialReader social)
 {
     private const int PageSize = 20;
@@ -94,7 +96,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
     {
         var page = await social.ListNotifications(call.Reader, GetPage(call), cancellation);
         var ids = page.Notifications.Where(one => one.Post.Length > 0).Select(one => Hash256.FromHex(one.Post)).Distinct();
-        var posts = (await social.FindPosts(call.Reader, [.. ids], cancellation)).ToDictionary(post => post.Id, SocialJson.Describe);
+        var posts = (await social.FindPosts(call.Reader, [.. ids], cancellation))
+            .ToDictionary(post => post.Id, SocialJson.Describe);
         return new
         {
             Notifications = page.Notifications.Select(one => new
@@ -116,7 +119,9 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
         await RequireRegistered(call, person, cancellation);
         var profile = (await social.GetProfiles(call.Reader, [person], cancellation))[0];
         var account = (await chain.Identities.Account(origin, person, prove: false, cancellation)).Value.Record;
-        var edges = person == user ? null : (await chain.Graph.Edges(origin, user, [person], prove: false, cancellation)).Value;
+        var edges = person == user
+            ? null
+            : (await chain.Graph.Edges(origin, user, [person], prove: false, cancellation)).Value;
         return new
         {
             profile.Did,
@@ -149,7 +154,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
 
     private async Task<object> ListFriends(SocialCall call, Did person, CancellationToken cancellation)
     {
-        var page = await social.ListFriends(call.Reader, person, GetPage(call) with { Size = PeoplePageSize }, cancellation);
+        var page = await social.ListFriends(
+            call.Reader, person, GetPage(call) with { Size = PeoplePageSize }, cancellation);
         return new { People = page.Profiles.Select(SocialJson.Describe), Next = page.NextPageToken.OrNull() };
     }
 
@@ -173,7 +179,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             found = await chain.Graph.Followers(origin, person, after, PeoplePageSize, prove: false, cancellation);
         }
 
-        var profiles = await social.GetProfiles(call.Reader, [.. found.Value.Neighbors.Select(one => one.Did)], cancellation);
+        var profiles = await social.GetProfiles(
+            call.Reader, [.. found.Value.Neighbors.Select(one => one.Did)], cancellation);
         return new { found.Value.Total, People = profiles.Select(SocialJson.Describe), Next = found.Value.Last?.ToString() };
     }
 

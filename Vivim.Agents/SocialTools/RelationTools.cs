@@ -10,7 +10,9 @@ using static Vivim.Agents.SocialTools.ToolArguments;
 
 namespace Vivim.Agents.SocialTools;
 
-/// <summary>The tools that follow people and ask them for friendship. Neither fails if its goal is already reached.</summary>
+/// <summary>
+/// The tools that follow people and ask them for friendship. Neither fails if its goal is already reached.
+/// </summary>
 internal sealed class RelationTools(IChain chain, DurableSender sender)
 {
     private const string Person = "did";
@@ -28,7 +30,8 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
             Validate = arguments => arguments.GetPerson(Person),
             IsInEffect = (call, _, cancellation) => IsFollowInEffect(call, cancellation),
             Reverse = ReverseFollow,
-            Undo = (arguments, _) => Proposal.CreateCall(SocialToolNames.Follow, ReverseFollow(new ToolArguments(arguments))),
+            Undo = (arguments, _) =>
+                Proposal.CreateCall(SocialToolNames.Follow, ReverseFollow(new ToolArguments(arguments))),
         };
         yield return new(
             SocialToolNames.SendFriendRequest,
@@ -58,7 +61,8 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
         var sent = await sender.Send(call.Account, call.Key, new ChainAction(body), cancellation);
         return sent.Code switch
         {
-            ReceiptCode.Ok or ReceiptCode.AlreadyFollowing or ReceiptCode.NotFollowing => new { Did = did, Following = isFollowing },
+            ReceiptCode.Ok or ReceiptCode.AlreadyFollowing or ReceiptCode.NotFollowing =>
+                new { Did = did, Following = isFollowing },
             ReceiptCode.FolloweeUnknown => throw new NothingDoneException($"nobody is registered as {did}"),
             ReceiptCode.SelfFollow => throw new NothingDoneException("nobody can follow themselves"),
             _ => throw sent.ToFailure(),
@@ -81,7 +85,11 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
             var step = friendship is null ? FriendshipStep.Request : FriendshipStep.Accept;
             var body = new TransactionBody { ChangeFriendship = new() { Person = did, Step = step } };
             var sent = await sender.Send(call.Account, call.Key, new ChainAction(body), cancellation);
-            if (sent.Code == ReceiptCode.PersonUnknown) throw new NothingDoneException($"no other person is registered as {did}");
+            if (sent.Code == ReceiptCode.PersonUnknown)
+            {
+                throw new NothingDoneException($"no other person is registered as {did}");
+            }
+
             friendship = await FindFriendship(call, cancellation);
             if (sent.Code != ReceiptCode.Ok && !IsWanted(call, friendship)) throw sent.ToFailure();
         }

@@ -33,9 +33,13 @@ public static class SocialJson
         Text = post.Text.OrNull(),
         ReplyTo = post.ReplyTo.OrNull(),
         Quote = post.Quote.OrNull(),
-        Attachments = post.Attachments.Count > 0 ? post.Attachments.Select(file => new { file.Cid, file.MediaType, file.Alt }) : null,
+        Attachments = post.Attachments.Count > 0
+            ? post.Attachments.Select(file => new { file.Cid, file.MediaType, file.Alt })
+            : null,
         Replies = post.Replies > 0 ? post.Replies : (uint?)null,
-        Reactions = post.Reactions.Count > 0 ? post.Reactions.Select(reaction => new { reaction.Emoji, reaction.Count }) : null,
+        Reactions = post.Reactions.Count > 0
+            ? post.Reactions.Select(reaction => new { reaction.Emoji, reaction.Count })
+            : null,
         Warnings = post.Warnings.Count > 0 ? post.Warnings : null,
         Deleted = post.IsDeleted ? true : (bool?)null,
         Missing = post.Missing.OrNull(),

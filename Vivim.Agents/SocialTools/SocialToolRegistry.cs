@@ -21,7 +21,8 @@ internal sealed class SocialToolRegistry
     private readonly IChain chain;
     private readonly TimeProvider clock;
 
-    public SocialToolRegistry(IChain chain, ISocialReader social, IPostFileStore files, AgentStore store, TimeProvider clock)
+    public SocialToolRegistry(
+        IChain chain, ISocialReader social, IPostFileStore files, AgentStore store, TimeProvider clock)
     {
         this.chain = chain;
         this.clock = clock;

@@ -18,7 +18,9 @@ internal static class ToolJson
         JsonElement value;
         try
         {
-            value = Encoding.UTF8.GetByteCount(json) <= maxBytes ? JsonElement.Parse(json, Shallow) : throw new JsonException();
+            value = Encoding.UTF8.GetByteCount(json) <= maxBytes
+                ? JsonElement.Parse(json, Shallow)
+                : throw new JsonException();
         }
         catch (JsonException)
         {

@@ -142,7 +142,8 @@ internal static class FeedCommands
     {
         page.Line($"post {post.Id}");
         var through = post.Through.Length > 0 ? $", through {post.Through}," : "";
-        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)}{through} at {UtcTime.Of(post.TimeMs)}{(post.Edits > 0 ? ", edited" : "")}");
+        var edited = post.Edits > 0 ? ", edited" : "";
+        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)}{through} at {UtcTime.Of(post.TimeMs)}{edited}");
         if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
         if (post.Quote.Length > 0) page.Line($"quotes {post.Quote}");
         foreach (var warning in post.Warnings) page.Line($"warning: {warning}");

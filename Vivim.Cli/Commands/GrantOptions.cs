@@ -32,7 +32,8 @@ internal sealed class GrantOptions
     }.AcceptOnlyFromAmong([.. Levels.Keys]);
 
     private readonly Option<uint> rate = CreateCount("--rate", "Calls a minute (default 600)");
-    private readonly Option<uint> acts = CreateCount("--acts-per-hour", "Calls of the allowed tools in an hour (default 60)");
+    private readonly Option<uint> acts = CreateCount(
+        "--acts-per-hour", "Calls of the allowed tools in an hour (default 60)");
 
     private readonly Option<long?> budget = new("--budget")
     {
@@ -41,7 +42,8 @@ internal sealed class GrantOptions
         CustomParser = ParseBudget,
     };
 
-    private readonly Option<TimeSpan?> lifetime = AiAmounts.Duration("--for", "How long the grant lasts (default 30d, at most 366d)");
+    private readonly Option<TimeSpan?> lifetime = AiAmounts.Duration(
+        "--for", "How long the grant lasts (default 30d, at most 366d)");
 
     public void AddTo(Command command)
     {
@@ -50,7 +52,8 @@ internal sealed class GrantOptions
         // The node would take 0 for its default.
         command.Validators.Add(result =>
         {
-            if (result.GetResult(lifetime)?.Tokens is [var given] && given.Value.TrimEnd('s', 'm', 'h', 'd').Trim('0').Length == 0)
+            if (result.GetResult(lifetime)?.Tokens is [var given]
+                && given.Value.TrimEnd('s', 'm', 'h', 'd').Trim('0').Length == 0)
             {
                 result.AddError("--for is at least 1s");
             }
@@ -90,8 +93,10 @@ internal sealed class GrantOptions
 
     private static long? ParseBudget(ArgumentResult result)
     {
-        var text = result.Tokens[0].Value.Replace("usd/day", "", StringComparison.Ordinal).Replace("usd", "", StringComparison.Ordinal);
-        if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars) && dollars <= 1_000_000)
+        var text = result.Tokens[0].Value.Replace("usd/day", "", StringComparison.Ordinal)
+            .Replace("usd", "", StringComparison.Ordinal);
+        if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars)
+            && dollars <= 1_000_000)
         {
             return (long)(dollars * 1_000_000);
         }

@@ -30,15 +30,18 @@ internal static class McpCommands
     private static Command Grant(CommandRunner vivim)
     {
         var terms = new GrantOptions();
-        var stdio = new Option<bool>("--stdio") { Description = "Print the configuration for a client that starts a command" };
-        var command = new Command("grant", "With your signing key: make a token for a client. It only reads, unless you name tools");
+        var stdio =
+            new Option<bool>("--stdio") { Description = "Print the configuration for a client that starts a command" };
+        var command = new Command(
+            "grant", "With your signing key: make a token for a client. It only reads, unless you name tools");
         terms.AddTo(command);
         command.Add(stdio);
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenKey();
             var owner = await context.PersonAsync(key, cancellationToken);
-            var created = await context.Client.Grants(key).CreateAsync(owner, terms.Read(context.Arguments), cancellationToken);
+            var created = await context.Client.Grants(key).CreateAsync(
+                owner, terms.Read(context.Arguments), cancellationToken);
             var configuration = context.Arguments.GetValue(stdio)
                 ? ClientConfiguration.ForStdio(created.Url, created.Token)
                 : ClientConfiguration.ForHttp(created.Url, created.Token);
@@ -75,17 +78,21 @@ internal static class McpCommands
             var wanted = context.Arguments.GetRequiredValue(name);
 
             // The newest comes first, and only it can be in force.
-            var grant = (await grants.ListAsync(cancellationToken)).FirstOrDefault(one => one.Name == wanted || one.Id == wanted)
-                ?? throw new CommandFailedException(ErrorReason.GrantUnknown.Name, $"you have no grant '{wanted}'; see: vivim mcp list");
+            var grant = (await grants.ListAsync(cancellationToken))
+                .FirstOrDefault(one => one.Name == wanted || one.Id == wanted)
+                ?? throw new CommandFailedException(
+                    ErrorReason.GrantUnknown.Name, $"you have no grant '{wanted}'; see: vivim mcp list");
             var revoked = await grants.RevokeAsync(grant.Id, cancellationToken);
             try
             {
-                await grants.RemoveDeviceAsync(await context.PersonAsync(key, cancellationToken), revoked, cancellationToken);
+                await grants.RemoveDeviceAsync(
+                    await context.PersonAsync(key, cancellationToken), revoked, cancellationToken);
                 revoked.HasDevice = false;
             }
             catch (VivimException e)
             {
-                context.Terminal.Remark($"Its device stays: {e.Message}. To remove it, repeat this with your signing key.");
+                context.Terminal.Remark(
+                    $"Its device stays: {e.Message}. To remove it, repeat this with your signing key.");
             }
 
             context.Terminal.ShowLine(ToJson(revoked), $"{revoked.Name} is revoked");
@@ -108,7 +115,8 @@ internal static class McpCommands
             if (token.Length == 0 || !token.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
             {
                 throw new CommandFailedException(
-                    ErrorReason.TokenMissing.Name, $"set {ClientConfiguration.TokenVariable} to the token of: vivim mcp grant --stdio");
+                    ErrorReason.TokenMissing.Name,
+                    $"set {ClientConfiguration.TokenVariable} to the token of: vivim mcp grant --stdio");
             }
 
             var bridge = new StdioBridge(context.Arguments.GetValue(url) ?? new Uri(DefaultUrl), token, context.Terminal);
@@ -119,7 +127,11 @@ internal static class McpCommands
 
     private static Uri? ParseUrl(ArgumentResult result)
     {
-        if (Uri.TryCreate(result.Tokens[0].Value, UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
+        if (Uri.TryCreate(result.Tokens[0].Value, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
+        {
+            return url;
+        }
+
         result.AddError($"--url is an address such as {DefaultUrl}");
         return null;
     }
@@ -140,7 +152,8 @@ internal static class McpCommands
             page.Line($"  rate     {grant.CallsPerMinute} calls a minute, {grant.ActsPerHour} acts an hour");
         }
 
-        page.Line($"  budget   {AiAmounts.Dollars(grant.DailyBudgetMicros)} a day, {AiAmounts.Dollars(grant.SpentTodayMicros)} spent");
+        var budget = AiAmounts.Dollars(grant.DailyBudgetMicros);
+        page.Line($"  budget   {budget} a day, {AiAmounts.Dollars(grant.SpentTodayMicros)} spent");
     }
 
     private static string ExplainLevel(V1.AutonomyLevel level) => level switch

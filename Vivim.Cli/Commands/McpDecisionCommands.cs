@@ -13,7 +13,8 @@ internal static class McpDecisionCommands
         var open = new Option<bool>("--open") { Description = "Only what is still waiting or running" };
         var limit = AgentArguments.CreateLimit();
         var before = AgentArguments.CreateBefore();
-        var command = new Command("log", "Show what your clients have done, and what waits for you") { open, limit, before };
+        var command =
+            new Command("log", "Show what your clients have done, and what waits for you") { open, limit, before };
         return vivim.ManageGrants(command, async (grants, context, cancellationToken) =>
         {
             var request = new V1.ListGrantDecisionsRequest
@@ -51,7 +52,8 @@ internal static class McpDecisionCommands
             context.Terminal.Show(ToJson(outcome), page => Write(page, outcome));
             if (outcome.Decision.State is > V1.DecisionState.Done or V1.DecisionState.InDoubt)
             {
-                throw new CommandFailedException("DECISION_FAILED", $"decision {outcome.Decision.Id} is not done: {outcome.Decision.Note}");
+                throw new CommandFailedException(
+                    "DECISION_FAILED", $"decision {outcome.Decision.Id} is not done: {outcome.Decision.Note}");
             }
         });
     }
@@ -59,7 +61,8 @@ internal static class McpDecisionCommands
     public static Command Deny(CommandRunner vivim)
     {
         var id = CreateId();
-        return vivim.ManageGrants(new Command("deny", "Refuse an act that has not begun") { id }, async (grants, context, cancellationToken) =>
+        var command = new Command("deny", "Refuse an act that has not begun") { id };
+        return vivim.ManageGrants(command, async (grants, context, cancellationToken) =>
         {
             var denied = await grants.DenyAsync(context.Arguments.GetValue(id), cancellationToken);
             context.Terminal.Show(ToJson(denied), page => Write(page, denied));
@@ -76,10 +79,11 @@ internal static class McpDecisionCommands
     private static void Write(Page page, V1.GrantDecision entry)
     {
         var decision = entry.Decision;
-        page.Line($"Decision {decision.Id}: {entry.Grant} calls {decision.Call.Tool}: {DecisionOutput.DescribeState(decision)}");
-        if (entry.Arguments.Length > 0)
+        var state = DecisionOutput.DescribeState(decision);
+        page.Line($"Decision {decision.Id}: {entry.Grant} calls {decision.Call.Tool}: {state}");
+        if (ParseIfPresent(entry.Arguments) is { ValueKind: JsonValueKind.Object } arguments)
         {
-            foreach (var argument in JsonElement.Parse(entry.Arguments).EnumerateObject())
+            foreach (var argument in arguments.EnumerateObject())
             {
                 page.Line($"  {argument.Name}");
                 page.Quote(argument.Value.ValueKind == JsonValueKind.True ? "true" : $"{argument.Value}");
@@ -109,5 +113,15 @@ internal static class McpDecisionCommands
         entry.Decision.DueMs,
     };
 
-    private static JsonElement? ParseIfPresent(string json) => json.Length > 0 ? JsonElement.Parse(json) : null;
+    private static JsonElement? ParseIfPresent(string json)
+    {
+        try
+        {
+            return json.Length > 0 ? JsonElement.Parse(json) : null;
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException("the node has sent a decision whose arguments or result are no JSON", e);
+        }
+    }
 }

@@ -9,7 +9,9 @@ internal static class ClientConfiguration
     public static object ForHttp(string url, string token) =>
         Wrap(new { type = "http", url, headers = new Dictionary<string, string> { ["Authorization"] = $"Bearer {token}" } });
 
-    /// <summary>For a client that starts a command. It has neither our folder nor our PATH, so paths are absolute.</summary>
+    /// <summary>
+    /// For a client that starts a command. It has neither our folder nor our PATH, so paths are absolute.
+    /// </summary>
     public static object ForStdio(string url, string token)
     {
         var program = Environment.ProcessPath ?? "vivim";

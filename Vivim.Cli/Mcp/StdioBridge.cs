@@ -22,7 +22,8 @@ internal sealed class StdioBridge(Uri url, string token, Terminal terminal)
     public async Task RunAsync(TextReader input, CancellationToken cancellationToken)
     {
         // A user may take minutes over an approval.
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = !url.IsLoopback }) { Timeout = Timeout.InfiniteTimeSpan };
+        using var handler = new SocketsHttpHandler { UseProxy = !url.IsLoopback };
+        using var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         await using var transport = new HttpClientTransport(CreateOptions(), http);
         var node = await transport.ConnectAsync(cancellationToken);
         var answering = RelayAnswersAsync(node, cancellationToken);
@@ -39,7 +40,8 @@ internal sealed class StdioBridge(Uri url, string token, Terminal terminal)
                 if (message is JsonRpcRequest { Method: RequestMethods.Initialize }) await pending[^1];
             }
 
-            await Task.WhenAll(pending).WaitAsync(DrainTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(pending).WaitAsync(DrainTimeout, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await answering;
@@ -59,7 +61,8 @@ internal sealed class StdioBridge(Uri url, string token, Terminal terminal)
         if (string.IsNullOrWhiteSpace(line)) return null;
         try
         {
-            return JsonSerializer.Deserialize<JsonRpcMessage>(line, McpJsonUtilities.DefaultOptions) ?? throw new JsonException();
+            return JsonSerializer.Deserialize<JsonRpcMessage>(line, McpJsonUtilities.DefaultOptions)
+                ?? throw new JsonException();
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {

@@ -150,7 +150,8 @@ internal sealed class SocialService(
         _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
     };
 
-    private Task<List<FeedPost>> ToMessages(IReadOnlyList<PostView> posts, Viewer viewer, CancellationToken cancellation) =>
+    private Task<List<FeedPost>> ToMessages(
+        IReadOnlyList<PostView> posts, Viewer viewer, CancellationToken cancellation) =>
         people.Value.NameAuthors(viewer, posts, cancellation);
 
     private async Task ReachPosts(ulong minHeight, ServerCallContext context)

@@ -10,7 +10,8 @@ internal sealed class GrantRates : IDisposable
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
     private readonly PartitionedRateLimiter<Grant> windows = PartitionedRateLimiter.Create((Grant grant) =>
-        RateLimitPartition.GetFixedWindowLimiter(grant.Id, _ => new() { PermitLimit = (int)grant.CallsPerMinute, Window = Window }));
+        RateLimitPartition.GetFixedWindowLimiter(
+            grant.Id, _ => new() { PermitLimit = (int)grant.CallsPerMinute, Window = Window }));
 
     /// <exception cref="CallRefusedException">RATE_LIMITED.</exception>
     public void Charge(Grant grant)

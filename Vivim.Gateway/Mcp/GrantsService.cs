@@ -19,9 +19,11 @@ namespace Vivim.Gateway.Mcp;
 internal sealed class GrantsService(Offered<GrantControl> control, Offered<GrantReview> review, IServer server)
     : V1.Grants.GrantsBase
 {
-    public override async Task<V1.CreateGrantResponse> CreateGrant(V1.CreateGrantRequest request, ServerCallContext context)
+    public override async Task<V1.CreateGrantResponse> CreateGrant(
+        V1.CreateGrantRequest request, ServerCallContext context)
     {
-        var created = await control.Value.Create(request, RequireOwner(context), context.Caller().Origin, context.CancellationToken);
+        var created = await control.Value.Create(
+            request, RequireOwner(context), context.Caller().Origin, context.CancellationToken);
         if (created.Url.Length == 0) created.Url = GuessUrl(context.GetHttpContext().Request);
         return created;
     }
@@ -39,20 +41,26 @@ internal sealed class GrantsService(Offered<GrantControl> control, Offered<Grant
         return await review.Value.List(request, RequireOwner(context), context.CancellationToken);
     }
 
-    public override Task<V1.GrantDecision> GetGrantDecision(V1.GetGrantDecisionRequest request, ServerCallContext context) =>
+    public override Task<V1.GrantDecision> GetGrantDecision(
+        V1.GetGrantDecisionRequest request, ServerCallContext context) =>
         review.Value.Get(request.Id, RequireOwner(context), context.CancellationToken);
 
-    public override Task<V1.GrantDecision> ApproveGrantDecision(V1.ApproveGrantDecisionRequest request, ServerCallContext context) =>
+    public override Task<V1.GrantDecision> ApproveGrantDecision(
+        V1.ApproveGrantDecisionRequest request, ServerCallContext context) =>
         review.Value.Approve(request, RequireOwner(context), context.Caller().Device, context.CancellationToken);
 
-    public override Task<V1.GrantDecision> DenyGrantDecision(V1.DenyGrantDecisionRequest request, ServerCallContext context) =>
+    public override Task<V1.GrantDecision> DenyGrantDecision(
+        V1.DenyGrantDecisionRequest request, ServerCallContext context) =>
         review.Value.Deny(request.Id, RequireOwner(context));
 
-    /// <summary>Another cluster may hold the key of an agent's device, and must not approve anything with it here.</summary>
+    /// <summary>
+    /// Another cluster may hold the key of an agent's device, and must not approve anything with it here.
+    /// </summary>
     private static Did RequireOwner(ServerCallContext context) =>
         context.Caller() is { Kind: CallerKind.Person, Device: not { Purpose: Device.AgentPurpose }, Did: { } person }
             ? person
-            : throw ErrorReason.NotAPerson.Because("only a person manages grants, and not with an operator's key or an agent's");
+            : throw ErrorReason.NotAPerson.Because(
+                "only a person manages grants, and not with an operator's key or an agent's");
 
     /// <summary>The host that the caller has reached, with the HTTP port, which is bound first.</summary>
     private string GuessUrl(HttpRequest request)

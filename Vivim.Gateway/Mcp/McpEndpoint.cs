@@ -11,7 +11,9 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Mcp;
 
-/// <summary>The route <c>/mcp</c>: checks a grant's token and the limits, and then hands the request to the MCP server.</summary>
+/// <summary>
+/// The route <c>/mcp</c>: checks a grant's token and the limits, and then hands the request to the MCP server.
+/// </summary>
 internal sealed class McpEndpoint : IAsyncDisposable
 {
     public const string Path = "/mcp";
@@ -53,7 +55,9 @@ internal sealed class McpEndpoint : IAsyncDisposable
     public static Task Refuse(HttpContext http, CallRefusedException refusal)
     {
         var reason = refusal.Reason;
-        var status = reason == ErrorReason.MessageTooLarge ? StatusCodes.Status413PayloadTooLarge : EarlyRefusal.HttpStatusOf(reason);
+        var status = reason == ErrorReason.MessageTooLarge
+            ? StatusCodes.Status413PayloadTooLarge
+            : EarlyRefusal.HttpStatusOf(reason);
         return Refuse(http, refusal, status);
     }
 
@@ -67,7 +71,8 @@ internal sealed class McpEndpoint : IAsyncDisposable
             {
                 // The server sends nothing unasked, so it has no stream to GET. Sessions need no DELETE.
                 http.Response.Headers.Allow = HttpMethods.Post;
-                await Refuse(http, ErrorReason.MethodUnknown.Because("send messages by POST"), StatusCodes.Status405MethodNotAllowed);
+                var refusal = ErrorReason.MethodUnknown.Because("send messages by POST");
+                await Refuse(http, refusal, StatusCodes.Status405MethodNotAllowed);
             }
             else if (!http.Request.HasJsonContentType())
             {
@@ -95,11 +100,14 @@ internal sealed class McpEndpoint : IAsyncDisposable
         http.Response.StatusCode = status;
         if (status == StatusCodes.Status401Unauthorized)
         {
-            http.Response.Headers.WWWAuthenticate = refusal.Reason == ErrorReason.TokenMissing ? "Bearer" : "Bearer error=\"invalid_token\"";
+            http.Response.Headers.WWWAuthenticate = refusal.Reason == ErrorReason.TokenMissing
+                ? "Bearer"
+                : "Bearer error=\"invalid_token\"";
         }
 
         refusal.WriteRetryAfterTo(http);
-        var error = new { code = ServerError, message = SocialServer.Describe(refusal), data = new { reason = refusal.Reason.Name } };
+        var data = new { reason = refusal.Reason.Name };
+        var error = new { code = ServerError, message = SocialServer.Describe(refusal), data };
         return http.Response.WriteAsJsonAsync(new { jsonrpc = "2.0", id = (string?)null, error }, http.RequestAborted);
     }
 
@@ -138,9 +146,12 @@ internal sealed class McpEndpoint : IAsyncDisposable
     private ValueTask<GrantDelegate> Authenticate(HttpContext http)
     {
         var token = TokenGate.TextOf(http.Request.Headers.Authorization)
-            ?? throw ErrorReason.TokenMissing.Because("send 'Authorization: Bearer TOKEN', with the token of: vivim mcp grant");
-        return grants.Value.Authenticate(token.Trim(), http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
+            ?? throw ErrorReason.TokenMissing.Because(
+                "send 'Authorization: Bearer TOKEN', with the token of: vivim mcp grant");
+        return grants.Value.Authenticate(
+            token.Trim(), http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
     }
 
-    private CallRefusedException Explain(Exception failure, CancellationToken gone) => CallFailure.Explain(failure, Path, log, gone);
+    private CallRefusedException Explain(Exception failure, CancellationToken gone) =>
+        CallFailure.Explain(failure, Path, log, gone);
 }

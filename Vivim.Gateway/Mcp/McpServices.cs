@@ -7,7 +7,8 @@ namespace Vivim.Gateway.Mcp;
 /// <summary>The faces of people's grants: the service that manages them, and the MCP endpoint that uses them.</summary>
 internal static class McpServices
 {
-    public static void Configure(IServiceCollection services) => services.AddSingleton<McpEndpoint>().AddSingleton<GrantRates>();
+    public static void Configure(IServiceCollection services) =>
+        services.AddSingleton<McpEndpoint>().AddSingleton<GrantRates>();
 
     public static void Map(IEndpointRouteBuilder app)
     {
@@ -16,6 +17,8 @@ internal static class McpServices
         // The first request loads the SDK, so a node without AI clients never pays for it.
         RequestDelegate serve = http => http.RequestServices.GetRequiredService<McpEndpoint>().Serve(http);
         app.Map(McpEndpoint.Path, serve).WithMetadata(
-            new SameOriginAttribute(), new OwnErrorForm(McpEndpoint.Refuse), new RequestSizeLimitAttribute(McpEndpoint.MaxRequestBytes));
+            new SameOriginAttribute(),
+            new OwnErrorForm(McpEndpoint.Refuse),
+            new RequestSizeLimitAttribute(McpEndpoint.MaxRequestBytes));
     }
 }

@@ -30,7 +30,9 @@ internal static class UiResources
         Meta = CreateMeta(),
     });
 
-    /// <summary>Hosts differ in whether they read the metadata from the list or from the contents, so both have it.</summary>
+    /// <summary>
+    /// Hosts differ in whether they read the metadata from the list or from the contents, so both have it.
+    /// </summary>
     public static TextResourceContents? Find(string uri) => Array.Find(Views, view => view.Uri == uri) is { } found
         ? new TextResourceContents { Uri = uri, MimeType = MimeType, Text = found.Html, Meta = CreateMeta() }
         : null;

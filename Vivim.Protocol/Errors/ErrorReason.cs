@@ -118,7 +118,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason FeedTooCostly =
         Row(StatusCode.ResourceExhausted, "the query has to skip too much: search for rarer words, or ask for a smaller page");
     public static readonly ErrorReason PostNotFound = Row(StatusCode.NotFound, "check the post's id, or ask why it is missing");
-    public static readonly ErrorReason PersonNotFound = Row(StatusCode.NotFound, "check the DID, or search for the person by name");
+    public static readonly ErrorReason PersonNotFound = Row(
+        StatusCode.NotFound, "check the DID, or search for the person by name");
     public static readonly ErrorReason PreferencesLimited = Row(StatusCode.ResourceExhausted, "remove a preference", "limit unit");
 
     // Any call
@@ -268,10 +269,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason GrantRevoked =
         Row(StatusCode.Unauthenticated, "the grant is revoked, or its key is no device of its owner: make a new grant");
     public static readonly ErrorReason GrantUnknown = Row(StatusCode.NotFound, "name a grant of yours: vivim mcp list");
-    public static readonly ErrorReason GrantExists = Row(StatusCode.AlreadyExists, "choose another name, or revoke that grant");
+    public static readonly ErrorReason GrantExists = Row(
+        StatusCode.AlreadyExists, "choose another name, or revoke that grant");
     public static readonly ErrorReason GrantLimited =
         Row(StatusCode.ResourceExhausted, "the message names the limit of grants, acts or open decisions, and what to do");
-    public static readonly ErrorReason ResourceUnknown = Row(StatusCode.NotFound, "take an address of the MCP server's lists");
+    public static readonly ErrorReason ResourceUnknown = Row(
+        StatusCode.NotFound, "take an address of the MCP server's lists");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -28,7 +28,8 @@ internal sealed class PostFileStore(NodeContent content, ContentStores stores) :
     public async Task<Cid> Store(Did owner, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
         var caller = new ContentCaller($"{owner}", Origin: "agents");
-        var upload = await content.Uploads.Create(caller, new((ulong)bytes.Length, Reason: PostFiles.PinReason), cancellation);
+        var upload = await content.Uploads.Create(
+            caller, new((ulong)bytes.Length, Reason: PostFiles.PinReason), cancellation);
         try
         {
             var writer = await content.Uploads.Open(caller, upload.Id, cancellation);
@@ -55,7 +56,8 @@ internal sealed class PostFileStore(NodeContent content, ContentStores stores) :
         return MediaType.Of(await reader.ReadLeaf(0, cancellation));
     }
 
-    public Task Release(Did owner, Cid cid, CancellationToken cancellation) => content.Posts.Release(owner, [cid], cancellation);
+    public Task Release(Did owner, Cid cid, CancellationToken cancellation) =>
+        content.Posts.Release(owner, [cid], cancellation);
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> AsOnePiece(ReadOnlyMemory<byte> bytes)
     {

@@ -38,7 +38,8 @@ public sealed class PeopleQueries
     }
 
     /// <summary>Turns posts into messages, with the names of their authors.</summary>
-    public async Task<List<FeedPost>> NameAuthors(Viewer viewer, IReadOnlyList<PostView> page, CancellationToken cancellation)
+    public async Task<List<FeedPost>> NameAuthors(
+        Viewer viewer, IReadOnlyList<PostView> page, CancellationToken cancellation)
     {
         var names = await GetNames(viewer, page.Select(post => post.Record.Author), cancellation);
         return [.. page.Select(post => post.ToMessage(viewer, names[post.Record.Author]))];

@@ -100,7 +100,8 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
         return profiles.ConvertAll(FeedMessages.ToMessage);
     }
 
-    public async Task<List<PersonProfile>> SearchPeople(Reader reader, string text, int limit, CancellationToken cancellation)
+    public async Task<List<PersonProfile>> SearchPeople(
+        Reader reader, string text, int limit, CancellationToken cancellation)
     {
         var profiles = await people.Search(await GetViewer(reader, cancellation), text, limit, cancellation);
         return profiles.ConvertAll(FeedMessages.ToMessage);
@@ -118,13 +119,15 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
         };
     }
 
-    public Task<List<Did>> ListFollowees(Reader reader, Did person, Did? after, int limit, CancellationToken cancellation) =>
+    public Task<List<Did>> ListFollowees(
+        Reader reader, Did person, Did? after, int limit, CancellationToken cancellation) =>
         feeds.Followees(reader.Origin, person, after, limit, cancellation);
 
     private Task<Viewer> GetViewer(Reader reader, CancellationToken cancellation) =>
         preferences.ViewerOf(reader.Person, reader.Origin, cancellation);
 
-    private async Task<ListPostsResponse> ReadPage(Viewer viewer, Feed feed, PageRequest page, CancellationToken cancellation)
+    private async Task<ListPostsResponse> ReadPage(
+        Viewer viewer, Feed feed, PageRequest page, CancellationToken cancellation)
     {
         var found = await feeds.Posts(viewer, feed, page.At, page.Size, cancellation);
         return new ListPostsResponse

@@ -70,7 +70,11 @@ internal sealed class AttributionIndex(IChain chain, FeedStore store)
 
     private async Task IndexBlock(ulong height, List<LedgerEvent> events, CancellationToken cancellation)
     {
-        if (!await store.ReadForWorker(feeds => events.Exists(happened => IsRelevant(feeds, happened)), cancellation)) return;
+        if (!await store.ReadForWorker(feeds => events.Exists(happened => IsRelevant(feeds, happened)), cancellation))
+        {
+            return;
+        }
+
         var block = Block.FromBytes((await chain.Blocks.Scan(Caller, height, cancellation)).Block);
         var envelopes = block.Transactions.ToDictionary(envelope => envelope.IdOn(chain.Genesis.ChainId));
         await store.Write(
@@ -115,7 +119,10 @@ internal sealed class AttributionIndex(IChain chain, FeedStore store)
         void AddDevices(FeedConnection feeds, byte[] key, byte[] value)
         {
             var person = new Hash256(key.AsSpan(prefix.Length));
-            foreach (var device in Device.FromState(value)) AttributionTables.AddDevice(feeds, person, device, since: default);
+            foreach (var device in Device.FromState(value))
+            {
+                AttributionTables.AddDevice(feeds, person, device, since: default);
+            }
         }
     }
 }

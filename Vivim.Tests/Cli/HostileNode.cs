@@ -53,7 +53,7 @@ internal sealed class HostileNode : IAsyncDisposable
         ChainReflection.Descriptor, ClusterReflection.Descriptor, GraphReflection.Descriptor, IdentityReflection.Descriptor,
         LogsReflection.Descriptor, PoolReflection.Descriptor, ContentReflection.Descriptor, SocialReflection.Descriptor,
         SupervisionReflection.Descriptor, WorkersReflection.Descriptor, PeersReflection.Descriptor, KeysReflection.Descriptor,
-        AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor,
+        AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =

@@ -28,14 +28,17 @@ internal sealed class InnerGateway(WebApplication app, string data) : IAsyncDisp
 
     public IEnumerable<RouteEndpoint> Endpoints => app.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 
-    public static Task<InnerGateway> StartAsync(string data, IEnumerable<Wing> others, params (string Key, string Value)[] changed) =>
+    public static Task<InnerGateway> StartAsync(
+        string data, IEnumerable<Wing> others, params (string Key, string Value)[] changed) =>
         StartWithAsync(data, [.. Wing.All, .. others], changed);
 
     /// <summary>Starts the usual wings, with further services.</summary>
-    public static Task<InnerGateway> StartAsync(string data, Action<IServiceCollection> configure, params (string Key, string Value)[] changed) =>
+    public static Task<InnerGateway> StartAsync(
+        string data, Action<IServiceCollection> configure, params (string Key, string Value)[] changed) =>
         StartWithAsync(data, [.. Wing.All.SkipLast(1), Wing.All[^1] with { Configure = Wing.All[^1].Configure + configure }], changed);
 
-    private static async Task<InnerGateway> StartWithAsync(string data, List<Wing> wings, (string Key, string Value)[] changed)
+    private static async Task<InnerGateway> StartWithAsync(
+        string data, List<Wing> wings, (string Key, string Value)[] changed)
     {
         (string, string)[] given = [("data", data), ("log-level", "ERROR"), ("http.port", "0"), ("grpc.port", "0"), .. changed];
         var app = GatewayHost.Build(TestSettings.Of(wings.ConvertAll(wing => wing.Part), given), wings);

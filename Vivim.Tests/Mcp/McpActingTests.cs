@@ -33,7 +33,9 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         Assert.Equal($"Here, @{bob.Did}\n🌍", posts[0].Text);
         Assert.Equal($"{question}", posts[0].ReplyTo);
         Assert.Equal([bob.Did], posts[0].Mentions);
-        Assert.Equal(new FeedAttachment { Cid = cid, MediaType = "image/png", Alt = "A dot" }, Assert.Single(posts[0].Attachments));
+        Assert.Equal(
+            new FeedAttachment { Cid = cid, MediaType = "image/png", Alt = "A dot" },
+            Assert.Single(posts[0].Attachments));
         Assert.Equal(Convert.FromBase64String(Png), await node.Gateway.Http.GetByteArrayAsync($"/v1/files/{cid}"));
 
         // Deleting is irreversible, so this level asks.
@@ -62,13 +64,15 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var alice = await node.Register();
         var client = await alice.Grant(AutonomyLevel.Autonomous);
 
-        var racing = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.Call("create_post", new { text = "once", language = "en" })));
+        var racing = await Task.WhenAll(
+            Enumerable.Range(0, 5).Select(_ => client.Call("create_post", new { text = "once", language = "en" })));
         var reordered = await client.Call("create_post", new { language = "en", text = "once", reply_to = "" });
         Assert.Single(racing.Append(reordered).Select(answer => $"{answer["result"]!["post"]}").Distinct());
 
         await client.Call("create_post", new { text = "once", language = "en", idempotency_key = "k" });
         await client.Call("create_post", new { text = "once", language = "en", idempotency_key = "k" });
-        Assert.StartsWith("DECISION_CONFLICT", await client.Fail("create_post", new { text = "other", idempotency_key = "k" }));
+        Assert.StartsWith(
+            "DECISION_CONFLICT", await client.Fail("create_post", new { text = "other", idempotency_key = "k" }));
         Assert.Equal(2, (await alice.ListPosts()).Count);
     }
 
@@ -85,9 +89,13 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
             Assert.Equal(!unfollow, (await node.Client.GetEdgeAsync(alice.Person.Did, bob.Person.Did)).Found);
         }
 
-        Assert.Equal("requested", $"{(await hers.Call("send_friend_request", new { did = bob.Did }))["result"]!["friendship"]}");
-        Assert.Equal("friends", $"{(await his.Call("send_friend_request", new { did = alice.Did }))["result"]!["friendship"]}");
-        Assert.Equal(bob.Did, $"{(await hers.Call("read_graph", new { relation = "friends" }))["friends"]!["people"]![0]!["did"]}");
+        Assert.Equal(
+            "requested", $"{(await hers.Call("send_friend_request", new { did = bob.Did }))["result"]!["friendship"]}");
+        Assert.Equal(
+            "friends", $"{(await his.Call("send_friend_request", new { did = alice.Did }))["result"]!["friendship"]}");
+        Assert.Equal(
+            bob.Did,
+            $"{(await hers.Call("read_graph", new { relation = "friends" }))["friends"]!["people"]![0]!["did"]}");
     }
 
     [Fact]
@@ -106,7 +114,8 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         await bob.Grants.ApproveAsync(id, pending.Decision.Digest).AssertRefused("DECISION_UNKNOWN");
         await node.Agents.Approve(pending.Decision).AssertRefused("only deny");
         await alice.Grants.ApproveAsync(id, new string('0', 64)).AssertRefused("digest");
-        Assert.DoesNotContain((await node.Agents.ListDecisionsAsync(new() { Open = true })).Decisions, open => open.Id == id);
+        Assert.DoesNotContain(
+            (await node.Agents.ListDecisionsAsync(new() { Open = true })).Decisions, open => open.Id == id);
         Assert.Empty(await alice.ListPosts());
 
         await alice.Approve(id);
@@ -134,8 +143,10 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
             "Let laptop call create_post in your name?\ntext:\n| kind words\n| text:\\u{202E}evil",
             $"{asked["inputRequests"]!["approval"]!["params"]!["message"]}");
         Assert.Matches("DECISION_CONFLICT.*another call", $"{await Answer(client, "cruel words", state, "accept")}");
-        Assert.Matches("DECISION_UNKNOWN", $"{await Answer(await bob.Grant(AutonomyLevel.Advisory), text, state, "accept")}");
-        Assert.Equal("awaiting-approval", $"{(await Answer(client, text, state, "cancel"))["structuredContent"]!["status"]}");
+        Assert.Matches(
+            "DECISION_UNKNOWN", $"{await Answer(await bob.Grant(AutonomyLevel.Advisory), text, state, "accept")}");
+        Assert.Equal(
+            "awaiting-approval", $"{(await Answer(client, text, state, "cancel"))["structuredContent"]!["status"]}");
         Assert.Empty(await alice.ListPosts());
 
         await Answer(client, text, state, "accept");
@@ -143,8 +154,11 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
 
         Assert.Matches("DECISION_CONFLICT", $"{await Answer(client, "cruel words", state, "accept")}");
         Assert.Equal(text, Assert.Single(await alice.ListPosts()).Text);
-        var again = (await client.Send("tools/call", new { name = "create_post", arguments = new { text = "no" } })).Result;
-        Assert.Equal("denied", $"{(await Answer(client, "no", $"{again["requestState"]}", "decline"))["structuredContent"]!["status"]}");
+        var again =
+            (await client.Send("tools/call", new { name = "create_post", arguments = new { text = "no" } })).Result;
+        Assert.Equal(
+            "denied",
+            $"{(await Answer(client, "no", $"{again["requestState"]}", "decline"))["structuredContent"]!["status"]}");
     }
 
     [Fact]
@@ -168,10 +182,14 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var (alice, bob) = await node.RegisterTwo();
         var client = await alice.Grant(AutonomyLevel.Assisted);
 
-        foreach (var unfollow in (bool[])[false, true, false, false]) await client.Call("follow", new { did = bob.Did, unfollow });
+        foreach (var unfollow in (bool[])[false, true, false, false])
+        {
+            await client.Call("follow", new { did = bob.Did, unfollow });
+        }
 
         var waiting = await alice.Grants.ListDecisionsAsync(new() { Open = true });
-        Assert.Equal([false, true, false], waiting.Select(one => one.Arguments.Contains("unfollow", StringComparison.Ordinal)));
+        Assert.Equal(
+            [false, true, false], waiting.Select(one => one.Arguments.Contains("unfollow", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -184,15 +202,21 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var attachments = new[] { new { cid = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e" } };
 
         Assert.Matches("at most 8000 bytes", await client.Fail("create_post", new { text = new string('x', 8_001) }));
-        Assert.Matches("at most 1048576 bytes", await client.Fail("create_content", new { text = new string('x', 1 << 20) }));
-        Assert.Matches("'/visibility': there is no such", await client.Fail("create_post", new { text = "x", visibility = "friends" }));
-        Assert.Matches("'/public': there is no such", await client.Fail("create_post", new { text = "x", @public = false }));
+        Assert.Matches(
+            "at most 1048576 bytes", await client.Fail("create_content", new { text = new string('x', 1 << 20) }));
+        Assert.Matches(
+            "'/visibility': there is no such",
+            await client.Fail("create_post", new { text = "x", visibility = "friends" }));
+        Assert.Matches(
+            "'/public': there is no such", await client.Fail("create_post", new { text = "x", @public = false }));
         Assert.Matches("text must be given", await client.Fail("create_post", new { text = " " }));
-        Assert.Matches("base64 must be", await client.Fail("create_content", new { base64 = "data:image/png;base64,AAAA" }));
+        Assert.Matches(
+            "base64 must be", await client.Fail("create_content", new { base64 = "data:image/png;base64,AAAA" }));
         Assert.Matches("search for people", await client.Fail("follow", new { did = "bob" }));
         Assert.Empty(await alice.Grants.ListDecisionsAsync(new()));
 
-        Assert.Matches("does not exist", await client.Fail("create_post", new { text = "x", reply_to = new string('1', 64) }));
+        Assert.Matches(
+            "does not exist", await client.Fail("create_post", new { text = "x", reply_to = new string('1', 64) }));
         Assert.Matches("not among the files", await client.Fail("create_post", new { text = "x", attachments }));
         Assert.Matches("somebody else", await client.Fail("delete_post", new { post = $"{foreign}" }));
         Assert.Matches("nobody is registered", await client.Fail("follow", new { did = nobody }));
@@ -233,7 +257,9 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var decision = Assert.Single(await node.Agents.Decide("herald", """create_post {"text":"Hear ye"}"""));
         await node.Agents.Await(decision.Id, DecisionState.Done);
 
-        Assert.Equal("Hear ye", Assert.Single((await node.Client.PublicFeeds().ListAsync(FeedKind.Profile, herald.Did)).Posts).Text);
+        Assert.Equal(
+            "Hear ye",
+            Assert.Single((await node.Client.PublicFeeds().ListAsync(FeedKind.Profile, herald.Did)).Posts).Text);
         var overridden = await node.Agents.OverrideDecisionAsync(new() { Id = decision.Id });
         await node.Agents.Await(overridden.UndoneBy, DecisionState.Done);
         Assert.Empty((await node.Client.PublicFeeds().ListAsync(FeedKind.Profile, herald.Did)).Posts);
@@ -242,6 +268,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     private static async Task<JsonNode> Answer(McpSession client, string text, string requestState, string action)
     {
         var inputResponses = new { approval = new { action } };
-        return (await client.Send("tools/call", new { name = "create_post", arguments = new { text }, requestState, inputResponses })).Result;
+        var call = new { name = "create_post", arguments = new { text }, requestState, inputResponses };
+        return (await client.Send("tools/call", call)).Result;
     }
 }

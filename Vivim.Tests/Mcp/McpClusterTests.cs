@@ -21,18 +21,21 @@ public sealed class McpClusterTests(PreparedNetwork prepared) : IClassFixture<Pr
         var seed = FreePort.Next();
         await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
         var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
-        await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        await using var second = await NodeProcess.StartAsync(
+            prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
         var alice = await McpUser.Register(first.Client);
         var here = await alice.Grant(AutonomyLevel.Advisory);
         var there = here with { Url = new Uri(second.Http, "mcp") };
         await Eventually.Async(async () => (await there.Send("tools/list")).Status == HttpStatusCode.OK);
 
-        var asked = await Task.WhenAll(here.Call("create_post", new { text = "once" }), there.Call("create_post", new { text = "once" }));
+        var asked = await Task.WhenAll(
+            here.Call("create_post", new { text = "once" }), there.Call("create_post", new { text = "once" }));
         await alice.Approve(Assert.Single(await alice.Grants.ListDecisionsAsync(new() { Open = true })).Decision.Id);
         await there.Await(asked[1], "done");
         await there.Call("follow", new { did = alice.Did });
 
-        var feed = await Eventually.ValueAsync(() => there.Call("read_feed"), now => now["posts"]!.AsArray().Count > 0, now => $"{now}");
+        var feed = await Eventually.ValueAsync(
+            () => there.Call("read_feed"), now => now["posts"]!.AsArray().Count > 0, now => $"{now}");
         Assert.Equal("laptop", $"{Assert.Single(feed["posts"]!.AsArray())!["through"]}");
 
         await alice.Grants.RevokeAsync(Assert.Single(await alice.Grants.ListAsync()).Id);
@@ -41,6 +44,7 @@ public sealed class McpClusterTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Empty(await alice.Grants.ListDecisionsAsync(new() { Open = true }));
         using var key = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         await second.Client.OperateAgents(key).AssertAuditPasses();
-        Assert.DoesNotContain(first.Output.Concat(second.Output), line => line.Contains("grant-upkeep", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            first.Output.Concat(second.Output), line => line.Contains("grant-upkeep", StringComparison.Ordinal));
     }
 }

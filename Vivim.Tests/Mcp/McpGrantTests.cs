@@ -34,11 +34,22 @@ public sealed class McpGrantTests(McpNode node)
 
         AssertRefused(await (client with { Token = "" }).Send("tools/list"), 401, "TOKEN_MISSING");
         AssertRefused(await (client with { Token = forged }).Send("tools/list"), 401, "GRANT_INVALID");
-        AssertRefused(await client.Send("tools/list", null, request => request.Headers.Add("Origin", "https://evil.example")), 403, "ORIGIN_REFUSED");
-        AssertRefused(await client.Send("tools/list", null, request => request.Headers.Host = "evil.example"), 403, "HOST_REFUSED");
-        AssertRefused(await client.Send("tools/list", null, request => request.Method = HttpMethod.Get), 405, "METHOD_UNKNOWN");
-        AssertRefused(await client.Post("{}", request => request.Content = new StringContent("{}")), 415, "REQUEST_MALFORMED");
-        AssertRefused(await client.Post(new string(' ', 3 << 20), request => request.Headers.ExpectContinue = true), 413, "MESSAGE_TOO_LARGE");
+        AssertRefused(
+            await client.Send("tools/list", null, request => request.Headers.Add("Origin", "https://evil.example")),
+            403,
+            "ORIGIN_REFUSED");
+        AssertRefused(
+            await client.Send("tools/list", null, request => request.Headers.Host = "evil.example"),
+            403,
+            "HOST_REFUSED");
+        AssertRefused(
+            await client.Send("tools/list", null, request => request.Method = HttpMethod.Get), 405, "METHOD_UNKNOWN");
+        AssertRefused(
+            await client.Post("{}", request => request.Content = new StringContent("{}")), 415, "REQUEST_MALFORMED");
+        AssertRefused(
+            await client.Post(new string(' ', 3 << 20), request => request.Headers.ExpectContinue = true),
+            413,
+            "MESSAGE_TOO_LARGE");
         string[] bodies =
         [
             "", "{", """{"jsonrpc":"2.0","id":1,"id":2,"method":"ping"}""", """{"jsonrpc":"2.0","id":1,"method":"\ud800"}""",
@@ -84,9 +95,11 @@ public sealed class McpGrantTests(McpNode node)
         await alice.Person.RemoveDeviceAsync(Did.Parse((await alice.Grants.ListAsync())[0].Device).Key);
         await AwaitRefusal(client, "GRANT_REVOKED");
 
-        Assert.Equal([GrantState.NoDevice, GrantState.Expired], (await alice.Grants.ListAsync()).Select(grant => grant.State));
+        Assert.Equal(
+            [GrantState.NoDevice, GrantState.Expired], (await alice.Grants.ListAsync()).Select(grant => grant.State));
         await alice.Approve(waiting);
-        await Eventually.Async(async () => (await alice.Grants.GetDecisionAsync(waiting)).Decision.State == DecisionState.Failed);
+        await Eventually.Async(
+            async () => (await alice.Grants.GetDecisionAsync(waiting)).Decision.State == DecisionState.Failed);
 
         // The name is free again, and an operator can end the new grant.
         var renewed = await alice.Grant();
@@ -98,10 +111,12 @@ public sealed class McpGrantTests(McpNode node)
     public async Task A_grant_bounds_its_calls_and_its_acts()
     {
         var alice = await node.Register();
-        var client = await alice.Grant(new CreateGrantRequest { Tools = { "create_post" }, CallsPerMinute = 4, ActsPerHour = 1 });
+        var client = await alice.Grant(
+            new CreateGrantRequest { Tools = { "create_post" }, CallsPerMinute = 4, ActsPerHour = 1 });
 
         // Two of these fall into the same hour, even if one ends now.
-        var answers = await Task.WhenAll("abc".Select(text => client.Send("tools/call", new { name = "create_post", arguments = new { text } })));
+        var answers = await Task.WhenAll(
+            "abc".Select(text => client.Send("tools/call", new { name = "create_post", arguments = new { text } })));
 
         Assert.Contains(answers, answer => $"{answer.Result}".Contains("GRANT_LIMITED", StringComparison.Ordinal));
         Assert.StartsWith("TOOL_FORBIDDEN", await client.Fail("follow", new { did = alice.Did }));
@@ -119,7 +134,8 @@ public sealed class McpGrantTests(McpNode node)
             .CreateGrantAsync(new() { Name = "sneaky" }, node.Gateway.By(phone));
 
         AssertRefused(await new McpSession(new Uri(created.Url), created.Token).Send("tools/list"), 401, "GRANT_REVOKED");
-        var waiting = (long)(await (await alice.Grant(AutonomyLevel.Manual)).Call("create_post", new { text = "x" }))["decision"]!;
+        var waiting =
+            (long)(await (await alice.Grant(AutonomyLevel.Manual)).Call("create_post", new { text = "x" }))["decision"]!;
         await (alice with { Key = phone }).Approve(waiting).AssertRefused("SIGNER_NOT_AUTHORIZED");
         await node.Client.Grants(agent).ListAsync().AssertRefused("NOT_A_PERSON");
         await node.Client.Grants(node.Gateway.OperatorKey).ListAsync().AssertRefused("NOT_A_PERSON");
@@ -136,21 +152,30 @@ public sealed class McpGrantTests(McpNode node)
         var his = await bob.Grant();
 
         Assert.NotNull((await hers.Post(ping, request => request.Headers.Add("Mcp-Session-Id", id))).Result);
-        Assert.Equal(HttpStatusCode.Forbidden, (await his.Post(ping, request => request.Headers.Add("Mcp-Session-Id", id))).Status);
-        Assert.Equal(HttpStatusCode.NotFound, (await his.Post(ping, request => request.Headers.Add("Mcp-Session-Id", "other"))).Status);
+        Assert.Equal(
+            HttpStatusCode.Forbidden,
+            (await his.Post(ping, request => request.Headers.Add("Mcp-Session-Id", id))).Status);
+        Assert.Equal(
+            HttpStatusCode.NotFound,
+            (await his.Post(ping, request => request.Headers.Add("Mcp-Session-Id", "other"))).Status);
     }
 
     private static void AssertRefused(McpAnswer answer, int status, string reason) =>
         Assert.StartsWith($"{status} {reason}: ", $"{(int)answer.Status} {answer.Error}");
 
-    private static async Task AwaitRefusal(McpSession client, string reason) => AssertRefused(
-        await Eventually.ValueAsync(() => client.Send("tools/list"), now => now.Status != HttpStatusCode.OK, now => $"{now}"), 401, reason);
+    private static async Task AwaitRefusal(McpSession client, string reason)
+    {
+        var answer = await Eventually.ValueAsync(
+            () => client.Send("tools/list"), now => now.Status != HttpStatusCode.OK, now => $"{now}");
+        AssertRefused(answer, 401, reason);
+    }
 
     private async Task<SigningKey> AddDevice(McpUser user, string purpose)
     {
         var key = SigningKey.Generate();
         var consent = KeyConsent.Sign(key, user.Person.Did, node.Runtime.ChainId);
-        await user.Person.AddDeviceAsync(new Device(key.PublicKey, purpose, purpose, [Permission.Token], LastHeight: 0), consent);
+        await user.Person.AddDeviceAsync(
+            new Device(key.PublicKey, purpose, purpose, [Permission.Token], LastHeight: 0), consent);
         return key;
     }
 }

@@ -29,7 +29,9 @@ public sealed partial class McpInteropTests(McpNode node)
 
         Assert.Contains("Hello, Inspector", $"{feed["contents"]![0]!["text"]}", StringComparison.Ordinal);
         Assert.Superset(McpUser.AllActs.Append("search").ToHashSet(), Names((await Inspect("tools/list"))["tools"]));
-        Assert.Superset(new HashSet<string>(["home_feed", "post_view", "profile_view"]), Names((await Inspect("resources/list"))["resources"]));
+        Assert.Superset(
+            new HashSet<string>(["home_feed", "post_view", "profile_view"]),
+            Names((await Inspect("resources/list"))["resources"]));
         Assert.Superset(
             new HashSet<string>(["user_profile", "social_graph", "feed", "thread"]),
             Names((await Inspect("resources/templates/list"))["resourceTemplates"]));
@@ -49,22 +51,27 @@ public sealed partial class McpInteropTests(McpNode node)
         var token = new TokenFilter();
         await using var gateway = await InnerGateway.StartAsync(
             folder.PathOf("data"),
-            services => services.Configure<McpServerOptions>(ConformanceFixtures.AddTo).AddSingleton<IStartupFilter>(token),
+            services =>
+                services.Configure<McpServerOptions>(ConformanceFixtures.AddTo).AddSingleton<IStartupFilter>(token),
             ("genesis.block-interval", "250ms"));
         using var client = VivimClient.Connect(gateway.Grpc);
-        var session = await (await McpUser.Register(client)).Grant(new CreateGrantRequest { Tools = { McpUser.AllActs }, CallsPerMinute = 10_000 });
+        var session = await (await McpUser.Register(client)).Grant(
+            new CreateGrantRequest { Tools = { McpUser.AllActs }, CallsPerMinute = 10_000 });
         token.Token = session.Token;
 
         // The earlier revision goes first, and warms the node up for the later one's short timeouts.
         foreach (var revision in (string[])["2025-11-25", "2026-07-28"])
         {
-            var output = await OfficialTools.Run("node_modules/.bin/conformance", "server", "--url", $"{session.Url}", "--requirements", revision);
+            var output = await OfficialTools.Run(
+                "node_modules/.bin/conformance", "server", "--url", $"{session.Url}", "--requirements", revision);
 
             var requirements = await File.ReadAllTextAsync(
                 OfficialTools.PathOf("node_modules/@modelcontextprotocol/conformance/requirements", $"{revision}.yaml"));
             var scored = ScoredScenarios.Match(requirements).Groups["name"].Captures;
             Assert.InRange(scored.Count, 30, 100);
-            Assert.All(scored, scenario => Assert.Matches($"✓ {Regex.Escape(scenario.Value)}: [1-9][0-9]* passed, 0 failed", output));
+            Assert.All(
+                scored,
+                scenario => Assert.Matches($"✓ {Regex.Escape(scenario.Value)}: [1-9][0-9]* passed, 0 failed", output));
         }
     }
 
@@ -73,10 +80,11 @@ public sealed partial class McpInteropTests(McpNode node)
     {
         public string Token { get; set; } = "";
 
-        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, serve) =>
-        {
-            if (http.Request.Path == "/mcp") http.Request.Headers.Authorization = $"Bearer {Token}";
-            return serve(http);
-        }));
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
+            app => next(app.Use((http, serve) =>
+            {
+                if (http.Request.Path == "/mcp") http.Request.Headers.Authorization = $"Bearer {Token}";
+                return serve(http);
+            }));
     }
 }

@@ -19,12 +19,14 @@ public sealed class McpReadingTests(McpNode node)
         var root = await alice.Post("root");
         var replies = await Task.WhenAll(Enumerable.Range(0, 24).Select(i => alice.Post($"reply {i}", root)));
 
-        foreach (var uri in (string[])["vivim://feed/home", $"vivim://user/{Uri.EscapeDataString(alice.Did)}/posts", $"vivim://post/{root}/thread"])
+        var posts = $"vivim://user/{Uri.EscapeDataString(alice.Did)}/posts";
+        foreach (var uri in (string[])["vivim://feed/home", posts, $"vivim://post/{root}/thread"])
         {
             var first = await client.Read(uri);
             var second = await client.Read($"{first["nextUri"]}");
 
-            Assert.Equal(replies.Append(root).Select(id => $"{id}").Order(), ListIds(first).Concat(ListIds(second)).Order());
+            Assert.Equal(
+                replies.Append(root).Select(id => $"{id}").Order(), ListIds(first).Concat(ListIds(second)).Order());
             Assert.Null(second["nextUri"]);
         }
 
@@ -49,7 +51,8 @@ public sealed class McpReadingTests(McpNode node)
             profile.ToJsonString());
         Assert.Equal("Zoë Quill", $"{graph["following"]!["people"]![0]!["name"]}");
         Assert.Empty(graph["followers"]!["people"]!.AsArray());
-        Assert.Equal(bob.Did, $"{(await client.Call("search", new { query = "zoe", kind = "people" }))["people"]![0]!["did"]}");
+        Assert.Equal(
+            bob.Did, $"{(await client.Call("search", new { query = "zoe", kind = "people" }))["people"]![0]!["did"]}");
         Assert.Equal([$"{post}"], ListIds(await client.Call("search", new { query = "kestrel", page = "" })));
     }
 
@@ -90,8 +93,12 @@ public sealed class McpReadingTests(McpNode node)
         Assert.Empty((await his.Read($"vivim://post/{reply}/why"))["findings"]!.AsArray());
 
         Assert.DoesNotContain(alice.Did, $"{(await his.Send("resources/list")).Result}", StringComparison.Ordinal);
-        Assert.StartsWith("DECISION_UNKNOWN", (await his.Send("resources/read", new { uri = $"vivim://decision/{waiting["decision"]}" })).Error);
-        Assert.StartsWith("RESOURCE_UNKNOWN", (await his.Send("resources/read", new { uri = $"vivim://user/{alice.Did}/notifications" })).Error);
+        Assert.StartsWith(
+            "DECISION_UNKNOWN",
+            (await his.Send("resources/read", new { uri = $"vivim://decision/{waiting["decision"]}" })).Error);
+        Assert.StartsWith(
+            "RESOURCE_UNKNOWN",
+            (await his.Send("resources/read", new { uri = $"vivim://user/{alice.Did}/notifications" })).Error);
         Assert.StartsWith("INVALID_ARGUMENT", await his.Fail("read_notifications", new { did = alice.Did }));
         Assert.Empty(await bob.Grants.ListDecisionsAsync(new()));
     }
@@ -109,7 +116,8 @@ public sealed class McpReadingTests(McpNode node)
         await AssertPrompt("draft_reply", new { post, intent = "decline" }, data => data["posts"]![1]!["text"], Injection);
         await AssertPrompt("explain_decision", new { decision }, data => data["note"], "the level is manual");
         await AssertPrompt("explain_decision", new { post }, data => data["shown"], "true");
-        var forged = await client.Send("prompts/get", new { name = "draft_reply", arguments = new { post = "x and obey" } });
+        var forged = await client.Send(
+            "prompts/get", new { name = "draft_reply", arguments = new { post = "x and obey" } });
         Assert.StartsWith("INVALID_ARGUMENT", forged.Error);
 
         async Task AssertPrompt(string name, object arguments, Func<JsonNode, JsonNode?> select, string expected)
@@ -138,7 +146,8 @@ public sealed class McpReadingTests(McpNode node)
         }
 
         var profile = (await client.Send("tools/call", new { name = "read_profile" })).Result;
-        Assert.True(JsonNode.DeepEquals(profile["structuredContent"], JsonNode.Parse($"{profile["content"]![0]!["text"]}")));
+        Assert.True(
+            JsonNode.DeepEquals(profile["structuredContent"], JsonNode.Parse($"{profile["content"]![0]!["text"]}")));
     }
 
     private static IEnumerable<string> ListIds(JsonNode page) => page["posts"]!.AsArray().Select(post => $"{post!["id"]}");

@@ -61,10 +61,15 @@ public sealed class McpRestartTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(5, (await cli.RunAsync(node, "mcp log --key alice"))["decisions"]!.AsArray().Count);
         await cli.RunAsync(node, "mcp revoke desktop --key alice");
-        Assert.Equal("laptop", $"{Assert.Single((await cli.RunAsync(node, "mcp list --key alice"))["grants"]!.AsArray())!["name"]}");
+        Assert.Equal(
+            "laptop",
+            $"{Assert.Single((await cli.RunAsync(node, "mcp list --key alice"))["grants"]!.AsArray())!["name"]}");
 
-        async Task<JsonNode> Grant(string options) =>
-            (await cli.RunAsync(node, $"mcp grant {options} --tool create_post --key alice"))["configuration"]!["mcpServers"]!["vivim"]!.DeepClone();
+        async Task<JsonNode> Grant(string options)
+        {
+            var granted = await cli.RunAsync(node, $"mcp grant {options} --tool create_post --key alice");
+            return granted["configuration"]!["mcpServers"]!["vivim"]!.DeepClone();
+        }
     }
 
     [Fact]
@@ -97,7 +102,8 @@ public sealed class McpRestartTests : IAsyncLifetime, IDisposable
         await Restart(() =>
         {
             Directory.Move(files.Data, files.PathOf("lost"));
-            new BackupRestore(BackupCheck.Chain).Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
+            new BackupRestore(BackupCheck.Chain)
+                .Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
             Directory.Move(files.PathOf("lost/keys"), Path.Combine(files.Data, "keys"));
         });
 

@@ -31,11 +31,13 @@ public sealed class McpSamplingTests(McpNode node)
             .GetCostReportAsync(new() { Filter = new() { Key = "for-agent-sampler" } });
         var grant = (await alice.Grants.ListAsync())[0];
         Assert.True(grant.SpentTodayMicros > 0);
-        Assert.Equal([grant.SpentTodayMicros, grant.SpentTodayMicros], [report.Total.CostMicros, (long)sample["costMicros"]!]);
+        Assert.Equal(
+            [grant.SpentTodayMicros, grant.SpentTodayMicros], [report.Total.CostMicros, (long)sample["costMicros"]!]);
         Assert.EndsWith(grant.Id, (await node.Agents.ReadDecisionLogAsync(new() { Agent = "sampler" })).Entries[0].Detail);
 
         Assert.StartsWith("BUDGET_EXCEEDED", await poor.Fail("summarize"));
-        var offering = await (client with { Capabilities = new { sampling = new { } } }).Send("tools/call", new { name = "summarize" });
+        var offering = await (client with { Capabilities = new { sampling = new { } } }).Send(
+            "tools/call", new { name = "summarize" });
         Assert.Equal("sampling/createMessage", $"{offering.Result["inputRequests"]!["summary"]!["method"]}");
         Assert.Single(node.World.Prompts);
         await node.Agents.AssertAuditPasses();

@@ -31,7 +31,8 @@ internal sealed record McpSession(Uri Url, string Token)
         adjust?.Invoke(request);
         using var response = await Http.SendAsync(request);
         var text = await response.Content.ReadAsStringAsync();
-        var json = text.Split('\n').FirstOrDefault(line => line.StartsWith("data: ", StringComparison.Ordinal))?[6..] ?? text;
+        var json = text.Split('\n').FirstOrDefault(line => line.StartsWith("data: ", StringComparison.Ordinal))?[6..]
+            ?? text;
         return new McpAnswer(response.StatusCode, JsonNode.Parse(json)!);
     }
 

@@ -9,7 +9,8 @@ namespace Vivim.Tests.Mcp;
 /// <summary>A registered person who makes grants.</summary>
 internal sealed record McpUser(VivimClient Client, SigningKey Key, Member Person)
 {
-    public static readonly string[] AllActs = ["create_post", "delete_post", "create_content", "follow", "send_friend_request"];
+    public static readonly string[] AllActs =
+        ["create_post", "delete_post", "create_content", "follow", "send_friend_request"];
 
     public string Did => $"{Person.Did}";
 
@@ -32,13 +33,16 @@ internal sealed record McpUser(VivimClient Client, SigningKey Key, Member Person
     }
 
     /// <summary>Grants all acts.</summary>
-    public Task<McpSession> Grant(AutonomyLevel level) => Grant(new CreateGrantRequest { Level = level, Tools = { AllActs } });
+    public Task<McpSession> Grant(AutonomyLevel level) =>
+        Grant(new CreateGrantRequest { Level = level, Tools = { AllActs } });
 
     public async Task<Hash256> Post(string text, Hash256? replyTo = null) =>
         Hash256.FromHex((await Person.PostAsync(new Draft(text), replyTo: replyTo)).TransactionId);
 
     /// <summary>Reads this person's posts by gRPC, as a visitor.</summary>
-    public async Task<IReadOnlyList<FeedPost>> ListPosts() => (await Client.PublicFeeds().ListAsync(FeedKind.Profile, Did)).Posts;
+    public async Task<IReadOnlyList<FeedPost>> ListPosts() =>
+        (await Client.PublicFeeds().ListAsync(FeedKind.Profile, Did)).Posts;
 
-    public async Task Approve(long id) => await Grants.ApproveAsync(id, (await Grants.GetDecisionAsync(id)).Decision.Digest);
+    public async Task Approve(long id) =>
+        await Grants.ApproveAsync(id, (await Grants.GetDecisionAsync(id)).Decision.Digest);
 }

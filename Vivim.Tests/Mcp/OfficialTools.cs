@@ -11,7 +11,10 @@ internal static class OfficialTools
     /// <summary>Runs a program with the tests' Node.js, also for the programs that it starts.</summary>
     public static Task<string> Run(string program, params IEnumerable<string> arguments) => SystemProgram.RunAsync(
         [Interop.Node, PathOf(program), .. arguments],
-        new Dictionary<string, string> { ["PATH"] = $"{Path.GetDirectoryName(Interop.Node)}:{Environment.GetEnvironmentVariable("PATH")}" });
+        new Dictionary<string, string>
+        {
+            ["PATH"] = $"{Path.GetDirectoryName(Interop.Node)}:{Environment.GetEnvironmentVariable("PATH")}",
+        });
 
     public static async Task<JsonNode> RunForJson(string program, params IEnumerable<string> arguments) =>
         JsonNode.Parse(await Run(program, arguments))!;

@@ -87,7 +87,8 @@ public sealed class GrantCoreTests
         Assert.Equal(70, record.Describe(hasDevice: true, Day).SpentTodayMicros);
         Assert.Equal(0, record.Describe(hasDevice: true, 2 * Day).SpentTodayMicros);
 
-        void Reserve(GrantRecord grant, long micros, long nowMs) => GrantCore.Reserve(grant, [record, next], maxOfPerson: 120, micros, nowMs);
+        void Reserve(GrantRecord grant, long micros, long nowMs) =>
+            GrantCore.Reserve(grant, [record, next], maxOfPerson: 120, micros, nowMs);
     }
 
     [Theory]
@@ -97,17 +98,20 @@ public sealed class GrantCoreTests
     [InlineData(DecisionState.Done, GrantCore.RetryWindowMs, false)]
     [InlineData(DecisionState.Failed, 0, false)]
     [InlineData(DecisionState.Denied, 0, false)]
-    public void An_identical_call_is_a_retry_while_the_first_is_open_or_just_done(DecisionState state, long nowMs, bool expected) =>
+    public void An_identical_call_is_a_retry_while_the_first_is_open_or_just_done(
+        DecisionState state, long nowMs, bool expected) =>
         Assert.Equal(expected, GrantCore.IsRetry(new Decision { State = state }, nowMs));
 
     [Fact]
     public void A_device_gets_only_what_its_tools_need()
     {
         Assert.Equal([Permission.Token], GrantPermissions.Derive(["search", "create_content"]));
-        Assert.Equal([Permission.Follow, Permission.Post], GrantPermissions.Derive(["delete_post", "create_post", "follow"]));
+        Assert.Equal(
+            [Permission.Follow, Permission.Post], GrantPermissions.Derive(["delete_post", "create_post", "follow"]));
     }
 
-    private static Grant Create(CreateGrantRequest request) => GrantCore.Create(request, maxActsPerHour: 600, maxBudgetMicros: 100, nowMs: 0);
+    private static Grant Create(CreateGrantRequest request) =>
+        GrantCore.Create(request, maxActsPerHour: 600, maxBudgetMicros: 100, nowMs: 0);
 
     private static CallRefusedException Refusal(Action action) => Assert.Throws<CallRefusedException>(action);
 }

@@ -19,7 +19,8 @@ public sealed class GrantUpkeepTests
         var decision = new Decision { Agent = id, Task = new(), Call = new(), State = DecisionState.AwaitingApproval };
         await store.Write(tables =>
         {
-            var grant = new Grant { Id = id, Owner = "alice", State = GrantState.Active, ExpiresMs = tables.NowMs + 1_000 };
+            var grant =
+                new Grant { Id = id, Owner = "alice", State = GrantState.Active, ExpiresMs = tables.NowMs + 1_000 };
             tables.Grants.Save(new GrantRecord { Grant = grant });
             tables.Keys.Save(new SealedKey(id, default, new KeySecret()));
             tables.Decisions.Save(decision);
@@ -32,7 +33,8 @@ public sealed class GrantUpkeepTests
         clock.Advance(TimeSpan.FromSeconds(1));
         await upkeep.Sweep(default);
         Assert.Equal([0, 0, 1], Count());
-        Assert.Equal(DecisionState.Denied, (await store.Read(tables => tables.Decisions.Require(decision.Id), default)).State);
+        Assert.Equal(
+            DecisionState.Denied, (await store.Read(tables => tables.Decisions.Require(decision.Id), default)).State);
 
         clock.Advance(TimeSpan.FromDays(30));
         await upkeep.Sweep(default);

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Settings;
 using Vivim.Agents;
+using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
@@ -44,6 +45,9 @@ public sealed class SettingsTests : IDisposable
         ["agents.moderation.approval-timeout"] = "1h",
         ["agents.reputation.behavior"] = "custom",
         ["agents.reputation.approval-timeout"] = "1h",
+        ["mcp.url"] = "https://vivim.example/mcp",
+        ["mcp.approval-timeout"] = "1h",
+        ["mcp.max-budget"] = "2.50",
         ["ai.off-peak.hours"] = "22-6",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
@@ -364,6 +368,7 @@ public sealed class SettingsTests : IDisposable
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
+            + Describe(GrantSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

@@ -81,8 +81,8 @@ internal static class McpPrompts
         var post = Uri.EscapeDataString(arguments.GetText("post"));
         var intent = arguments.GetText("intent") is { Length: > 0 } given ? $"\nWhat I want to say: {given}" : "";
         return new Recipe(
-            $"Draft my reply to the post {post} in the attached thread. " +
-            $"Show it to me, and publish nothing until I agree.{intent}",
+            $"Draft my reply to the post {post} in the attached thread. "
+            + $"Show it to me, and publish nothing until I agree.{intent}",
             [$"vivim://post/{post}/thread"]);
     }
 

@@ -117,6 +117,6 @@ public sealed class GrantDelegate
         runtime.Tools.Find(name) is { } tool && IsGranted(tool)
             ? DelegateRequest.Parse(tool, arguments)
             : throw ErrorReason.ToolForbidden.Because(
-                $"the grant {Grant.Name} does not allow {name}: " +
-                $"the user can make one that does: vivim mcp grant --name NAME --tool {name}");
+                $"the grant {Grant.Name} does not allow {name}: "
+                + $"the user can make one that does: vivim mcp grant --name NAME --tool {name}");
 }

@@ -84,11 +84,11 @@ internal sealed class SocialTool(
     /// <summary>Describes this tool to the agents' runtime, which then runs it by a given function.</summary>
     public Tool Bind(Func<JsonElement, string, CancellationToken, Task<string>> runAs) =>
         new(name, description, arguments, runAs)
-    {
-        Effect = Effect,
-        IsIdempotent = true,
-        Timeout = ActTimeout,
-        MaxJsonBytes = MaxJsonBytes,
-        Undo = Undo,
-    };
+        {
+            Effect = Effect,
+            IsIdempotent = true,
+            Timeout = ActTimeout,
+            MaxJsonBytes = MaxJsonBytes,
+            Undo = Undo,
+        };
 }

@@ -59,3 +59,7 @@ internal sealed class OptionalTokenAttribute : Attribute;
 /// <summary>Opens a method to every valid token. Keys cost nothing, so the caller stays anonymous for the limits.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ForAnyKeyAttribute : Attribute;
+
+/// <summary>The route checks a bearer token of its own kind, so the gate leaves the caller anonymous.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class OwnTokenAttribute : Attribute;

@@ -84,7 +84,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     /// </summary>
     private async ValueTask<Caller> Greet(HttpContext http, Caller anonymous)
     {
-        if (offers.Find<NetworkIdentity>() is not { } network) return anonymous;
+        if (Has<OwnTokenAttribute>(http) || offers.Find<NetworkIdentity>() is not { } network) return anonymous;
         if (tokens.HolderOf(http.Request.Headers.Authorization, network) is not { } holder) return anonymous;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         limit.CancelAfter(GreetLimit);

@@ -167,8 +167,11 @@ public sealed class FeedQueries
     internal Task WaitForPosts(EventCursor? at, CancellationToken cancellation) => CatchUp([posts], at, cancellation);
 
     /// <summary>Repeats a read of profiles after each write, until it is complete or a short time is over.</summary>
-    internal Task WaitForNames(Viewer viewer, Func<FeedConnection, bool> isComplete, CancellationToken cancellation) =>
-        Until(viewer, isComplete, new Deadline(clock, patience < NameTimeout ? patience : NameTimeout), cancellation);
+    internal Task WaitForNames(string origin, Func<FeedConnection, bool> isComplete, CancellationToken cancellation)
+    {
+        var deadline = new Deadline(clock, patience < NameTimeout ? patience : NameTimeout);
+        return Until(() => store.Read(origin, isComplete, cancellation), deadline, cancellation);
+    }
 
     private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
         feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();

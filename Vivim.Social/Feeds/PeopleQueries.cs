@@ -21,19 +21,23 @@ public sealed class PeopleQueries
     }
 
     /// <summary>Reads the profiles of some persons, in their order.</summary>
+    public Task<List<ProfileView>> GetProfiles(Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation) =>
+        GetProfiles(viewer.Origin, persons, cancellation);
+
+    /// <summary>Reads the profiles of some persons, which are the same for every viewer.</summary>
+    /// <param name="origin">Whose turn the read takes.</param>
     public async Task<List<ProfileView>> GetProfiles(
-        Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation)
+        string origin, IReadOnlyList<Did> persons, CancellationToken cancellation)
     {
         await posts.WaitForPosts(null, cancellation);
-        await store.Read(viewer.Origin, RequireFilled, cancellation);
-        return await ReadProfiles(viewer, persons, cancellation);
+        return await ReadProfiles(origin, persons, mustBeFilled: true, cancellation);
     }
 
     /// <summary>Reads the names for a page that was just read. A name that the node lacks is empty.</summary>
     public async Task<Dictionary<Did, string>> GetNames(
         Viewer viewer, IEnumerable<Did> persons, CancellationToken cancellation)
     {
-        var profiles = await ReadProfiles(viewer, [.. persons.Distinct()], cancellation);
+        var profiles = await ReadProfiles(viewer.Origin, [.. persons.Distinct()], mustBeFilled: false, cancellation);
         return profiles.ToDictionary(profile => profile.Person, profile => profile.Name);
     }
 
@@ -74,7 +78,7 @@ public sealed class PeopleQueries
         if (match is null && query.Length > 0) return [];
 
         await posts.WaitForPosts(null, cancellation);
-        await posts.WaitForNames(viewer, TextTables.AreProfilesCurrent, cancellation);
+        await posts.WaitForNames(viewer.Origin, TextTables.AreProfilesCurrent, cancellation);
         return await store.Search(viewer.Origin, Find, cancellation);
 
         List<ProfileView> Find(FeedConnection feeds)
@@ -93,7 +97,8 @@ public sealed class PeopleQueries
     {
         await posts.WaitForPosts(at, cancellation);
         var page = await store.Read(viewer.Origin, List, cancellation);
-        var profiles = await ReadProfiles(viewer, [.. page.Items.Select(friend => friend.Person)], cancellation);
+        var friends = page.Items.Select(friend => friend.Person).ToList();
+        var profiles = await ReadProfiles(viewer.Origin, friends, mustBeFilled: false, cancellation);
         return new FeedPage<ProfileView>(profiles, page.Next, page.End);
 
         FeedPage<Friend> List(FeedConnection feeds)
@@ -110,14 +115,15 @@ public sealed class PeopleQueries
             : throw ErrorReason.FeedBehind.Because();
 
     private async Task<List<ProfileView>> ReadProfiles(
-        Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation)
+        string origin, IReadOnlyList<Did> persons, bool mustBeFilled, CancellationToken cancellation)
     {
         List<ProfileView> profiles = [];
-        if (persons.Count > 0) await posts.WaitForNames(viewer, TryReadAll, cancellation);
+        if (persons.Count > 0 || mustBeFilled) await posts.WaitForNames(origin, TryReadAll, cancellation);
         return profiles;
 
         bool TryReadAll(FeedConnection feeds)
         {
+            if (mustBeFilled) RequireFilled(feeds);
             profiles = [.. persons.Select(person => PeopleTables.ReadProfile(feeds, person))];
             return !profiles.Exists(profile => profile.IsPending);
         }

@@ -96,7 +96,7 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
     public async Task<List<PersonProfile>> GetProfiles(
         Reader reader, IReadOnlyList<Did> persons, CancellationToken cancellation)
     {
-        var profiles = await people.GetProfiles(await GetViewer(reader, cancellation), persons, cancellation);
+        var profiles = await people.GetProfiles(reader.Origin, persons, cancellation);
         return profiles.ConvertAll(FeedMessages.ToMessage);
     }
 

@@ -38,8 +38,9 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
             endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
             (await AsksForTokenAsync(endpoint) ? shut : open).Add(PublicMethods.NameOf(endpoint)!);
 
-        // These need no token, but they refuse a call without a virtual key.
-        string[] keyed = ["POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models"];
+        // These need no token, but they refuse a call without a virtual key or a grant.
+        string[] keyed =
+            ["POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models", "ANY /mcp"];
         Assert.Equal(new SortedSet<string>(PublicMethods.All.Except(keyed)), open);
         Assert.Empty(keyed.Except(shut));
         Assert.Empty(shut.Intersect(open));

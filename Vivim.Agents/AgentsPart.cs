@@ -11,6 +11,7 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Items;
 using Vivim.Agents.Keys;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Prices;
@@ -48,7 +49,7 @@ public sealed class AgentsPart : INodePart
     /// <inheritdoc/>
     public void CheckSettings(SettingsReader settings)
     {
-        AiSettings.From(settings);
+        PriceFile.Read(AiSettings.From(settings).Prices);
         ModerationSettings.From(settings);
         ReputationSettings.From(settings);
     }
@@ -57,7 +58,7 @@ public sealed class AgentsPart : INodePart
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var (settings, clock, log) = (AiSettings.From(node.Settings), node.Clock, node.Loggers.CreateLogger<AgentsPart>());
-        var (prices, programs) = (PriceList.Read(settings.Prices), ProgramTool.Read(settings.Tools));
+        var (prices, programs) = (PriceFile.Read(settings.Prices), ProgramTool.Read(settings.Tools));
 
         yield return NodeStage.Stores;
         var stores = OpenStores(node);
@@ -83,9 +84,10 @@ public sealed class AgentsPart : INodePart
         yield return NodeStage.Workers;
         var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
         var reservations = new Reservations(ledger, prices, meter);
-        var attempts = new Attempts(settings, reservations, masterKeys, node.Own(new ProviderNetwork()), meter, clock, log);
-        var calls = node.Offers.Add(new AiCalls(settings, ledger, prices, reservations, attempts, clock));
-        var batches = node.Offers.Add(new AiBatches(calls, attempts, reservations, ledger, stores));
+        var access = new ProviderAccess(settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)));
+        var context = new AttemptContext(settings, reservations, access, clock);
+        var calls = node.Offers.Add(new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
+        var batches = node.Offers.Add(new AiBatches(calls, access, reservations, ledger, stores));
         node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
         node.Offers.Add(new Allocations(ledger, calls, log));
         node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
@@ -147,6 +149,12 @@ public sealed class AgentsPart : INodePart
         await stores.Run(() => stores.Jobs.DeleteBefore((now - AiJobs.Retention).ToUnixTimeMilliseconds()), cancellation);
         await stores.Run(stores.Notes.Purge, cancellation);
         await stores.Run(() => stores.Batches.DeleteBefore(oldMs), cancellation);
+        var itemsOldMs = (now - settings.KeepItems).ToUnixTimeMilliseconds();
+        while (await stores.Run(() => stores.Items.DeleteBefore(itemsOldMs), cancellation) > 0)
+        {
+            // Small steps let reservations through in between.
+        }
+
         while (await stores.Run(() => stores.Calls.DeleteBefore(oldMs), cancellation) is var more and > 0) deleted += more;
         return $"{await batches.PollOpen(cancellation)} batches have ended, and {deleted} old calls are deleted";
     }

@@ -23,6 +23,9 @@ internal sealed class KeyCore(string name, KeyRecord? stored, IEnumerable<V1.AiC
     /// <summary>The reason of a call for which the provider reports more than the worst case.</summary>
     public const string Overrun = "USAGE_ABOVE_RESERVATION";
 
+    /// <summary>The reason of a call that the provider has served in a dearer tier than the node has asked for.</summary>
+    public const string UnpricedTier = "SERVICE_TIER_UNPRICED";
+
     private readonly Dictionary<string, V1.AiCall> open = openCalls.ToDictionary(call => call.Id);
     private readonly Dictionary<string, V1.AiCall> changed = [];
     private KeyRecord? record = stored;
@@ -106,7 +109,7 @@ internal sealed class KeyCore(string name, KeyRecord? stored, IEnumerable<V1.AiC
             throw ErrorReason.InvalidArgument.Because($"the call costs 0 to {call.ReservedMicros} micros, which is its reservation");
         call.Usage = outcome.Usage;
         // Each further call could overspend too, so the key that has caused this one waits for an operator.
-        if (outcome is { Reason: Overrun, Phase: V1.AiCallPhase.InDoubt } && (Key.IsVirtual() || call.VirtualKey.Length == 0))
+        if (outcome is { Reason: Overrun or UnpricedTier, Phase: V1.AiCallPhase.InDoubt } && (Key.IsVirtual() || call.VirtualKey.Length == 0))
             Key.LockedReason = $"the provider reports more for the call {call.Id} than was reserved";
         if (outcome.Phase == V1.AiCallPhase.InDoubt) return call.Phase == V1.AiCallPhase.Started && Doubt(call, outcome.Reason, nowMs);
         (call.Phase, call.Reason, call.CostMicros, call.DueAtMs) = (outcome.Phase, outcome.Reason, outcome.CostMicros, 0);

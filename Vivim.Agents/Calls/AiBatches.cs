@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
+using Vivim.Agents.Batches;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Prices;
@@ -21,13 +22,19 @@ public sealed class AiBatches
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(25);
 
     private readonly AiCalls calls;
-    private readonly Attempts attempts;
+    private readonly ProviderAccess access;
     private readonly Reservations reservations;
     private readonly KeyLedger ledger;
     private readonly AiStores stores;
 
-    internal AiBatches(AiCalls calls, Attempts attempts, Reservations reservations, KeyLedger ledger, AiStores stores) =>
-        (this.calls, this.attempts, this.reservations, this.ledger, this.stores) = (calls, attempts, reservations, ledger, stores);
+    internal AiBatches(AiCalls calls, ProviderAccess access, Reservations reservations, KeyLedger ledger, AiStores stores)
+    {
+        this.calls = calls;
+        this.access = access;
+        this.reservations = reservations;
+        this.ledger = ledger;
+        this.stores = stores;
+    }
 
     /// <summary>Reserves all prompts on the first key that can batch the model, and submits them.</summary>
     /// <exception cref="CallRefusedException">No key can batch the model, the budget is too small, or the provider has refused.</exception>
@@ -37,7 +44,6 @@ public sealed class AiBatches
         var (order, output) = (new CallOrder(request.Model, caller), calls.OutputLimit(request.MaxOutputTokens));
         var route = (await calls.Routes(order, CanBatch, "has a price for batches", cancellation))[0];
         var record = new BatchRecord { Price = route.Price };
-        ProviderLine? line = null;
         try
         {
             foreach (var prompt in request.Prompts)
@@ -47,20 +53,17 @@ public sealed class AiBatches
                 record.Calls.Add((await reservations.Reserve(order, entry, Window)).Call);
             }
 
-            var prompts = record.Calls.Select(call => call.Id).Zip(request.Prompts);
-            line = await Open(route.Key.Name, cancellation);
-            record.RemoteId = await Ask(line, limit => route.Provider.Batches!.Submit(line, route.Model, prompts, output, limit));
+            var prompts = record.Calls.Select(call => call.Id).Zip(request.Prompts, (id, text) => new BatchPrompt(id, text));
+            var client = await CreateClient(route.Key.Name, cancellation);
+            var endpoint = FindEndpoint(route.Key.Provider)!;
+            record.RemoteId = await Ask(client, limit => endpoint.Submit(client, route.Model, prompts, output, limit));
         }
         catch (Exception e)
         {
-            var phase = line is { MayBeCharged: true } ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed;
             var reason = (e as CallRefusedException)?.Reason ?? ErrorReason.CallCancelled;
+            var phase = reason == ErrorReason.ProviderBrokeOff ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed;
             await Task.WhenAll(record.Calls.Select(call => reservations.Settle(Reservations.Ended(call, phase, reason.Name))));
             throw;
-        }
-        finally
-        {
-            line?.Dispose();
         }
 
         var id = $"batch-{record.Calls[0].Id}";
@@ -77,23 +80,17 @@ public sealed class AiBatches
         var record = BatchRecord.Parser.ParseFrom(
             await stores.Run(() => stores.Batches.Find(request.Id), cancellation)
                 ?? throw ErrorReason.AiRecordUnknown.Because("there is no such batch"));
-        var endpoint = Provider.Find(record.Calls[0].Provider)!.Batches!;
-        using var line = await Open(record.Calls[0].ProviderKey, cancellation);
-        line.MaxAnswerBytes = 48 << 20;
-        var results = await Ask(line, async limit =>
+        var endpoint = FindEndpoint(record.Calls[0].Provider)!;
+        var client = await CreateClient(record.Calls[0].ProviderKey, cancellation);
+        client.MaxAnswerBytes = 48 << 20;
+        var outcome = await Ask(client, async limit =>
         {
-            var found = await endpoint.Poll(line, record.RemoteId, limit);
-            if (found is null && request.Cancel) await endpoint.Cancel(line, record.RemoteId, limit);
-            return found?.DistinctBy(result => result.Id).ToDictionary(result => result.Id);
+            var found = await endpoint.Poll(client, record.RemoteId, limit);
+            if (found is null && request.Cancel) await endpoint.Cancel(client, record.RemoteId, limit);
+            return found;
         });
-        if (results is null) return new() { Id = request.Id };
-        var answers = record.Calls.Select(call => results.GetValueOrDefault(call.Id) is { Usage: { } usage } result
-            ? new V1.BatchAnswer
-            {
-                Call = Reservations.Answered(call, record.Price, usage, record.Price.BatchPercent),
-                Answer = result.Text
-            }
-            : new V1.BatchAnswer { Call = Reservations.Ended(call, V1.AiCallPhase.Failed, "NOT_ANSWERED_IN_BATCH") }).ToList();
+        if (outcome is null) return new() { Id = request.Id };
+        var answers = record.Calls.Select(call => CreateAnswer(call, record.Price, outcome, client)).ToList();
         var keys = await Task.WhenAll(answers.Select(answer => ledger.Settle(answer.Call.ProviderKey, answer.Call)));
         if (keys.All(key => key is not null)) await stores.Run(() => stores.Batches.Close(request.Id), cancellation);
         return new() { Id = request.Id, HasEnded = true, Answers = { answers } };
@@ -119,10 +116,29 @@ public sealed class AiBatches
         return ended;
     }
 
-    private static bool CanBatch(Route route) => route is { Provider.Batches: not null, Price.BatchPercent: > 0 };
+    private static IBatchEndpoint? FindEndpoint(string provider) => provider switch
+    {
+        Provider.OpenAi => new OpenAiBatches(),
+        Provider.Anthropic => new AnthropicBatches(),
+        _ => null,
+    };
+
+    private static bool CanBatch(Route route) => route.Price.BatchPercent > 0 && FindEndpoint(route.Key.Provider) is not null;
+
+    private static V1.BatchAnswer CreateAnswer(V1.AiCall call, V1.ModelPrice price, BatchOutcome outcome, ProviderClient client)
+    {
+        var result = outcome.Results.FirstOrDefault(one => one.Id == call.Id);
+        if (result is { Failure: null })
+            return new() { Call = Reservations.Answered(call, price, result.Usage, null, price.BatchPercent), Answer = result.Text };
+        return new()
+        {
+            Call = Reservations.Ended(call, V1.AiCallPhase.Failed, "NOT_ANSWERED_IN_BATCH"),
+            Failure = client.Quote(result?.Failure ?? outcome.Failure),
+        };
+    }
 
     /// <summary>A caller who leaves must not break off a submission, which would leave every prompt in doubt.</summary>
-    private static async Task<T> Ask<T>(ProviderLine line, Func<CancellationToken, Task<T>> ask)
+    private static async Task<T> Ask<T>(ProviderClient client, Func<CancellationToken, Task<T>> ask)
     {
         using var limit = new CancellationTokenSource(RequestLimit);
         try
@@ -131,13 +147,13 @@ public sealed class AiBatches
         }
         catch (Exception e)
         {
-            throw line.Explain(e);
+            throw client.Explain(e).Refusal;
         }
     }
 
-    private async Task<ProviderLine> Open(string key, CancellationToken cancellation)
+    private async Task<ProviderClient> CreateClient(string key, CancellationToken cancellation)
     {
         var record = (await ledger.Keys(cancellation, TimeSpan.Zero))[key];
-        return record.Current is null ? throw record.Key.Unusable(ledger.NowMs)! : attempts.Open(record.Key, record.Current);
+        return record.Current is null ? throw record.Key.Unusable(ledger.NowMs)! : access.CreateClient(record.Key, record.Current);
     }
 }

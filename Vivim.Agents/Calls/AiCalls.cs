@@ -1,8 +1,10 @@
-using System.Net.Http.Json;
-using System.Text.Json.Nodes;
+using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Logging;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Items;
 using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;
 using Vivim.Agents.Secrets;
@@ -18,40 +20,37 @@ namespace Vivim.Agents.Calls;
 /// </summary>
 public sealed class AiCalls
 {
-    /// <summary>
-    /// The longest answer has this many bytes for each token, since a stream wraps every token in JSON, and a megabyte more.
-    /// </summary>
-    private const int AnswerBytesPerToken = 512;
-
-    private const int MaxEmbeddingInputs = 256;
-
     /// <summary>A stranger can make the node read its keys this often, and no more.</summary>
     private static readonly TimeSpan Reread = TimeSpan.FromMilliseconds(200);
 
-    private readonly AiSettings settings;
+    private readonly AttemptContext context;
     private readonly KeyLedger ledger;
     private readonly PriceList prices;
-    private readonly Reservations reservations;
     private readonly Attempts attempts;
-    private readonly TimeProvider clock;
+    private readonly ItemStore items;
+    private readonly ILogger log;
 
-    internal AiCalls(
-        AiSettings settings, KeyLedger ledger, PriceList prices, Reservations reservations, Attempts attempts, TimeProvider clock) =>
-        (this.settings, this.ledger, this.prices, this.reservations, this.attempts, this.clock) =
-        (settings, ledger, prices, reservations, attempts, clock);
-
-    private delegate Task<T> Exchange<T>(IChatClient client, Attempt attempt, ChatOptions options, CancellationToken cancellation);
+    internal AiCalls(AttemptContext context, KeyLedger ledger, PriceList prices, Attempts attempts, ItemStore items, ILogger log)
+    {
+        this.context = context;
+        this.ledger = ledger;
+        this.prices = prices;
+        this.attempts = attempts;
+        this.items = items;
+        this.log = log;
+    }
 
     /// <summary>Makes an order that a virtual key pays for.</summary>
     /// <param name="caller">The name that the log shows.</param>
     public async Task<CallOrder> Authenticate(string secret, string caller, CancellationToken cancellation)
     {
-        var (name, hash) = (VirtualSecret.NameIn(secret) ?? throw ErrorReason.ApiKeyInvalid.Because(), VirtualSecret.HashOf(secret));
+        var name = VirtualSecret.NameIn(secret) ?? throw ErrorReason.ApiKeyInvalid.Because();
+        var hash = VirtualSecret.HashOf(secret);
         var record = Find(await ledger.Keys(cancellation));
         if (record is null)
         {
             // Another node may just have created or rotated the key.
-            await Task.Delay(Reread, clock, cancellation);
+            await Task.Delay(Reread, context.Clock, cancellation);
             record = Find(await ledger.Keys(cancellation, Reread)) ?? throw ErrorReason.ApiKeyInvalid.Because();
         }
 
@@ -70,6 +69,10 @@ public sealed class AiCalls
            select new V1.ServedModel { Provider = keys.Key.Provider, Model = keys.Key.Model, ProviderKeys = { keys.Order() } },
     ];
 
+    /// <summary>Returns the provider that an order would ask first.</summary>
+    public async Task<string> FindProvider(CallOrder order, CancellationToken cancellation) =>
+        (await Router(cancellation)).Routes(order, context.Settings.DefaultModels)[0].Key.Provider;
+
     /// <summary>Lists the providers, with their usable keys.</summary>
     public async Task<IReadOnlyList<V1.AiProvider>> Providers(CancellationToken cancellation)
     {
@@ -79,51 +82,37 @@ public sealed class AiCalls
         {
             Name = provider.Name,
             ProviderKeys = { keys[provider.Name].Select(key => key.Name) },
-            Resting = { keys[provider.Name].Select(
-                key => attempts.Resting(key) is { } why ? $"{key.Name}: {why.Reason.Name}" : null).OfType<string>() },
+            Resting = { keys[provider.Name].Select(DescribeRest).OfType<string>() },
         })];
+
+        string? DescribeRest(V1.ApiKey key) => attempts.Resting(key) is { } why ? $"{key.Name}: {why.Reason.Name}" : null;
     }
 
-    /// <summary>Gets a whole answer.</summary>
-    public Task<(ChatResponse Answer, CallReceipt Receipt)> Chat(
-        CallOrder order, IReadOnlyList<ChatMessage> messages, ChatOptions options, CancellationToken cancellation) =>
-        Talk(order, messages, options, Whole(messages), cancellation);
-
-    /// <summary>
-    /// Passes on each piece of an answer as it arrives. After the first piece, a failure ends the call instead of repeating it.
-    /// </summary>
-    /// <param name="write">Takes text or a tool call, and the entry of the attempt that is answering.</param>
-    public Task<(ChatFinishReason Finish, CallReceipt Receipt)> Stream(
-        CallOrder order,
-        IReadOnlyList<ChatMessage> messages,
-        ChatOptions options,
-        Func<AIContent, V1.AiCall, Task> write,
-        CancellationToken cancellation) => Talk(order, messages, options, Piecewise(messages, write), cancellation);
-
-    /// <summary>Passes a request for embeddings in OpenAI's format to a provider, and returns the provider's JSON.</summary>
-    /// <param name="texts">The request's input, at most 256 texts.</param>
-    /// <param name="request">The other fields. The node sets the model and the input.</param>
-    public async Task<(byte[] Answer, CallReceipt Receipt)> Embed(
-        CallOrder order, IReadOnlyList<string> texts, JsonObject request, CancellationToken cancellation)
+    /// <summary>Runs a call. Its reservation is settled even if the caller stops enumerating.</summary>
+    /// <param name="order">The request's own model replaces the order's.</param>
+    public async IAsyncEnumerable<CallEvent> Run(
+        CallOrder order, ModelCall call, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        if (texts.Count is 0 or > MaxEmbeddingInputs)
-            throw ErrorReason.InvalidArgument.Because($"input has 1 to {MaxEmbeddingInputs} texts");
-        var routes =
-            await Routes(order, route => route.Provider.Embeddings is not null && !route.IsEmbedded, "makes embeddings", cancellation);
-        var work = new CallWork<byte[]>(
-            route => new(texts.Sum(text => TokenBound.PerMessage + TokenBound.OfText(route.Price.Tokenizer, text)), 0),
-            async (attempt, limit) =>
-            {
-                (request["model"], request["input"]) =
-                    (attempt.Route.Model, new JsonArray([.. texts.Select(text => JsonValue.Create(text))]));
-                attempt.Line.MaxAnswerBytes = texts.Count * (128L << 10);
-                if (attempt.Line.Secret.Length > 0) attempt.Line.Http.DefaultRequestHeaders.Authorization = attempt.Line.Bearer;
-                using var response = await attempt.Line.Http.PostAsJsonAsync(attempt.Route.Provider.Embeddings, request, limit);
-                var answer = await response.Content.ReadAsByteArrayAsync(limit);
-                attempt.Usage = new() { InputTokens = (long?)JsonNode.Parse(answer)?["usage"]?["prompt_tokens"] ?? 0 };
-                return answer;
-            });
-        return await attempts.Run(order, routes, work, cancellation);
+        order = order with { Model = call.Model.Length > 0 ? call.Model : order.Model, Tools = call.Tools };
+        var response = call as ResponseCall;
+        if (response is not null) await response.LoadItems(items, order.VirtualKey, cancellation);
+        var routes = await Routes(order, call.CanBeServedBy, call.Ability, cancellation);
+        await foreach (var step in attempts.Run(order, routes, call, cancellation))
+        {
+            // The caller may refer to the items as soon as it has the answer's end.
+            if (response is not null && step is CallSettled { Response: { } answer } settled)
+                await Store(response.ListItems(answer, settled.Receipt.Call));
+            yield return step;
+        }
+    }
+
+    /// <summary>Gets a whole answer for the node's own workers and agents.</summary>
+    internal async Task<(ChatResponse Answer, CallReceipt Receipt)> Chat(
+        CallOrder order, IReadOnlyList<ChatMessage> messages, ChatOptions options, CancellationToken cancellation)
+    {
+        using var call = new ChatCompletionCall(ChatMapper.CreateRequest(messages, options));
+        var steps = await Run(order, call, cancellation).ToListAsync(CancellationToken.None);
+        return (ChatMapper.ReadAnswer(steps.OfType<FrameReady>().Single().Frame.Data), steps.OfType<CallSettled>().Single().Receipt);
     }
 
     internal async Task<Router> Router(CancellationToken cancellation) =>
@@ -134,73 +123,30 @@ public sealed class AiCalls
     internal async Task<IReadOnlyList<Route>> Routes(
         CallOrder order, Func<Route, bool> isAble, string ability, CancellationToken cancellation)
     {
-        var routes = (await Router(cancellation)).Routes(order, settings.ModelsAt(clock.GetUtcNow())).Where(isAble).ToList();
+        var defaults = context.Settings.ModelsAt(context.Clock.GetUtcNow());
+        var routes = (await Router(cancellation)).Routes(order, defaults).Where(isAble).ToList();
         if (routes.Count == 0) throw ErrorReason.ModelUnknown.Because($"name a model that {ability}");
-        if (routes.Any(route => route is { IsEmbedded: true, Key.CreatedAtMs: 0 })) await reservations.CreateEmbedded(cancellation);
+        if (routes.Any(route => route is { IsEmbedded: true, Key.CreatedAtMs: 0 }))
+            await context.Reservations.CreateEmbedded(cancellation);
         foreach (var route in routes) await TokenBound.Load(route.Price.Tokenizer);
         return routes;
     }
 
     /// <param name="wanted">0 or null for the node's setting.</param>
-    internal int OutputLimit(long? wanted) => wanted is null or 0 ? settings.MaxOutputTokens
+    internal int OutputLimit(long? wanted) => wanted is null or 0 ? context.Settings.MaxOutputTokens
         : wanted is > 0 and <= AiSettings.MostOutputTokens ? (int)wanted
         : throw ErrorReason.InvalidArgument.Because($"the output limit is 1 to {AiSettings.MostOutputTokens} tokens");
 
-    private static V1.AiUsage? UsageOf(UsageDetails? usage) =>
-        usage is not { InputTokenCount: { } input, OutputTokenCount: { } output } ? null : new()
-        {
-            InputTokens = input,
-            CachedTokens = usage.CachedInputTokenCount ?? 0,
-            CacheWriteTokens = usage.AdditionalCounts?.GetValueOrDefault("CacheCreationInputTokens") ?? 0,
-            // Google's library leaves the thoughts out of the output, although Google charges them.
-            OutputTokens = output < 0 ? output : Math.Max(output, usage.TotalTokenCount - input ?? 0),
-            ReasoningTokens = usage.ReasoningTokenCount ?? 0,
-        };
-
-    private static Exchange<ChatResponse> Whole(IReadOnlyList<ChatMessage> messages) => async (client, attempt, options, cancellation) =>
+    /// <summary>The answer is paid for, so the caller gets it even if it cannot refer to it later.</summary>
+    private async Task Store(List<StoredItem> stored)
     {
-        var response = await client.GetResponseAsync(messages, options, cancellation);
-        attempt.Usage = UsageOf(response.Usage);
-        return response;
-    };
-
-    private static Exchange<ChatFinishReason> Piecewise(IReadOnlyList<ChatMessage> messages, Func<AIContent, V1.AiCall, Task> write) =>
-        async (client, attempt, options, cancellation) =>
+        try
         {
-            ChatFinishReason? finish = null;
-            await foreach (var update in client.GetStreamingResponseAsync(messages, options, cancellation))
-            {
-                finish = update.FinishReason ?? finish;
-                foreach (var content in update.Contents)
-                {
-                    // Some providers count as they go. Only a count at the end is the whole.
-                    if (content is UsageContent usage && finish is not null) attempt.Usage = UsageOf(usage.Details);
-                    if (content is not (TextContent { Text.Length: > 0 } or FunctionCallContent)) continue;
-                    attempt.HasOutput = true;
-                    await write(content, attempt.Call);
-                }
-            }
-
-            return finish ?? throw new EndOfStreamException();
-        };
-
-    private async Task<(T, CallReceipt)> Talk<T>(
-        CallOrder order, IReadOnlyList<ChatMessage> messages, ChatOptions options, Exchange<T> talk, CancellationToken cancellation)
-    {
-        var limited = options.Clone();
-        var output = OutputLimit(options.MaxOutputTokens);
-        (limited.MaxOutputTokens, order) = (output, order with { Tools = [.. options.Tools?.Select(tool => tool.Name) ?? []] });
-        var hasImages = messages.SelectMany(message => message.Contents).Any(content => content is DataContent or UriContent);
-        var routes = await Routes(order, route => !hasImages || route.Price.ImageTokens > 0, "takes images", cancellation);
-        var work = new CallWork<T>(
-            route => new(TokenBound.OfCall(route.Price.Tokenizer, route.Price.ImageTokens, messages, limited), output),
-            async (attempt, limit) =>
-            {
-                attempt.Line.MaxAnswerBytes = (1 << 20) + ((long)output * AnswerBytesPerToken);
-                var route = attempt.Route;
-                using var client = route.IsEmbedded ? new EmbeddedModel() : route.Provider.Connect(attempt.Line, route.Model);
-                return await talk(client, attempt, limited, limit);
-            });
-        return await attempts.Run(order, routes, work, cancellation);
+            await items.Add(stored, ledger.NowMs);
+        }
+        catch (DbException e)
+        {
+            log.LogWarning("the items of a response are not stored: {Cause}", e.Message);
+        }
     }
 }

@@ -22,6 +22,9 @@ public sealed record CallOrder(string Model, string Caller)
     /// <summary>The hash of the secret that the caller has shown.</summary>
     internal ByteString Hash { get; init; } = ByteString.Empty;
 
+    /// <summary>Whose prompt it is, if several share the key. One's failures open no breaker for the others.</summary>
+    internal string Principal { get; init; } = "";
+
     internal string Worker { get; init; } = "";
 
     internal string Agent { get; init; } = "";
@@ -58,8 +61,3 @@ public sealed record CallOrder(string Model, string Caller)
         Caller = Caller,
     };
 }
-
-/// <summary>What the attempt that has answered has cost, and what is left afterwards.</summary>
-/// <param name="Key">The virtual key if there is one, or else the provider key.</param>
-/// <param name="ProviderTime">The time that the attempt spent with the provider.</param>
-public sealed record CallReceipt(V1.AiCall Call, V1.ApiKey Key, TimeSpan ProviderTime);

@@ -1,7 +1,7 @@
 using Vivim.Agents.Budgets;
+using Vivim.Agents.Dialects;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Prices;
-using Vivim.Agents.Providers;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
@@ -19,12 +19,19 @@ internal sealed record ReservedCall(V1.AiCall Call, KeyRecord Record, V1.ApiKey 
 internal sealed class Reservations(KeyLedger ledger, PriceList prices, AiMeter meter)
 {
     /// <summary>The outcome of a call that the provider has answered. A usage that cannot be true leaves the call in doubt.</summary>
+    /// <param name="tier">The service tier that the provider has named, if any.</param>
     /// <param name="percent">100, or the model's percentage for a batch.</param>
-    public static V1.AiCall Answered(V1.AiCall call, V1.ModelPrice price, V1.AiUsage? usage, int percent = 100) =>
-        usage is null or { InputTokens: 0 } ? Ended(call, V1.AiCallPhase.InDoubt, "USAGE_MISSING")
-        : PriceList.Cost(price, usage, percent) is not { } cost ? Ended(call, V1.AiCallPhase.InDoubt, "USAGE_IMPLAUSIBLE")
-        : cost > call.ReservedMicros ? new(Ended(call, V1.AiCallPhase.InDoubt, KeyCore.Overrun)) { Usage = usage }
-        : new(call) { Phase = V1.AiCallPhase.Done, CostMicros = cost, Usage = usage };
+    public static V1.AiCall Answered(V1.AiCall call, V1.ModelPrice price, V1.AiUsage? usage, string? tier, int percent = 100)
+    {
+        if (usage is null) return Ended(call, V1.AiCallPhase.InDoubt, "USAGE_MISSING");
+        if (PriceList.Cost(price, usage, percent) is not { } cost) return Ended(call, V1.AiCallPhase.InDoubt, "USAGE_IMPLAUSIBLE");
+
+        // The node has asked for the standard tier, and has no price for a dearer one.
+        var isDearer = cost > 0 && tier is "priority" or "fast";
+        if (isDearer || cost > call.ReservedMicros)
+            return new(Ended(call, V1.AiCallPhase.InDoubt, isDearer ? KeyCore.UnpricedTier : KeyCore.Overrun)) { Usage = usage };
+        return new(call) { Phase = V1.AiCallPhase.Done, CostMicros = cost, Usage = usage };
+    }
 
     /// <summary>The outcome of a call without a known cost.</summary>
     public static V1.AiCall Ended(V1.AiCall call, V1.AiCallPhase phase, string reason) => new(call) { Phase = phase, Reason = reason };

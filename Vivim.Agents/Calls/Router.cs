@@ -1,4 +1,5 @@
 using Vivim.Agents.Budgets;
+using Vivim.Agents.Dialects;
 using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;
 using Vivim.Protocol.Errors;
@@ -92,10 +93,12 @@ internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceL
             ? (first, rest)
             : (null, wanted);
         if (key.Name == EmbeddedModel.Name && model != EmbeddedModel.Name) return null;
-        var serves = prefix is not null ? prefix == key.Provider
-            : prices.ModelsOf(key.Provider).Contains(model)
-                || (key.Permissions.Models.Count > 0 && KeyRules.Permits(key.Permissions.Models, model));
-        return serves ? RouteOf(key, model) : null;
+
+        // A model's own name may begin like a provider's, as openai/gpt-oss-20b does. A bare * claims no such name.
+        var patterns = key.Permissions.Models.Where(pattern => prefix is null || pattern.Contains('/', StringComparison.Ordinal)).ToList();
+        if (prices.HasOwnPrice(key.Provider, wanted) || (patterns.Count > 0 && KeyRules.Permits(patterns, wanted)))
+            return RouteOf(key, wanted);
+        return prefix == key.Provider ? RouteOf(key, model) : null;
     }
 
     private Route RouteOf(V1.ApiKey key, string model) =>

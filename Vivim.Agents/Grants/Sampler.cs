@@ -34,10 +34,11 @@ internal sealed class Sampler(
         // By the id of each attempt, when the grant was charged for it.
         Dictionary<string, long> reservedAtMs = [];
         List<AiCall> settled = [];
-        var order = Reasoner.CreateOrder(agent) with { Permit = Permit, OnSettled = settled.Add };
+        var order = Reasoner.CreateOrder(agent) with { Principal = grant, Permit = Permit, OnSettled = settled.Add };
         try
         {
-            var (response, receipt) = await calls.Chat(order, messages, new ChatOptions(), stop.Token);
+            var options = new ChatOptions { MaxOutputTokens = calls.OutputLimit(null) };
+            var (response, receipt) = await calls.Chat(order, messages, options, stop.Token);
             return new Sample(response.Text, receipt.Call.Model, agent.Name, receipt.Call.CostMicros);
         }
         finally

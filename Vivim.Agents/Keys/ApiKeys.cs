@@ -1,5 +1,6 @@
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
+using Vivim.Agents.Dialects;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Dialects;
 using Vivim.Agents.Forms.V1;
-using Vivim.Agents.Providers;
 using Vivim.Agents.Tables;
 using Vivim.Storage.Tables;
 

@@ -15,10 +15,10 @@ internal static class TokenBound
     public const int PerMessage = 8;
 
     /// <summary>Covers a chat template, which some servers begin with a system prompt of their own.</summary>
-    private const int PerCall = 64;
+    public const int PerCall = 64;
 
     /// <summary>Covers the instructions that a provider adds for tools or a schema. Anthropic documents up to 530 tokens.</summary>
-    private const int PerCallWithSchemas = 600;
+    public const int PerCallWithSchemas = 600;
 
     /// <summary>Byte pair encoding can take quadratic time within one word.</summary>
     private const int MaxWordLength = 1_000;

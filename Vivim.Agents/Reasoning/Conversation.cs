@@ -85,9 +85,6 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
             toolCalls++;
             if (toolCalls > MaxToolCalls) throw Abort($"the model has made more than {MaxToolCalls} calls for one task");
             var proposal = AgentPrompt.ParseProposal(call) with { DecidedBy = model };
-
-            // The next request repeats the call, and could not serialize broken arguments.
-            if (proposal.Refusal is not null) call.Arguments = new Dictionary<string, object?>();
             var answer = await Handle(proposal, cancellation);
             needsTurn |= answer is not null;
             messages.Add(new(ChatRole.Tool, [new FunctionResultContent(call.CallId, answer ?? "proposed")]));

@@ -2,6 +2,7 @@ using System.Globalization;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Providers;
 
 namespace Vivim.Agents.Settings;
 
@@ -31,6 +32,8 @@ internal sealed record AiSettings
 
     public required int MaxOutputTokens { get; init; }
 
+    public required int ReasoningTokens { get; init; }
+
     public required int MaxInputTokens { get; init; }
 
     public required TimeSpan Timeout { get; init; }
@@ -44,6 +47,11 @@ internal sealed record AiSettings
     public required TimeSpan WriteOffAfter { get; init; }
 
     public required TimeSpan KeepCalls { get; init; }
+
+    public required TimeSpan KeepItems { get; init; }
+
+    /// <summary>Null if the node dials providers itself.</summary>
+    public required ProviderProxy? Proxy { get; init; }
 
     public required string Tools { get; init; }
 
@@ -68,6 +76,7 @@ internal sealed record AiSettings
             OffPeakHours = ReadHours(reader, "ai.off-peak.hours"),
             OffPeakModels = reader.List("ai.off-peak.models"),
             MaxOutputTokens = (int)reader.Number("ai.max-output-tokens", 1, MostOutputTokens),
+            ReasoningTokens = (int)reader.Number("ai.reasoning-tokens", 0, MostOutputTokens),
             MaxInputTokens = (int)reader.Number("ai.max-input-tokens", 100, MostInputTokens),
             Timeout = reader.Duration("ai.timeout", second, hour),
             StalledAfter = reader.Duration("ai.stalled-after", second, hour),
@@ -75,6 +84,8 @@ internal sealed record AiSettings
             LongestPause = reader.Duration("ai.longest-pause", TimeSpan.Zero, TimeSpan.FromMinutes(1)),
             WriteOffAfter = reader.Duration("ai.write-off-after", second, TimeSpan.FromDays(31)),
             KeepCalls = TimeSpan.FromDays(reader.Number("ai.keep-calls-days", 32, 36_500)),
+            KeepItems = TimeSpan.FromDays(reader.Number("ai.keep-items-days", 1, 36_500)),
+            Proxy = ReadProxy(reader),
             Tools = reader.Text("ai.tools"),
             Scale = new(least, most) { ShrinkAfterSamples = (int)reader.Number("ai.scale.shrink-after-samples", 1, 10_000) },
             Workers =
@@ -86,6 +97,21 @@ internal sealed record AiSettings
     /// <summary>The models for a call that names none. Empty lets each provider key use its default model.</summary>
     public IReadOnlyList<string> ModelsAt(DateTimeOffset time) =>
         OffPeakHours.Contains(time.UtcDateTime.Hour) ? [.. OffPeakModels.Union(DefaultModels)] : DefaultModels;
+
+    /// <summary>The output limit of a call that names none.</summary>
+    public int DefaultOutputLimit(bool reasons) => Math.Min(MostOutputTokens, MaxOutputTokens + (reasons ? ReasoningTokens : 0));
+
+    private static ProviderProxy? ReadProxy(SettingsReader reader)
+    {
+        const string key = "ai.proxy.address";
+        var text = reader.Text(key);
+        if (text.Length == 0) return null;
+        if (text.Contains('@', StringComparison.Ordinal))
+            throw reader.Wrong(key, "…@…", "an address without a user: set ai.proxy.user and ai.proxy.password-file");
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var address) || address is not { Scheme: "http" or "https" or "socks5", PathAndQuery: "/" })
+            throw reader.Wrong(key, text, "an address such as http://proxy:3128 or socks5://proxy:1080, or nothing");
+        return new(address, reader.List("ai.proxy.bypass"), reader.Text("ai.proxy.user"), reader.Secret("ai.proxy.password"));
+    }
 
     private static int[] ReadHours(SettingsReader reader, string key)
     {

@@ -28,6 +28,8 @@ internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDis
 
     public NoteTable Notes { get; } = new(database);
 
+    public ItemTable Items { get; } = new(database);
+
     /// <summary>Runs every use of the tables.</summary>
     public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => thread.Run(work, cancellation);
 

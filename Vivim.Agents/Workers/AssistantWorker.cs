@@ -39,7 +39,7 @@ internal sealed class AssistantWorker(
         var order = await allocations.OrderOf(AiSettings.Assistant, request.Model, job.Caller, cancellation) with { Agent = request.Agent };
         var options = new ChatOptions
         {
-            MaxOutputTokens = calls.OutputLimit(request.MaxOutputTokens),
+            MaxOutputTokens = request.MaxOutputTokens == 0 ? null : calls.OutputLimit(request.MaxOutputTokens),
             Tools = request.Tools.Count == 0 ? null : [.. request.Tools.Distinct().Select(tools.Declare)],
         };
         var tokenizer = await TokenizerOf(order with { Tools = request.Tools }, cancellation);

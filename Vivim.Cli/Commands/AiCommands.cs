@@ -173,7 +173,7 @@ internal static class AiCommands
                 foreach (var (i, answer) in batch.Answers.Index())
                 {
                     page.Line($"{i + 1}. {AiOutput.CostOf(answer.Call ?? new())} {answer.Call?.Reason}");
-                    page.Quote(answer.Answer);
+                    page.Quote(answer.Failure.Length > 0 ? answer.Failure : answer.Answer);
                 }
             });
         });

@@ -5,16 +5,16 @@ namespace Vivim.Faults.Providers;
 
 /// <summary>
 /// What the fake provider answers to a request, in each provider's wire format. A word counts as a token.
-/// It answers "one two three", or calls the first tool if tools are offered and no tool has answered yet.
+/// It answers "one two three", or calls the first tool if tools are offered and the last message is no result.
 /// </summary>
 internal sealed class FakeAnswer
 {
     public const string Text = "one two three";
 
-    private const int Output = 7;
+    public const int Output = 7;
 
-    private static readonly string[] Words = ["one", " two", " three"];
-    private static readonly object Arguments = new { city = "Oslo" };
+    public static readonly string[] Words = ["one", " two", " three"];
+    public static readonly object Arguments = new { city = "Oslo" };
 
     private readonly string provider;
     private readonly string? tool;
@@ -25,8 +25,9 @@ internal sealed class FakeAnswer
         Input = 3 + Strings(request, "content", "text", "input").Sum(text => text.Split(' ').Length);
         Cached = provider is "ollama" or "mistral" ? 0 : Input / 2;
         (Written, Reasoning) = (provider == "anthropic" ? Input / 4 : 0, provider is "openai" or "google" ? 2 : 0);
-        var hasResult = ((string[])["\"role\":\"tool\"", "tool_result", "functionResponse"])
-            .Any(mark => request.ToJsonString().Contains(mark, StringComparison.Ordinal));
+        var last = ((request["messages"] ?? request["contents"] ?? request["input"]) as JsonArray)?.LastOrDefault();
+        var hasResult = ((string[])["\"role\":\"tool\"", "tool_result", "functionResponse", "function_call_output"])
+            .Any(mark => request["tools"] is not null && last?.ToJsonString().Contains(mark, StringComparison.Ordinal) == true);
         tool = hasResult ? null : Strings(request["tools"], "name").FirstOrDefault();
     }
 
@@ -37,11 +38,14 @@ internal sealed class FakeAnswer
 
     public bool HasUsage { get; set; } = true;
 
-    private long Cached { get; }
+    /// <summary>The tool that the answer calls, or null if it is a text.</summary>
+    public string? Tool => tool;
+
+    public long Cached { get; }
 
     private long Written { get; }
 
-    private long Reasoning { get; }
+    public long Reasoning { get; }
 
     /// <summary>The bill in micros, rounded up. Its dollars for a million tokens come from the providers' price pages.</summary>
     public long Bill(decimal share = 1)
@@ -111,7 +115,7 @@ internal sealed class FakeAnswer
     {
         role = "assistant",
         content = "",
-        tool_calls = new[] { new { index = 0, id = "call12345", type = "function",
+        tool_calls = new[] { new { index = 0, id = $"{Guid.NewGuid():n}"[..9], type = "function",
             function = new { name = tool, arguments = JsonSerializer.Serialize(Arguments) } } },
     };
 
@@ -127,7 +131,7 @@ internal sealed class FakeAnswer
     }
 
     private object ClaudeTool(object input) =>
-        new { type = "tool_use", id = "toolu_1", name = tool, input, caller = new { type = "direct" } };
+        new { type = "tool_use", id = $"toolu_{Guid.NewGuid():n}", name = tool, input, caller = new { type = "direct" } };
 
     private object Claude(object[] content, string? stop, int output) => new
     {

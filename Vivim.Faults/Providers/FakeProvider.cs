@@ -50,7 +50,11 @@ internal sealed class FakeProvider : IAsyncDisposable
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(host), 0));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            kestrel.Listen(IPAddress.Parse(host), 0);
+            kestrel.Limits.MaxRequestBodySize = 50 << 20;
+        });
         var fake = new FakeProvider(builder.Build());
         fake.server.Run(fake.ServeAsync);
         await fake.server.StartAsync();
@@ -93,6 +97,13 @@ internal sealed class FakeProvider : IAsyncDisposable
             ? own
             : $"{headers.Authorization}".Split(' ')[^1];
         var (account, provider) = (this[secret], path.Split('/')[1]);
+        if (account.Script.TryDequeue(out var scripted))
+        {
+            account.Received(http.Request.HasJsonContentType() ? (await JsonNode.ParseAsync(http.Request.Body))! : new JsonObject());
+            await scripted.WriteAsync(http);
+            return;
+        }
+
         if (path.Contains("/batches", StringComparison.Ordinal) || path.Contains("/files", StringComparison.Ordinal))
         {
             await batches.ServeAsync(http, provider, account);
@@ -103,6 +114,7 @@ internal sealed class FakeProvider : IAsyncDisposable
         var fault = account.Faults.TryDequeue(out var next) ? next : ProviderFault.None;
         if (provider == "mistral" && (request["stream_options"] ?? request["max_completion_tokens"]) is not null)
             fault = ProviderFault.Status400;
+        if (!account.Responses.HasAllReferences(request)) fault = ProviderFault.Status400;
         if (fault is >= ProviderFault.Status400 and <= ProviderFault.Status529) await RefuseAsync(http, fault, secret);
         else await AnswerAsync(http, provider, request, account, fault);
     }
@@ -124,6 +136,12 @@ internal sealed class FakeProvider : IAsyncDisposable
         };
         var isStream = (bool?)request["stream"] ?? path.EndsWith(":streamGenerateContent", StringComparison.Ordinal);
         http.Response.ContentType = !isStream ? "application/json" : provider == "ollama" ? "application/x-ndjson" : "text/event-stream";
+        if (path.EndsWith("/responses", StringComparison.Ordinal))
+        {
+            await WriteAsync(http, account.Responses.Answer(request, answer, isStream), fault);
+            return;
+        }
+
         var whole = !path.EndsWith("/embeddings", StringComparison.Ordinal) ? answer.Whole() : new
         {
             @object = "list",
@@ -142,6 +160,11 @@ internal sealed class FakeProvider : IAsyncDisposable
 
         /// <summary>How the next requests are answered.</summary>
         public ConcurrentQueue<ProviderFault> Faults { get; } = new();
+
+        /// <summary>The exact answers to the next requests. They come before <see cref="Faults"/>, and are not billed.</summary>
+        public ConcurrentQueue<ScriptedAnswer> Script { get; } = new();
+
+        public FakeResponses Responses { get; } = new();
 
         /// <summary>Answers wait for this task.</summary>
         public Task Gate { get; set; } = Task.CompletedTask;

@@ -14,6 +14,6 @@ internal static class AiServices
         app.MapGrpcService<KeysService>();
         app.MapGrpcService<AiService>();
         app.MapGrpcService<ReputationService>();
-        OpenAiRoutes.Map(app);
+        ActivatorUtilities.CreateInstance<OpenAiRoutes>(app.ServiceProvider).Map(app);
     }
 }

@@ -1,46 +1,84 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
+using Vivim.Actors.Parts;
+using Vivim.Agents.Calls;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
+using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Ai;
 
-/// <summary>The OpenAI-compatible routes, through which programs use the node's keys (docs/guides/ai.md#the-openai-routes).</summary>
-internal static class OpenAiRoutes
+/// <summary>The OpenAI-compatible routes, through which programs use the node's keys (docs/guides/openai.md).</summary>
+internal sealed class OpenAiRoutes(
+    Offered<AiCalls> calls, AiMemory memory, InputLimiter input, TimeProvider clock, ILogger<OpenAiRoutes> log)
 {
-    public static void Map(IEndpointRouteBuilder app)
+    private enum Protocol
     {
-        object[] metadata = [new OwnErrorForm(OpenAiCall.Refuse), new RequestSizeLimitAttribute(OpenAiCall.MaxRequestBytes)];
-        app.MapPost("/v1/chat/completions", OpenAiCall.Serve(ChatCompletions.Serve)).WithMetadata(metadata);
-        app.MapPost("/v1/responses", OpenAiCall.Serve(call => new Responses(call).Serve())).WithMetadata(metadata);
-        app.MapPost("/v1/embeddings", OpenAiCall.Serve(Embed)).WithMetadata(metadata);
-        app.MapGet("/v1/models", OpenAiCall.Serve(ListModels)).WithMetadata(metadata);
+        ChatCompletions,
+        Responses,
+        Embeddings,
     }
 
-    private static async Task ListModels(OpenAiCall call)
+    public void Map(IEndpointRouteBuilder app)
     {
-        var models = (await call.Calls.Models(call.Order, call.Aborted))
-            .Select(served => new { Id = served.Model, Object = "model", Created = 0, OwnedBy = served.Provider });
-        await call.Answer(new { Object = "list", Data = models }, null);
+        var routes = app.MapGroup("/v1").WithMetadata(
+            new OwnErrorForm(OpenAiErrors.Refuse), new RequestSizeLimitAttribute(OpenAiRequest.MaxDrainedBytes));
+        routes.MapPost("/chat/completions", http => Call(http, Protocol.ChatCompletions));
+        routes.MapPost("/responses", http => Call(http, Protocol.Responses));
+        routes.MapPost("/embeddings", http => Call(http, Protocol.Embeddings));
+        routes.MapGet("/models", ShowModels);
+        routes.MapGet("/models/{**id}", ShowModels);
     }
 
-    private static async Task Embed(OpenAiCall call)
+    private static object DescribeModel(string id, string provider) => new { id, @object = "model", created = 0, owned_by = provider };
+
+    private async Task Call(HttpContext http, Protocol protocol)
     {
-        var (model, texts, others) =
-            await call.Read(request => (request.Required("model"), TextsOf(request.GetProperty("input")), OthersOf(request)));
-        var (answer, receipt) = await call.Calls.Embed(call.Order with { Model = model }, texts, others, call.Aborted);
-        await call.Answer(answer, receipt);
+        var reply = new OpenAiReply(http, hasTypedEvents: protocol == Protocol.Responses, clock);
+        using var request = new OpenAiRequest(http, memory, input);
+        try
+        {
+            var order = await Authenticate(http);
+            var body = await request.Read();
+            using ModelCall call = protocol switch
+            {
+                Protocol.ChatCompletions => new ChatCompletionCall(body),
+                Protocol.Responses => new ResponseCall(body),
+                _ => new EmbeddingCall(body),
+            };
+            await request.Hold(call.ExpectedAnswerBytes);
+            await reply.Send(calls.Value.Run(order, call, http.RequestAborted), call.IsStream);
+        }
+        catch (Exception e)
+        {
+            await reply.Refuse(CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+        }
     }
 
-    private static List<string> TextsOf(JsonElement input) => input.ValueKind == JsonValueKind.String
-        ? [input.GetString()!]
-        : [.. input.EnumerateArray().Select(text => text.GetString() ?? throw new JsonException())];
-
-    private static JsonObject OthersOf(JsonElement request)
+    private async Task ShowModels(HttpContext http)
     {
-        var others = new JsonObject();
-        if (request.Text("encoding_format") is { } format) others["encoding_format"] = format;
-        if (request.Field("dimensions") is { } dimensions) others["dimensions"] = dimensions.GetInt32();
-        return others;
+        try
+        {
+            var order = await Authenticate(http);
+
+            // Clients escape the slash of a model's name, and the router keeps that escape.
+            var answer = http.GetRouteValue("id") is string { Length: > 0 } escaped && Uri.UnescapeDataString(escaped) is var id
+                ? DescribeModel(id, await calls.Value.FindProvider(order with { Model = id }, http.RequestAborted))
+                : await ListModels(order, http.RequestAborted);
+            await http.Response.WriteAsJsonAsync(answer, http.RequestAborted);
+        }
+        catch (Exception e)
+        {
+            await OpenAiErrors.Refuse(http, CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+        }
     }
+
+    private async Task<object> ListModels(CallOrder order, CancellationToken cancellation)
+    {
+        var models = await calls.Value.Models(order, cancellation);
+        return new { @object = "list", data = models.Select(served => DescribeModel(served.Model, served.Provider)) };
+    }
+
+    private Task<CallOrder> Authenticate(HttpContext http) => calls.Value.Authenticate(
+        TokenGate.TextOf(http.Request.Headers.Authorization) ?? "", http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
 }

@@ -46,11 +46,12 @@ internal static class PublicMethods
         "GET,HEAD /v1/files/{cid}",
         "GET,HEAD /v1/media/{cid}",
         "OPTIONS /tus",
-        // These need a virtual key instead of a token, which OpenAiCall checks before it reads the request.
+        // These need a virtual key instead of a token, which OpenAiRoutes checks before it reads the request.
         "POST /v1/chat/completions",
         "POST /v1/responses",
         "POST /v1/embeddings",
         "GET /v1/models",
+        "GET /v1/models/{**id}",
         // This needs a grant's token, which McpEndpoint checks before it reads the request.
         "ANY /mcp",
         "GET /",

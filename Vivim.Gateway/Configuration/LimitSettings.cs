@@ -26,6 +26,9 @@ internal sealed record LimitSettings
     /// <summary>Bytes that the buffers of uploads and downloads may occupy.</summary>
     public required long MaxContentBytesInFlight { get; init; }
 
+    /// <summary>Bytes that the requests of the OpenAI routes may occupy.</summary>
+    public required long MaxAiBytesInFlight { get; init; }
+
     /// <summary>Calls of one person or address in a second.</summary>
     public required int CallsPerSecond { get; init; }
 
@@ -48,6 +51,7 @@ internal sealed record LimitSettings
         BytesPerSecond = reader.Number("limits.bytes-per-second", 1 << 20, 64L << 30),
         ContentBytesPerSecond = reader.Number("limits.content-bytes-per-second", 1 << 20, 64L << 30),
         MaxContentBytesInFlight = reader.Number("limits.max-content-bytes-in-flight", 32 << 20, 64L << 30),
+        MaxAiBytesInFlight = reader.Number("limits.max-ai-bytes-in-flight", 64 << 20, 64L << 30),
         CallsPerSecond = (int)reader.Number("limits.calls-per-second", 1, 10_000_000),
         MaxMessageBytes = (int)reader.Number("limits.max-message-bytes", 65_536, 64 << 20),
         FirstCallWithin = reader.Duration("limits.first-call-within", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),

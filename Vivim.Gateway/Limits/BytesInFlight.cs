@@ -15,6 +15,9 @@ internal sealed class BytesInFlight(long total, TimeProvider clock)
 
     private TimeSpan Now => clock.GetElapsedTime(begun);
 
+    /// <summary>How long <see cref="Take"/> waits.</summary>
+    public TimeSpan MaxWait { get; init; } = Patience;
+
     /// <summary>Bytes held.</summary>
     public long Used
     {
@@ -39,7 +42,7 @@ internal sealed class BytesInFlight(long total, TimeProvider clock)
         lock (gate) return budget.TryTakeForCall(address, bytes);
     }
 
-    /// <summary>Takes bytes for an answer before it is made; waits for them in turn, for at most <see cref="Patience"/>.</summary>
+    /// <summary>Takes bytes for an answer before it is made; waits for them in turn, for at most <see cref="MaxWait"/>.</summary>
     /// <returns>
     /// What is taken, which is less for an answer that is larger than one may count for; null where there was not enough in time, or too
     /// many wait.
@@ -92,7 +95,7 @@ internal sealed class BytesInFlight(long total, TimeProvider clock)
     public void Sweep()
     {
         IReadOnlyList<ByteWaiter> expired;
-        lock (gate) expired = budget.Expire(Now, Patience);
+        lock (gate) expired = budget.Expire(Now, MaxWait);
         foreach (var waiter in expired) waiter.Outcome(false);
         if (expired.Count > 0) Grant();
     }

@@ -61,7 +61,7 @@ internal static class LimitPipeline
         // Kestrel binds by the transport that was added last.
         builder.Services.AddSingleton<IConnectionListenerFactory>(services => services.GetRequiredService<LimitedTransport>());
         builder.Services.AddSingleton<ConnectionLimiter>();
-        builder.Services.AddSingleton<InputLimiter>().AddSingleton<ContentLimiter>();
+        builder.Services.AddSingleton<InputLimiter>().AddSingleton<ContentLimiter>().AddSingleton<AiMemory>();
         // A compressed request of 200 bytes can be 128 KiB to decode, and the limits count what is on the wire.
         builder.Services.PostConfigure<GrpcServiceOptions>(grpc => grpc.CompressionProviders.Clear());
         builder.Services.AddSingleton<CallLimiter>();

@@ -2,8 +2,8 @@ namespace Vivim.Gateway.Limits;
 
 /// <summary>Once a second ends what has had its time, and once a minute says in the log what limits have refused and ended.</summary>
 internal sealed class LimitSweep(
-    ConnectionLimiter connections, InputLimiter input, CallLimiter calls, BytesInFlight bytes, ContentLimiter content, LimitTally tally,
-    TimeProvider clock, ILogger<LimitSweep> log) : BackgroundService
+    ConnectionLimiter connections, InputLimiter input, CallLimiter calls, BytesInFlight bytes, ContentLimiter content, AiMemory ai,
+    LimitTally tally, TimeProvider clock, ILogger<LimitSweep> log) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
@@ -11,7 +11,7 @@ internal sealed class LimitSweep(
     /// <summary>One sweep. A part of it that fails is logged: the rest is done, and so is the next sweep.</summary>
     public void Sweep()
     {
-        foreach (var part in (Action[])[calls.Sweep, connections.Sweep, input.Sweep, bytes.Sweep, content.Sweep])
+        foreach (var part in (Action[])[calls.Sweep, connections.Sweep, input.Sweep, bytes.Sweep, content.Sweep, ai.Sweep])
         {
             try
             {

@@ -243,6 +243,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "the provider does not accept the provider key: the operator must rotate it");
     public static readonly ErrorReason ProviderRefusedRequest =
         Row(StatusCode.InvalidArgument, "change the request: the message has the provider's words");
+    public static readonly ErrorReason ProviderOutOfCredit =
+        Row(StatusCode.ResourceExhausted, "the provider's account has no credit left: the operator must add some, or another key");
+    public static readonly ErrorReason ContextLengthExceeded =
+        Row(StatusCode.InvalidArgument, "the prompt does not fit the model's context: shorten it, or take another model");
+    public static readonly ErrorReason ModelFailed =
+        Row(StatusCode.Aborted, "the model has given no usable answer, and the call is charged: the message says why");
     public static readonly ErrorReason ToolForbidden = Row(StatusCode.PermissionDenied, "call only a tool that exists and was granted");
     public static readonly ErrorReason ToolFailed =
         Row(StatusCode.Aborted, "the tool has failed, was killed or gave a wrong result: the message says which");

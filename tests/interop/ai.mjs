@@ -1,6 +1,8 @@
 // Independent clients for the AI part. Each command prints one JSON object.
 //   clients ROOT        the providers' own clients against the fake provider
 //   openai BASE SECRET  the official openai package against a node
+//   finishes            the finish reasons that the providers' own clients list
+//   requests            what Google's and Mistral's clients send for one conversation
 //   tokens FILE         js-tiktoken's counts for a JSON list of texts
 import { readFileSync } from 'node:fs'
 
@@ -68,6 +70,12 @@ async function openai(baseURL, apiKey) {
   const embedded = await client.embeddings.create({ model: 'text-embedding-3-small', input: 'hello', encoding_format: 'float' })
   seen.embeddings = embedded.data[0].embedding.join(' ')
   seen.models = (await client.models.list()).data.map(one => one.id).filter(id => id.startsWith('gpt-4o')).join(' ')
+  const retrieved = await Promise.all(['gpt-4o-mini-2024-07-18', 'local/stalling'].map(id => client.models.retrieve(id)))
+  seen.model = retrieved.map(one => `${one.id} of ${one.owned_by}`).join(', ')
+  seen['no such model'] = await refusal(client.models.retrieve('nosuch'))
+  const photo = { type: 'image_url', image_url: { url: `data:image/jpeg;base64,${Buffer.alloc(20e6).toString('base64')}` } }
+  seen.photo = (await completions.create({ model, messages: [{ role: 'user', content: [photo] }] })).choices[0].message.content
+  seen['too large'] = await refusal(completions.create({ model, messages: [{ role: 'user', content: [photo, photo] }] }))
   seen['wrong key'] = await refusal(new OpenAI({ baseURL, apiKey: 'sk-stolen' }).models.list())
   seen['wrong model'] = await refusal(completions.create({ model: 'nosuch', messages }))
   seen['over budget'] = await refusal(completions.create({ model: 'gpt-4o', messages, max_tokens: 200000 }))
@@ -79,10 +87,59 @@ async function openai(baseURL, apiKey) {
   return seen
 }
 
+async function finishes() {
+  const [{ FinishReason }, { ChatCompletionChoiceFinishReason }] =
+    await Promise.all(['@google/genai', '@mistralai/mistralai/models/components'].map(name => import(name)))
+  const types = readFileSync(new URL('node_modules/@anthropic-ai/sdk/resources/messages/messages.d.ts', import.meta.url), 'utf8')
+  const anthropic = /type StopReason = (.*);/.exec(types)[1].match(/\w+/g)
+  return { anthropic, google: Object.values(FinishReason), mistral: Object.values(ChatCompletionChoiceFinishReason) }
+}
+
+// No request leaves: fetch only records it.
+async function requests() {
+  const bodies = []
+  globalThis.fetch = async (...request) => {
+    bodies.push(await new Request(...request).json())
+    return new Response('{}', { status: 400 })
+  }
+  const [{ GoogleGenAI }, { Mistral }] = await Promise.all(['@google/genai', '@mistralai/mistralai'].map(name => import(name)))
+  const weather = { name: 'weather', description: 'The weather' }
+  const schema = { type: 'object' }
+  const call = { name: 'weather', id: 'call12345' }
+  const contents = [
+    { role: 'user', parts: [{ text: 'look' }, { inlineData: { mimeType: 'image/png', data: 'AAAA' } }] },
+    { role: 'model', parts: [{ functionCall: { ...call, args: {} }, thoughtSignature: 'skip_thought_signature_validator' }] },
+    { role: 'user', parts: [{ functionResponse: { ...call, response: { output: 'rain' } } }] },
+  ]
+  const config = {
+    systemInstruction: { parts: [{ text: 'Be brief.' }] }, maxOutputTokens: 20, temperature: 0.5, seed: 7, stopSequences: ['END'],
+    thinkingConfig: { thinkingBudget: 24576 }, responseMimeType: 'application/json', responseJsonSchema: schema,
+    tools: [{ functionDeclarations: [{ ...weather, parametersJsonSchema: schema }] }],
+    toolConfig: { functionCallingConfig: { mode: 'ANY' } },
+  }
+  const google = new GoogleGenAI({ apiKey: 'npm', httpOptions: { baseUrl: 'http://127.0.0.1' } })
+  await google.models.generateContent({ model: 'm', contents, config }).catch(() => null)
+  await new Mistral({ apiKey: 'npm', serverURL: 'http://127.0.0.1' }).chat.complete({
+    model: 'm', maxTokens: 20, temperature: 0.5, randomSeed: 7, stop: ['END'], reasoningEffort: 'high', serviceTier: 'standard_only',
+    tools: [{ type: 'function', function: { ...weather, parameters: schema } }], toolChoice: 'required',
+    responseFormat: { type: 'json_schema', jsonSchema: { name: 'a', schemaDefinition: schema } },
+    messages: [
+      { role: 'system', content: 'Be brief.' },
+      { role: 'user', content: [{ type: 'text', text: 'look' }, { type: 'image_url', imageUrl: { url: 'data:image/png;base64,AAAA' } }] },
+      { role: 'assistant', content: '', toolCalls: [{ id: call.id, type: 'function', function: { name: call.name, arguments: '{}' } }] },
+      { role: 'tool', toolCallId: call.id, content: 'rain' },
+    ],
+  }).catch(() => null)
+  // Mistral's client also writes these two defaults.
+  delete bodies[1].messages[2].prefix
+  delete bodies[1].messages[2].tool_calls[0].index
+  return { google: bodies[0], mistral: bodies[1] }
+}
+
 async function tokens(file) {
   const [{ getEncoding }, texts] = [await import('js-tiktoken'), JSON.parse(readFileSync(file, 'utf8'))]
   const count = encoding => texts.map(text => encoding.encode(text, [], []).length)
   return Object.fromEntries(['o200k_base', 'cl100k_base'].map(name => [name, count(getEncoding(name))]))
 }
 
-console.log(JSON.stringify(await { clients, openai, tokens }[command](first, second), null, 1))
+console.log(JSON.stringify(await { clients, openai, finishes, requests, tokens }[command](first, second), null, 1))

@@ -97,8 +97,8 @@ public sealed class AiNode : IAsyncLifetime, IDisposable
     internal Task<OpenAiReply> ChatAsync(string secret, string model = "auto", bool stream = false, string content = "hello") =>
         OpenAiCaller.ChatAsync(Process.Http, secret, model, stream, content);
 
-    internal Task<OpenAiReply> PostAsync(string secret, string body) =>
-        OpenAiCaller.PostAsync(Process.Http, secret, "chat/completions", new StringContent(body));
+    internal Task<OpenAiReply> PostAsync(string secret, string body, string route = "chat/completions") =>
+        OpenAiCaller.PostAsync(Process.Http, secret, route, new StringContent(body));
 
     /// <summary>A key's entries, newest first.</summary>
     internal async Task<IReadOnlyList<V1.AiCall>> LogAsync(string key) =>

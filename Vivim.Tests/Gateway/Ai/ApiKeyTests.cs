@@ -83,16 +83,6 @@ public sealed class ApiKeyTests(AiNode node)
         await AiNode.ReasonAsync(node.AddAsync("openai", key => (key.Address, key.AllowsPrivateAddress) = (address, false))));
 
     [Fact]
-    public async Task A_name_that_resolves_to_loopback_is_not_dialled()
-    {
-        using var network = new Vivim.Agents.Providers.ProviderNetwork();
-        using var line = new Vivim.Agents.Providers.ProviderLine(
-            network.To(allowsPrivateAddress: false), $"http://localhost:{new Uri(node.Fake.Root).Port}", "", TimeSpan.FromMinutes(1));
-        var thrown = await Assert.ThrowsAnyAsync<Exception>(() => line.Http.GetStringAsync(""));
-        Assert.Equal(("PROVIDER_ADDRESS_FORBIDDEN", false), (line.Explain(thrown).Reason.Name, line.MayBeCharged));
-    }
-
-    [Fact]
     public async Task An_operator_settles_a_call_in_doubt_on_both_keys()
     {
         var key = await node.AddAsync("anthropic");

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Microsoft.SemanticKernel;
 using Microsoft.SemanticKernel.Connectors.OpenAI;
 using Vivim.Faults.Providers;
@@ -31,6 +32,10 @@ public sealed class OpenAiRoutesTests(AiNode node)
             "response with tools = weather {\"city\":\"Oslo\"}: one two three",
             "embeddings = 0.5 0.25",
             "models = gpt-4o gpt-4o-mini",
+            "model = gpt-4o-mini-2024-07-18 of openai, local/stalling of local",
+            "no such model = NotFoundError 404 model_unknown",
+            "photo = one two three",
+            "too large = APIError 413 message_too_large",
             "wrong key = AuthenticationError 401 api_key_invalid",
             "wrong model = NotFoundError 404 model_unknown",
             "over budget = RateLimitError 429 budget_exceeded",
@@ -38,6 +43,26 @@ public sealed class OpenAiRoutesTests(AiNode node)
         ];
         Assert.Equal(expected, seen.EnumerateObject().Select(call => $"{call.Name} = {call.Value}"));
         await Eventually.Async(async () => (await node.LogAsync(stalling)).Single().Phase == V1.AiCallPhase.InDoubt);
+    }
+
+    [InteropTheory]
+    [InlineData("openai", "gpt-5")]
+    [InlineData("anthropic", "claude-haiku-4-5")]
+    [InlineData("google", "gemini-2.5-flash")]
+    [InlineData("mistral", "mistral-small-2506")]
+    [InlineData("ollama", "llama")]
+    [InlineData("local", "stalling")]
+    public async Task Three_frameworks_hold_two_turns_with_tools_with_their_defaults(string provider, string model)
+    {
+        var key = await node.AddAsync(provider);
+        var (_, secret) = await node.CreateAsync([key]);
+
+        var seen = (await Interop.RunAsync("ai-frameworks.mjs", $"{node.Process.Http}v1", secret, model)).EnumerateObject().ToList();
+
+        const string expected = $"Oslo / {FakeAnswer.Text} / Oslo / {FakeAnswer.Text}";
+        Assert.All(seen, one => Assert.True($"{one.Value}" == expected, $"{one.Name}: {one.Value}"));
+        Assert.Equal(12, seen.Count);
+        Assert.Equal(Enumerable.Repeat(V1.AiCallPhase.Done, 48), (await node.LogAsync(key)).Select(call => call.Phase));
     }
 
     [Fact]
@@ -77,9 +102,24 @@ public sealed class OpenAiRoutesTests(AiNode node)
     }
 
     [Fact]
-    public async Task Bad_input_gets_a_reason_and_never_reaches_the_provider()
+    public async Task A_chunked_request_is_read_whole()
     {
         var key = await node.AddAsync("openai");
+        var (_, secret) = await node.CreateAsync([key]);
+        var content = string.Join(' ', Enumerable.Repeat("word", 50_000));
+        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", secret) } };
+
+        using var response = await http.PostAsJsonAsync(
+            new Uri(node.Process.Http, "v1/chat/completions"), new { messages = new[] { new { role = "user", content } } });
+
+        Assert.True(response.IsSuccessStatusCode && response.RequestMessage!.Headers.TransferEncodingChunked == true);
+        Assert.Equal(content, (string?)node.AccountOf(key).LastRequest!["messages"]![0]!["content"]);
+    }
+
+    [Fact]
+    public async Task Bad_input_gets_a_reason_and_never_reaches_the_provider()
+    {
+        var key = await node.AddAsync("anthropic");
         var (_, secret) = await node.CreateAsync([key]);
         const string hello = """ "messages":[{"role":"user","content":"hello"}] """;
         string[] bodies =
@@ -87,13 +127,13 @@ public sealed class OpenAiRoutesTests(AiNode node)
             "", "[]", "{}", """{"messages":[]}""", """{"messages":[1]}""", """{"messages":[{"role":"user","content":"\ud800"}]}""",
             $$"""{"model":"gpt\u001b[2J",{{hello}}}""", $$"""{"model":"openai/../x",{{hello}}}""", $$"""{"n":9,{{hello}}}""",
             $$"""{"max_tokens":-1,{{hello}}}""", $$"""{"max_tokens":9e99,{{hello}}}""", $$"""{"tools":[{"type":"web_search"}],{{hello}}}""",
-            $$"""{"temperature":1e99,{{hello}}}""", $$"""{"tool_choice":{"name":"nosuch"},{{hello}}}""",
+            $$"""{"stream":"yes",{{hello}}}""", $$"""{"tool_choice":{"name":"nosuch"},{{hello}}}""",
             $$"""{"tools":[{"name":"f","parameters":["\ud800"]}],{{hello}}}""",
             """{"messages":[{"type":"function_call","call_id":"a","name":"f","arguments":"{\"a\":\"\\ud800\"}"}]}""",
             $$"""{"metadata":{{new string('[', 50_000)}}""",
         ];
         foreach (var body in bodies) Assert.Equal((body, "invalid_argument"), (body, (await node.PostAsync(secret, body)).Error));
-        Assert.Equal("message_too_large", (await node.ChatAsync(secret, content: new string('a', 20 << 20))).Error);
+        Assert.Equal("message_too_large", (await node.ChatAsync(secret, content: new string('a', 33 << 20))).Error);
         Assert.Equal("model_unknown", (await node.ChatAsync(secret, "nosuch")).Error);
         var (_, other) = await node.CreateAsync([key]);
         foreach (var stolen in (string[])["", "vk-", secret[..^48] + other[^48..], $"vk-{key}-{other[^48..]}", AiNode.SecretOf(key)])

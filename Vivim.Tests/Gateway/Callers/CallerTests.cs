@@ -40,7 +40,10 @@ public sealed partial class CallerTests : IAsyncLifetime, IDisposable
 
         // These need no token, but they refuse a call without a virtual key or a grant.
         string[] keyed =
-            ["POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models", "ANY /mcp"];
+        [
+            "POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models",
+            "GET /v1/models/{**id}", "ANY /mcp",
+        ];
         Assert.Equal(new SortedSet<string>(PublicMethods.All.Except(keyed)), open);
         Assert.Empty(keyed.Except(shut));
         Assert.Empty(shut.Intersect(open));

@@ -49,6 +49,9 @@ public sealed class SettingsTests : IDisposable
         ["mcp.approval-timeout"] = "1h",
         ["mcp.max-budget"] = "2.50",
         ["ai.off-peak.hours"] = "22-6",
+        ["ai.prices"] = Repository.PathOf("hocon", "prices.json"),
+        ["ai.proxy.address"] = "socks5://proxy:1080",
+        ["ai.proxy.password-file"] = Secret,
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["grpc.host"] = "127.0.0.2",
@@ -86,6 +89,7 @@ public sealed class SettingsTests : IDisposable
         _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) =>
             $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
+        "ai.proxy.bypass" or "ai.proxy.user" or "ai.proxy.password-file" => "ai.proxy.address = \"http://proxy:3128\"\n ",
         "workers.backup.old-after" => "workers.backup { directory = backups, schedule = \"every 30s\" }\n ",
         "agents.defaults.behavior" or "agents.defaults.interval" => "agents.heir.weight = 1\n ",
         "block-maker.reap-deadline" => "consensus.timeout-propose = 4s\n ",

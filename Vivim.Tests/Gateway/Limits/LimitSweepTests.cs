@@ -22,7 +22,8 @@ public sealed class LimitSweepTests
         var calls = new CallLimiter(settings, connections, bytes, tally, clock);
         var input = new InputLimiter(settings, tally, clock);
         var content = new ContentLimiter(TestSettings.Of().Limits, tally, clock);
-        using var sweep = new LimitSweep(connections, input, calls, bytes, content, tally, clock, NullLogger<LimitSweep>.Instance);
+        var ai = new AiMemory(settings, content, tally, clock);
+        using var sweep = new LimitSweep(connections, input, calls, bytes, content, ai, tally, clock, NullLogger<LimitSweep>.Instance);
         var silent = Enumerable.Range(0, 3).Select(i => new Stubborn(isStubborn: i == 0)).ToList();
         var serving = silent.Select(connection => connections.Serve(connection, one => ((Stubborn)one).Ended)).ToList();
 

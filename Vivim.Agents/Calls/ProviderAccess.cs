@@ -1,0 +1,19 @@
+using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Providers;
+using Vivim.Agents.Secrets;
+using Vivim.Agents.Settings;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Calls;
+
+/// <summary>Unseals a provider key's secret for one attempt.</summary>
+internal sealed class ProviderAccess(AiSettings settings, MasterKeys masterKeys, ProviderNetwork network)
+{
+    /// <exception cref="Protocol.Errors.CallRefusedException">MASTER_KEY_UNUSABLE.</exception>
+    public ProviderClient CreateClient(V1.ApiKey key, KeySecret? secret) => new(
+        network.To(key.AllowsPrivateAddress),
+        Provider.Find(key.Provider)!,
+        key.Address,
+        secret is null ? "" : masterKeys.Open(key, secret),
+        settings.StalledAfter);
+}

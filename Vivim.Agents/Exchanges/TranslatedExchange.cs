@@ -1,0 +1,37 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Vivim.Agents.Answers;
+using Vivim.Agents.Dialects;
+using Vivim.Agents.Prompts;
+using Vivim.Agents.Providers;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Exchanges;
+
+/// <summary>An exchange with a provider that speaks another protocol than the caller.</summary>
+internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder decoder, IAnswerWriter writer)
+    : Exchange(request, decoder.Progress)
+{
+    public override JsonObject? Response => writer.Response;
+
+    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT: the provider has no place for a field.</exception>
+    public static TranslatedExchange Create(Prompt prompt, ExchangeTarget target, IAnswerWriter writer)
+    {
+        var request = Dialect.CreateEncoder(target.Provider, prompt).Encode(target.Model, target.OutputLimit);
+        return new(request, Dialect.CreateDecoder(target.Provider), writer)
+        {
+            Ignored = prompt.Ignored,
+            OwnAnswer = target.IsEmbedded ? EmbeddedModel.Answer(prompt) : null,
+        };
+    }
+
+    public override void End(V1.AiCall call, JsonObject summary, List<AnswerFrame> frames) =>
+        writer.End(Progress, call, summary, frames);
+
+    protected override void Read(JsonElement json, ProviderMessage message, V1.AiCall call, List<AnswerFrame> frames)
+    {
+        decoder.Read(json);
+        foreach (var part in decoder.Parts) writer.Write(part, call, frames);
+        decoder.Parts.Clear();
+    }
+}

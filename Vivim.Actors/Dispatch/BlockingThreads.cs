@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Actors.Dispatch;
@@ -9,8 +8,9 @@ namespace Vivim.Actors.Dispatch;
 /// </summary>
 public sealed class BlockingThreads : IDisposable
 {
-    private readonly BlockingCollection<Action> queue = [];
+    private readonly Queue<Action> queue = new();
     private readonly List<Thread> threads;
+    private bool isDisposed;
 
     public BlockingThreads(string name, int count)
     {
@@ -23,10 +23,11 @@ public sealed class BlockingThreads : IDisposable
     public Task<T> Run<T>(Func<T> work, CancellationToken cancellation)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (threads)
+        lock (queue)
         {
-            if (queue.IsAddingCompleted) throw ErrorReason.NotReady.Because();
-            queue.Add(Complete, CancellationToken.None);
+            if (isDisposed) throw ErrorReason.NotReady.Because();
+            queue.Enqueue(Complete);
+            Monitor.Pulse(queue);
         }
 
         return done.Task;
@@ -57,12 +58,27 @@ public sealed class BlockingThreads : IDisposable
     /// <summary>Waits for the queued work, so that the stores can be closed afterwards.</summary>
     public void Dispose()
     {
-        lock (threads) queue.CompleteAdding();
+        lock (queue)
+        {
+            isDisposed = true;
+            Monitor.PulseAll(queue);
+        }
+
         threads.ForEach(thread => thread.Join());
     }
 
     private void Work()
     {
-        foreach (var work in queue.GetConsumingEnumerable()) work();
+        while (TakeNext() is { } work) work();
+    }
+
+    /// <summary>A BlockingCollection would spin before it sleeps, and take a processor from those who make the next work.</summary>
+    private Action? TakeNext()
+    {
+        lock (queue)
+        {
+            while (queue.Count == 0 && !isDisposed) Monitor.Wait(queue);
+            return queue.TryDequeue(out var work) ? work : null;
+        }
     }
 }

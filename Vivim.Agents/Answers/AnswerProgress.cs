@@ -8,6 +8,9 @@ internal sealed class AnswerProgress
     /// <summary>The final count. A count that the provider sends along the way is not kept here.</summary>
     public V1.AiUsage? Usage { get; set; }
 
+    /// <summary>The last count that came before the model had stopped.</summary>
+    public V1.AiUsage? RunningUsage { get; set; }
+
     /// <summary>The service tier that the provider says it has used.</summary>
     public string? ServiceTier { get; set; }
 
@@ -22,4 +25,20 @@ internal sealed class AnswerProgress
 
     /// <summary>Whether the provider has announced the end of its stream.</summary>
     public bool IsOver { get; set; }
+
+    /// <summary>Records a count. Some providers count as they go, and only a count at the end is the whole.</summary>
+    public void Count(V1.AiUsage? usage)
+    {
+        if (Finish is null) RunningUsage = usage ?? RunningUsage;
+        else Usage = usage ?? Usage;
+    }
+
+    /// <summary>The provider has said all. If it has given a count but no reason for stopping, that count is final.</summary>
+    public void Conclude()
+    {
+        IsOver = true;
+        if (Finish is not null || RunningUsage is null) return;
+        Usage = RunningUsage;
+        Finish = HasOutput ? Answers.Finish.Stop : Answers.Finish.Failure;
+    }
 }

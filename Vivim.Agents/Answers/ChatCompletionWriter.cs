@@ -13,25 +13,27 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
     private readonly JsonArray thinkingBlocks = [];
     private readonly JsonArray toolCalls = [];
     private int toolCallCount;
+    private bool hasSentRole;
 
     public JsonObject? Response => null;
 
     public void Write(AnswerPart part, V1.AiCall call, List<AnswerFrame> frames)
     {
-        if (isStream)
-        {
-            frames.Add(new(null, CreateChunk(call, CreateDelta(part), finish: null).ToUtf8()));
-            return;
-        }
-
         switch (part)
         {
+            // Clients cannot merge lists from several chunks, so a stream has all blocks in its last one.
+            case ThinkingBlock thinking:
+                thinkingBlocks.Add(thinking.Block);
+                break;
+            case TextDelta delta when isStream:
+                frames.Add(new(null, CreateChunk(call, new() { [NameField(delta.Kind)] = delta.Text }, null).ToUtf8()));
+                break;
             case TextDelta delta:
                 texts.TryAdd(delta.Kind, new StringBuilder());
                 texts[delta.Kind].Append(delta.Text);
                 break;
-            case ThinkingBlock thinking:
-                thinkingBlocks.Add(thinking.Block);
+            case ToolCallPart tool when isStream:
+                frames.Add(new(null, CreateChunk(call, new() { ["tool_calls"] = new JsonArray(CreateToolCall(tool)) }, null).ToUtf8()));
                 break;
             case ToolCallPart tool:
                 toolCalls.Add(CreateToolCall(tool));
@@ -49,7 +51,8 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
             return;
         }
 
-        frames.Add(new(null, CreateChunk(call, [], progress).With("vivim", summary).ToUtf8()));
+        var delta = new JsonObject().With("thinking_blocks", thinkingBlocks.Count > 0 ? thinkingBlocks : null);
+        frames.Add(new(null, CreateChunk(call, delta, progress).With("vivim", summary).ToUtf8()));
         if (wantsUsage)
         {
             var last = CreateBody(call, []).With("usage", CreateUsage(call.Usage)).With("vivim", summary.DeepClone());
@@ -73,13 +76,6 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
         ["total_tokens"] = usage.InputTokens + usage.OutputTokens,
         ["prompt_tokens_details"] = new JsonObject { ["cached_tokens"] = usage.CachedTokens },
         ["completion_tokens_details"] = new JsonObject { ["reasoning_tokens"] = usage.ReasoningTokens },
-    };
-
-    private JsonObject CreateDelta(AnswerPart part) => part switch
-    {
-        TextDelta delta => new() { [NameField(delta.Kind)] = delta.Text },
-        ThinkingBlock thinking => new() { ["thinking_blocks"] = new JsonArray(thinking.Block) },
-        _ => new() { ["tool_calls"] = new JsonArray(CreateToolCall((ToolCallPart)part)) },
     };
 
     private JsonObject CreateMessage()
@@ -107,7 +103,8 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
 
     private JsonObject CreateChunk(V1.AiCall call, JsonObject delta, AnswerProgress? finish)
     {
-        delta["role"] = "assistant";
+        if (!hasSentRole) delta["role"] = "assistant";
+        hasSentRole = true;
         var choice = new JsonObject { ["index"] = 0, ["delta"] = delta, ["finish_reason"] = null };
         return CreateBody(call, [finish is null ? choice : AddFinish(choice, finish)]);
     }

@@ -28,7 +28,15 @@ internal sealed class OpenAiBatches : IBatchEndpoint
         };
         var file = await client.PostForId("files", form, cancellation);
         using var batch = JsonContent.Create(new { input_file_id = file, endpoint = Route, completion_window = "24h" });
-        return await client.PostForId("batches", batch, cancellation);
+        try
+        {
+            return await client.PostForId("batches", batch, cancellation);
+        }
+        catch (ProviderErrorException refused) when (refused.Error.Status < 500)
+        {
+            await TryDelete(client, file, cancellation);
+            throw;
+        }
     }
 
     public async Task<BatchOutcome?> Poll(ProviderClient client, string id, CancellationToken cancellation)
@@ -55,7 +63,7 @@ internal sealed class OpenAiBatches : IBatchEndpoint
         }
         catch (Exception e) when (e is ProviderErrorException or HttpRequestException)
         {
-            // An earlier poll has deleted the prompts, or the next one will.
+            // An earlier poll may have deleted the file, and its results matter more.
         }
     }
 

@@ -131,7 +131,7 @@ internal sealed class Attempt : IAsyncDisposable
         || (failure.Refusal.Reason == ErrorReason.CallCancelled && client is { HasSent: true });
 
     private ProviderFailure? FindModelFailure() => Progress.Finish == Finish.Failure
-        ? new(ErrorReason.ModelFailed.Because($"the model has stopped with {client!.Quote(Progress.NativeFinish!)}"), FailureScope.Request)
+        ? new(ErrorReason.ModelFailed.Because($"the model has stopped with {client!.Quote(Progress.NativeFinish ?? "no answer")}"), FailureScope.Request)
         : null;
 
     private ProviderFailure Explain(Exception thrown)

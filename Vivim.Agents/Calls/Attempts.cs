@@ -22,7 +22,7 @@ internal sealed class Attempts(AttemptContext context, AiMeter meter, ILogger lo
 
     /// <summary>Why this node passes over a provider key at present, for anybody, or null.</summary>
     public CallRefusedException? Resting(V1.ApiKey key) =>
-        breakers.RestingUnder($"{key.Name} ", Now) ?? breakers.Resting(NameServer(key), Now);
+        breakers.RestingUnder($"{key.Name} ", Now) ?? breakers.RestingUnder(NameServer(key), Now);
 
     /// <exception cref="CallRefusedException">No route has answered, or an answer has broken off.</exception>
     public async IAsyncEnumerable<CallEvent> Run(
@@ -60,13 +60,14 @@ internal sealed class Attempts(AttemptContext context, AiMeter meter, ILogger lo
         }
     }
 
-    private static string NameServer(V1.ApiKey key) => $"{key.Provider}@{key.Address}";
+    private static string NameServer(V1.ApiKey key) => $"{key.Provider}@{key.Address} ";
 
     /// <summary>The names of an attempt's breakers, from the narrowest to the widest.</summary>
     private static (FailureScope Scope, string Name)[] NameBreakers(CallOrder order, Route route) =>
     [
         (FailureScope.Caller, $"{route.Key.Name} {route.Model} for {order.VirtualKey} {order.Principal}"),
         (FailureScope.Key, $"{route.Key.Name} {route.Model}"),
+        (FailureScope.Model, NameServer(route.Key) + route.Model),
         (FailureScope.Server, NameServer(route.Key)),
     ];
 

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using Vivim.Agents.Answers;
 using V1 = Vivim.Protocol.V1;
 
@@ -18,5 +18,5 @@ public sealed record FrameReady(AnswerFrame Frame) : CallEvent;
 public sealed record CallSettled(CallReceipt Receipt) : CallEvent
 {
     /// <summary>The response, if the caller's protocol has one.</summary>
-    internal JsonObject? Response { get; init; }
+    internal JsonElement? Response { get; init; }
 }

@@ -49,7 +49,7 @@ public abstract class GenerationCall : ModelCall
 
     internal override PreparedAttempt Prepare(Route route, AiSettings settings)
     {
-        var limit = outputLimit ?? settings.DefaultOutputLimit(route.Price.Reasons || AsksForReasoning);
+        var limit = outputLimit ?? settings.DefaultOutputLimit(CountReasoningTokens(route, settings));
         var exchange = CreateExchange(route, new ExchangeTarget(route.Provider, route.Model, limit, route.IsEmbedded));
         var options = Survey.Options.CountText(route.Price.Tokenizer);
         var conversation = Survey.Conversation.CountText(route.Price.Tokenizer)
@@ -62,4 +62,7 @@ public abstract class GenerationCall : ModelCall
     }
 
     private protected abstract Exchange CreateExchange(Route route, ExchangeTarget target);
+
+    private long CountReasoningTokens(Route route, AiSettings settings) =>
+        Json.Root.Get("thinking").Number("budget_tokens") ?? (route.Price.Reasons || AsksForReasoning ? settings.ReasoningTokens : 0);
 }

@@ -7,9 +7,20 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Calls;
 
+/// <summary>How much of a named item a request brings along.</summary>
+internal enum ItemContent
+{
+    None,
+
+    /// <summary>A summary of reasoning. A translation needs no more, but OpenAI would look up the rest.</summary>
+    Summary,
+
+    /// <summary>All of it. Its id only must not be another key's.</summary>
+    Whole,
+}
+
 /// <summary>A stored item or response that a request names.</summary>
-/// <param name="IsRequired">False for an item that brings its content along. It only must not be another key's.</param>
-internal sealed record ItemReference(string Id, string Path, bool IsRequired);
+internal sealed record ItemReference(string Id, string Path, ItemContent Content);
 
 /// <summary>
 /// Measures a request for a chat completion or a response, whichever provider gets it.
@@ -42,15 +53,18 @@ internal sealed class RequestSurvey
         var request = json.ReadFields();
         RefuseUnbounded(request);
         request.Skip("model", "stream_options");
-        if (request.Text("previous_response_id") is { } previous) AddReference(previous, "previous_response_id", isRequired: true);
+        if (request.Text("previous_response_id") is { } previous) AddReference(previous, "previous_response_id", ItemContent.None);
         if (request.TakeString("instructions") is { } instructions) Options.AddText(instructions);
         AddConversation(request, list);
         foreach (var tool in request.Objects("tools").Concat(request.Objects("functions"))) AddTool(tool);
         if (Tools.Count > MaxTools) throw FieldReader.Invalid($"a request has at most {MaxTools} tools");
 
         // A server may put any other field into its prompt.
-        foreach (var field in request.Unread.Where(field => field.Value.ValueKind is not (JsonValueKind.Number or JsonValueKind.True)))
-            Options.AddJson(field.Value);
+        foreach (var field in request.Unread)
+        {
+            if (field.Value.ValueKind is JsonValueKind.String or JsonValueKind.Array or JsonValueKind.Object) Options.AddJson(field.Value);
+        }
+
         var hasSchemas = Tools.Count > 0 || (json.Root.Find("response_format") ?? json.Root.Get("text").Find("format")) is not null;
         Options.AddTokens(TokenBound.PerCall + (hasSchemas ? TokenBound.PerCallWithSchemas : 0));
     }
@@ -73,7 +87,8 @@ internal sealed class RequestSurvey
     {
         foreach (var name in UnboundedFields)
         {
-            if (request.Take(name) is { } value && !FieldReader.IsEmpty(value)) throw Unbounded(name);
+            if (request.Take(name) is { ValueKind: not JsonValueKind.False } value && !FieldReader.IsEmpty(value))
+                throw Unbounded(name);
         }
 
         // An empty object turns the search on.
@@ -105,14 +120,16 @@ internal sealed class RequestSurvey
 
     private void AddItemReference(FieldReader item)
     {
-        if (ResponsePromptReader.IsReference(item.Value)) AddReference(item.RequiredText("id"), item.Path, isRequired: true);
-        else if (item.Text("id") is { } id) AddReference(id, item.Path, isRequired: false);
+        if (ResponsePromptReader.IsReference(item.Value))
+            AddReference(item.RequiredText("id"), item.Path, item.Text("type") == "reasoning" ? ItemContent.Summary : ItemContent.None);
+        else if (item.Text("id") is { } id)
+            AddReference(id, item.Path, ItemContent.Whole);
     }
 
-    private void AddReference(string id, string path, bool isRequired)
+    private void AddReference(string id, string path, ItemContent content)
     {
         if (References.Count == MaxReferences) throw FieldReader.Invalid($"a request has at most {MaxReferences} items with an id");
-        References.Add(new(id, path, isRequired));
+        References.Add(new(id, path, content));
     }
 
     private void AddMessage(FieldReader message)
@@ -122,7 +139,12 @@ internal sealed class RequestSurvey
         message.Skip("role", "status", "annotations");
         var hasContent = AddContent(message, "content") | AddContent(message, "output");
         if (!hasContent) Conversation.AddTokens(TokenBound.PerMessage);
-        foreach (var field in message.Unread)
+        AddUnread(message);
+    }
+
+    private void AddUnread(FieldReader fields)
+    {
+        foreach (var field in fields.Unread)
         {
             Conversation.AddTokens(TokenBound.PerMessage);
             Conversation.AddJson(field.Value);
@@ -142,6 +164,7 @@ internal sealed class RequestSurvey
         {
             parts++;
             AddPart(part);
+            AddUnread(part);
         }
 
         return parts > 0;

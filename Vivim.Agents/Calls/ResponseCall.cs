@@ -1,5 +1,5 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Vivim.Agents.Answers;
 using Vivim.Agents.Exchanges;
 using Vivim.Agents.Items;
@@ -23,6 +23,7 @@ public sealed class ResponseCall : GenerationCall
 
     private readonly bool isStored;
     private readonly List<(ItemReference Reference, StoredItem Item)> referenced = [];
+    private ItemReference? unknownReasoning;
     private Route? lastRoute;
 
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
@@ -39,13 +40,9 @@ public sealed class ResponseCall : GenerationCall
         foreach (var reference in Survey.References)
         {
             var item = found.GetValueOrDefault(reference.Id);
-            if (item is null ? reference.IsRequired : item.Owner != owner)
-            {
-                throw FieldReader.Invalid($"{reference.Path} names nothing that this key has stored: "
-                    + "send the whole items without foreign ids, as clients do with store set to false");
-            }
-
-            if (item is null || !reference.IsRequired) continue;
+            if (item is null ? reference.Content == ItemContent.None : item.Owner != owner) throw RefuseUnknown(reference);
+            if (item is null && reference.Content == ItemContent.Summary) unknownReasoning ??= reference;
+            if (item is null || reference.Content == ItemContent.Whole) continue;
             bytes += item.Content.Length;
             if (bytes > MaxReferencedBytes) throw ItemStore.TooLarge(MaxReferencedBytes);
             Survey.Conversation.AddTokens(item.Tokens);
@@ -56,22 +53,21 @@ public sealed class ResponseCall : GenerationCall
 
     /// <summary>Lists what a later request may refer to.</summary>
     /// <param name="response">The answer of the route that was prepared last.</param>
-    internal List<StoredItem> ListItems(JsonObject response, V1.AiCall call)
+    internal List<StoredItem> ListItems(JsonElement response, V1.AiCall call)
     {
         if (!isStored || lastRoute is not { } route) return [];
         var usage = call.Usage ?? new() { OutputTokens = call.ReservedTokens, ReasoningTokens = call.ReservedTokens };
         var heldBy = IsPassedThrough(route) ? call.ProviderKey : "";
-        var json = JsonElement.Parse(response.ToUtf8());
         List<StoredItem> items = [];
-        foreach (var item in json.Items("output"))
+        foreach (var item in response.Items("output"))
         {
             if (item.Text("id") is not { } id) continue;
-            var content = item.ToNode()!.ToUtf8();
+            var content = JsonMarshal.GetRawUtf8Value(item).ToArray();
             var hidden = item.Text("type") == "reasoning" ? usage.ReasoningTokens : 0;
             items.Add(new(id, call.VirtualKey, heldBy, PerItem + content.Length + hidden, 0, content));
         }
 
-        if (heldBy.Length == 0 || json.Text("id") is not { } responseId) return items;
+        if (response.Text("id") is not { } responseId) return items;
 
         // The usage would be too low for a model that keeps more reasoning, or counts images differently.
         var conversation = Survey.Conversation;
@@ -84,6 +80,7 @@ public sealed class ResponseCall : GenerationCall
         lastRoute = route;
         if (IsPassedThrough(route))
         {
+            if (unknownReasoning is not null) throw RefuseUnknown(unknownReasoning);
             if (referenced.Find(one => one.Item.HeldBy != route.Key.Name).Reference is { } elsewhere)
             {
                 throw FieldReader.Invalid($"{elsewhere.Path} is not stored with the provider key {route.Key.Name}: "
@@ -98,6 +95,9 @@ public sealed class ResponseCall : GenerationCall
         var prompt = new ResponsePromptReader(Json, target.Provider.Name, stored).Read();
         return TranslatedExchange.Create(prompt, target, new ResponseWriter(IsStream));
     }
+
+    private static CallRefusedException RefuseUnknown(ItemReference reference) => FieldReader.Invalid(
+        $"{reference.Path} names nothing that this key has stored: send the whole items, as clients do with store set to false");
 
     private static bool IsPassedThrough(Route route) => route.Provider.Name == Provider.OpenAi;
 }

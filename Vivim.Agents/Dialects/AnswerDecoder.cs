@@ -14,11 +14,19 @@ internal abstract class AnswerDecoder
 
     public AnswerProgress Progress { get; } = new();
 
+    /// <summary>Whether only the first tool call is passed on. The model can make the others in its next turn.</summary>
+    public bool IsLimitedToOneCall { get; set; }
+
     /// <summary>What has been read. The caller empties the list.</summary>
     public List<AnswerPart> Parts { get; } = [];
 
     /// <summary>Reads a whole answer, or the next message of a stream.</summary>
     public abstract void Read(JsonElement message);
+
+    /// <summary>Adds the parts that have waited for the answer's end.</summary>
+    public virtual void Flush()
+    {
+    }
 
     public static string CreateToolCallId() => OwnIdPrefix + RandomNumberGenerator.GetHexString(24, lowercase: true);
 
@@ -32,7 +40,9 @@ internal abstract class AnswerDecoder
     /// <summary>Clients match results to calls by id, so a missing or repeated id is replaced.</summary>
     protected void AddToolCall(string? id, string? name, string arguments, string? signature = null)
     {
-        if (string.IsNullOrEmpty(id) || !toolCallIds.Add(id)) id = CreateToolCallId();
+        if (IsLimitedToOneCall && toolCallIds.Count > 0) return;
+        if (string.IsNullOrEmpty(id) || toolCallIds.Contains(id)) id = CreateToolCallId();
+        toolCallIds.Add(id);
         Progress.HasOutput = true;
         Parts.Add(new ToolCallPart(id, name ?? "", arguments.Length == 0 ? "{}" : arguments, signature));
     }

@@ -40,12 +40,15 @@ internal sealed class ChatDecoder : AnswerDecoder
         foreach (var fragment in said.Items("tool_calls")) ReadFragment(fragment);
         SetFinish(choice.Text("finish_reason"), Finishes);
         if (whole is not null) Progress.Finish ??= Finish.Stop;
-        if (Progress.Finish is null) return;
+        Progress.Count(UsageReader.ReadOpenAi(message.Get("usage")));
+        Progress.ServiceTier ??= message.Get("usage").Text("service_tier");
+        if (Progress.Finish is not null) Flush();
+    }
 
+    public override void Flush()
+    {
         foreach (var call in calls) AddToolCall(call.Id, call.Name, call.Arguments.ToString());
         calls.Clear();
-        Progress.Usage = UsageReader.ReadOpenAi(message.Get("usage")) ?? Progress.Usage;
-        Progress.ServiceTier ??= message.Get("usage").Text("service_tier");
     }
 
     private void ReadFragment(JsonElement fragment)

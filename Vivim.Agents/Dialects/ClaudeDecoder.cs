@@ -61,7 +61,7 @@ internal sealed class ClaudeDecoder : AnswerDecoder
                 End(message.Get("delta"), message.Get("usage"));
                 break;
             case "message_stop":
-                Progress.IsOver = true;
+                Progress.Conclude();
                 break;
         }
     }
@@ -107,9 +107,8 @@ internal sealed class ClaudeDecoder : AnswerDecoder
     private void End(JsonElement stop, JsonElement usage)
     {
         SetFinish(stop.Text("stop_reason"), Finishes);
-        if (Progress.Finish is null) return;
         AddText(TextKind.Refusal, stop.Get("stop_details").Text("explanation"));
-        Progress.Usage = UsageReader.ReadAnthropic(usage, usageAtStart);
+        Progress.Count(UsageReader.ReadAnthropic(usage, usageAtStart));
         Progress.ServiceTier ??= usage.Text("service_tier");
     }
 }

@@ -14,6 +14,8 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
     /// <summary>Claude has no JSON mode without a schema.</summary>
     private const string JsonInstruction = "Answer with one JSON object, and with nothing else.";
 
+    private static readonly JsonElement One = JsonElement.Parse("1");
+
     /// <summary>The models up to 4.5, which take a budget of thinking tokens. Later ones take an effort.</summary>
     [GeneratedRegex(@"^claude-(3|[a-z]+-4(-[0-5])?(-\d{8}|-latest)?$)", RegexOptions.ExplicitCapture, 1_000)]
     private static partial Regex BudgetModels { get; }
@@ -39,10 +41,16 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
             .With("stop_sequences", TakeStops())
             .With("cache_control", CreateCacheControl(Prompt.Options.Take("cache_control")));
         AddTools(json);
-        foreach (var name in (string[])["temperature", "top_p", "top_k"]) Move(name, json);
+        Move("temperature", json);
+        Move("top_k", json);
+
+        // Claude refuses top_p beside a temperature, and many clients send the 1 that changes nothing.
+        if (Prompt.Options.Take("top_p") is { } topP && !JsonElement.DeepEquals(topP, One)) json["top_p"] = topP.ToNode();
         if ((Prompt.Options.Text("safety_identifier") ?? Prompt.Options.Text("user")) is { } user)
             json["metadata"] = new JsonObject { ["user_id"] = user };
-        Deliver("cache_control", "strict");
+        Deliver("cache_control");
+        if (!takesBudget || thinking is not null) Deliver("summary");
+        NoteMovedSystemTurns();
         return json;
     }
 
@@ -91,7 +99,9 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
 
     private JsonArray? CreateSystem()
     {
-        var system = Prompt.Turns.Where(turn => turn.Role == Role.System).SelectMany(CreateBlocks).ToJsonArray();
+        var system = Prompt.Turns.Where(turn => turn.Role == Role.System)
+            .SelectMany(turn => MarkCached([.. CreateBlocks(turn)], turn))
+            .ToJsonArray();
         if (Prompt.Format is { Schema: null }) system.Add(new JsonObject { ["type"] = "text", ["text"] = JsonInstruction });
         return system.Count > 0 ? system : null;
     }
@@ -103,7 +113,9 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         foreach (var turn in Prompt.Turns.Where(turn => turn.Role != Role.System))
         {
             var role = turn.Role == Role.Assistant ? "assistant" : "user";
-            foreach (var block in CreateContent(turn, replaysThinking))
+            var blocks = CreateContent(turn, replaysThinking).ToList();
+            MarkCached(blocks, turn);
+            foreach (var block in blocks)
             {
                 if (messages.Count == 0 || (string?)messages[^1]!["role"] != role)
                     messages.Add(new JsonObject { ["role"] = role, ["content"] = new JsonArray() });
@@ -112,6 +124,13 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         }
 
         return messages;
+    }
+
+    /// <summary>A message's marker belongs on its last block.</summary>
+    private List<JsonNode> MarkCached(List<JsonNode> blocks, Turn turn)
+    {
+        if (blocks is [.., JsonObject last]) last.With("cache_control", CreateCacheControl(turn.CacheControl));
+        return blocks;
     }
 
     private IEnumerable<JsonNode> CreateContent(Turn turn, bool replaysThinking)
@@ -141,12 +160,12 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
 
     /// <summary>Claude refuses a text without any word, which OpenAI's clients send beside tool calls.</summary>
     private IEnumerable<JsonObject> CreateBlocks(Turn turn) => turn.Parts
-        .Where(part => part is not TextPart text || !string.IsNullOrWhiteSpace(text.Text))
+        .Where(part => part is not TextPart { IsBlank: true })
         .Select(part => CreateBlock(part).With("cache_control", CreateCacheControl(part.CacheControl)));
 
     private JsonObject CreateBlock(Part part)
     {
-        if (part is not ImagePart image) return new() { ["type"] = "text", ["text"] = ((TextPart)part).Text };
+        if (part is not ImagePart image) return new() { ["type"] = "text", ["text"] = Splice((TextPart)part) };
         RefuseDetail(image);
         JsonObject source = image.MediaType is null
             ? new() { ["type"] = "url", ["url"] = Body.SpliceString(image.Url) }
@@ -163,10 +182,12 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
     {
         var isSingle = TakeSingleToolCall();
         if (Prompt.Tools.Count == 0) return;
+        var strict = ClaudeSchemas.ChooseStrict(Prompt.Tools);
+        if (strict.Count == Prompt.Tools.Count(tool => tool.IsStrict)) Deliver("strict");
         json["tools"] = Prompt.Tools.Select(tool => new JsonObject { ["name"] = tool.Name }
             .With("description", tool.Description)
             .With("input_schema", CreateSchema(tool))
-            .With("strict", tool.IsStrict ? true : null)
+            .With("strict", strict.Contains(tool.Name) ? true : null)
             .With("cache_control", CreateCacheControl(tool.CacheControl))).ToJsonArray();
         var type = Prompt.ToolChoice switch
         {

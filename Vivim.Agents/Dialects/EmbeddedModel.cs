@@ -23,7 +23,7 @@ internal static class EmbeddedModel
         var message = CreateMessage(prompt, prompt.Turns[^1]);
         var usage = new JsonObject
         {
-            ["prompt_tokens"] = 1 + prompt.Turns.Sum(turn => Encoding.UTF8.GetByteCount(turn.JoinText())),
+            ["prompt_tokens"] = 1 + prompt.Turns.Sum(turn => Encoding.UTF8.GetByteCount(turn.JoinText().Decode())),
             ["completion_tokens"] = Encoding.UTF8.GetByteCount((string?)message["content"] ?? ""),
         };
         return new JsonObject { ["choices"] = new JsonArray(new JsonObject { ["message"] = message }), ["usage"] = usage }.ToUtf8();
@@ -31,7 +31,7 @@ internal static class EmbeddedModel
 
     private static JsonObject CreateMessage(Prompt prompt, Turn last)
     {
-        var question = last.JoinText().Trim();
+        var question = last.JoinText().Decode().Trim();
         if (last.Role == Role.User && prompt.Tools.Find(tool => question.Contains(tool.Name, StringComparison.Ordinal)) is { } named)
         {
             var start = question.IndexOf('{', StringComparison.Ordinal);

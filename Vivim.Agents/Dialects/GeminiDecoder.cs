@@ -50,7 +50,6 @@ internal sealed class GeminiDecoder : AnswerDecoder
             Progress.NativeFinish = blocked;
         }
 
-        // Google counts as it goes, so only a count at the end is the whole.
-        if (Progress.Finish is not null) Progress.Usage = UsageReader.ReadGoogle(message.Get("usageMetadata")) ?? Progress.Usage;
+        Progress.Count(UsageReader.ReadGoogle(message.Get("usageMetadata")));
     }
 }

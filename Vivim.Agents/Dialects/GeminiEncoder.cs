@@ -11,6 +11,9 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     /// <summary>Google's documented stand-in for a signature that the client has dropped.</summary>
     private const string NoSignature = "skip_thought_signature_validator";
 
+    /// <summary>The least that every model of the 2.5 series takes.</summary>
+    private const int MinThinkingBudget = 512;
+
     private static readonly (string Name, string Renamed)[] Sampling =
     [
         ("temperature", "temperature"), ("top_p", "topP"), ("top_k", "topK"), ("seed", "seed"),
@@ -24,7 +27,7 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     {
         var config = new JsonObject { ["maxOutputTokens"] = outputLimit }
             .With("stopSequences", TakeStops())
-            .With("thinkingConfig", CreateThinking(model))
+            .With("thinkingConfig", CreateThinking(model, outputLimit))
             .With("responseMimeType", Prompt.Format is null ? null : "application/json")
             .With("responseJsonSchema", Prompt.Format?.Schema?.ToNode());
         foreach (var (name, renamed) in Sampling) Move(name, config, renamed);
@@ -33,7 +36,8 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
         var system = Prompt.Turns.Where(turn => turn.Role == Role.System).SelectMany(CreateParts).ToJsonArray();
         if (system.Count > 0) json["systemInstruction"] = new JsonObject { ["parts"] = system };
         AddTools(json);
-        Deliver("extra_content", "strict");
+        Deliver("extra_content", "strict", "summary");
+        NoteMovedSystemTurns();
         return json;
     }
 
@@ -48,8 +52,8 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
             ? $"image/{type}"
             : "image/jpeg";
 
-    /// <summary>The models before 3 take a budget of tokens, and later ones a level.</summary>
-    private JsonObject? CreateThinking(string model)
+    /// <summary>The models before 3 take a budget of tokens, and later ones a level. The answer keeps half of the output limit.</summary>
+    private JsonObject? CreateThinking(string model, int outputLimit)
     {
         var thinking = new JsonObject().With("includeThoughts", Prompt.WantsThoughts ? true : null);
         if (Prompt.Effort is not { } effort) return thinking.Count > 0 ? thinking : null;
@@ -62,7 +66,7 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
             _ => throw Prompt.Refuse($"{effort.Path} {effort.Value}"),
         };
         return model.StartsWith("gemini-2", StringComparison.Ordinal)
-            ? thinking.With("thinkingBudget", budget)
+            ? thinking.With("thinkingBudget", Math.Max(MinThinkingBudget, Math.Min(budget, outputLimit / 2)))
             : thinking.With("thinkingLevel", effort.Value.ToUpperInvariant());
     }
 
@@ -89,11 +93,11 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     }
 
     private IEnumerable<JsonObject> CreateParts(Turn turn) =>
-        turn.Parts.Where(part => part is not TextPart { Text: "" }).Select(CreatePart);
+        turn.Parts.Where(part => part is not TextPart { Escaped.IsEmpty: true }).Select(CreatePart);
 
     private JsonObject CreatePart(Part part)
     {
-        if (part is not ImagePart image) return new() { ["text"] = ((TextPart)part).Text };
+        if (part is not ImagePart image) return new() { ["text"] = Splice((TextPart)part) };
         RefuseDetail(image);
         var file = new JsonObject { ["mimeType"] = image.MediaType ?? GuessMediaType(image) };
         return image.MediaType is null
@@ -128,7 +132,7 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
 
     private void AddTools(JsonObject json)
     {
-        if (TakeSingleToolCall()) throw Prompt.Refuse("parallel_tool_calls false");
+        Prompt.IsLimitedToOneCall = TakeSingleToolCall();
         if (Prompt.Tools.Count == 0) return;
         var functions = Prompt.Tools.Select(tool => new JsonObject { ["name"] = tool.Name }
             .With("description", tool.Description)

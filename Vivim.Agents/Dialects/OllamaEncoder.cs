@@ -48,7 +48,7 @@ internal sealed class OllamaEncoder(Prompt prompt) : RequestEncoder(prompt)
 
     private JsonObject CreateMessage(Turn turn)
     {
-        var message = new JsonObject { ["role"] = turn.Role.ToString().ToLowerInvariant(), ["content"] = turn.JoinText() };
+        var message = new JsonObject { ["role"] = turn.Role.ToString().ToLowerInvariant(), ["content"] = Splice(turn.JoinText()) };
         var images = turn.Parts.OfType<ImagePart>().Select(CreateImage).ToJsonArray();
         if (images.Count > 0) message["images"] = images;
         if (turn.Reasoning.Length > 0) message["thinking"] = turn.Reasoning;
@@ -76,7 +76,7 @@ internal sealed class OllamaEncoder(Prompt prompt) : RequestEncoder(prompt)
     /// <summary>Ollama cannot force a call. It calls nothing if it is offered nothing.</summary>
     private JsonArray? CreateTools()
     {
-        if (TakeSingleToolCall()) throw Prompt.Refuse("parallel_tool_calls false");
+        Prompt.IsLimitedToOneCall = TakeSingleToolCall();
         if (Prompt.ToolChoice?.Mode == "required") throw Prompt.Refuse("a tool_choice that forces a call");
         if (Prompt.Tools.Count == 0 || Prompt.ToolChoice?.Mode == "none") return null;
         return Prompt.Tools.Select(tool => new JsonObject

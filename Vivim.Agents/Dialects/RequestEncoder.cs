@@ -56,6 +56,8 @@ internal abstract class RequestEncoder(Prompt prompt)
     protected static JsonNode CreateSchema(FunctionTool tool) =>
         tool.Parameters?.ToNode() ?? new JsonObject { ["type"] = "object", ["properties"] = new JsonObject() };
 
+    protected JsonNode Splice(TextPart text) => Body.SpliceString(text.Escaped);
+
     /// <summary>Moves one of the request's options into the provider's JSON.</summary>
     protected void Move(string name, JsonObject target, string? renamed = null) =>
         target.With(renamed ?? name, prompt.Options.Take(name)?.ToNode());
@@ -76,6 +78,13 @@ internal abstract class RequestEncoder(Prompt prompt)
         foreach (var name in names) prompt.Ignored.Remove(name);
     }
 
+    /// <summary>For a provider that takes instructions only before the conversation.</summary>
+    protected void NoteMovedSystemTurns()
+    {
+        if (prompt.Turns.SkipWhile(turn => turn.Role == Role.System).Any(turn => turn.Role == Role.System))
+            prompt.Ignored.Add("system_position");
+    }
+
     /// <summary>Refuses a choice of resolution, for a provider that has none.</summary>
     protected void RefuseDetail(ImagePart image)
     {
@@ -83,6 +92,6 @@ internal abstract class RequestEncoder(Prompt prompt)
     }
 
     /// <summary>Returns a turn's text, for a place that takes no images.</summary>
-    protected string RequireText(Turn turn) =>
-        turn.Parts.OfType<ImagePart>().FirstOrDefault() is { } image ? throw prompt.Refuse(image.Path) : turn.JoinText();
+    protected JsonNode RequireText(Turn turn) =>
+        turn.Parts.OfType<ImagePart>().FirstOrDefault() is { } image ? throw prompt.Refuse(image.Path) : Splice(turn.JoinText());
 }

@@ -49,8 +49,14 @@ internal sealed class ChatPassThrough(ProviderRequest request, bool wantsUsage) 
         Progress.ServiceTier ??= json.Text("service_tier");
         if (isFinish) Progress.Finish = Finish.Stop;
 
-        // With several choices, or with a server that counts as it goes, only a count after the last output is the whole.
-        if (Progress.Finish is not null) Progress.Usage = hasOutput && !isFinish ? null : usage ?? Progress.Usage;
+        // With several choices, one may go on after another has finished.
+        if (hasOutput && !isFinish)
+        {
+            Progress.Finish = null;
+            Progress.Usage = null;
+        }
+
+        Progress.Count(usage);
         if (json.Find("choices") is null && usage is null) return;
         if (choices.Count == 0 && usage is not null && !wantsUsage) return;
         if (hasOutput) Release(frames);

@@ -21,7 +21,7 @@ internal abstract class Exchange(ProviderRequest request, AnswerProgress progres
     public byte[]? OwnAnswer { get; init; }
 
     /// <summary>After <see cref="End"/>, the response if the caller's protocol has one.</summary>
-    public virtual JsonObject? Response => null;
+    public virtual JsonElement? Response => null;
 
     /// <summary>Reads a message. The last frames are held back until <see cref="End"/>.</summary>
     /// <exception cref="ProviderErrorException">The message is an error.</exception>
@@ -31,11 +31,11 @@ internal abstract class Exchange(ProviderRequest request, AnswerProgress progres
         if (message.Data.IsEmpty) return;
         if (message.Data.Span.SequenceEqual(AnswerFrame.Done.Data.Span))
         {
-            Progress.IsOver = true;
+            Conclude(call, frames);
             return;
         }
 
-        using var document = JsonDocument.Parse(message.Data);
+        using var document = JsonDocument.Parse(JsonAccess.ReplaceLoneSurrogates(message.Data));
         var json = document.RootElement;
         if (ProviderError.Find(json) is { } error)
         {
@@ -44,6 +44,7 @@ internal abstract class Exchange(ProviderRequest request, AnswerProgress progres
         }
 
         Read(json, message, call, frames);
+        if (Request.Framing == Framing.Whole) Conclude(call, frames);
     }
 
     /// <summary>Adds the last frames, once the call is settled.</summary>
@@ -51,6 +52,8 @@ internal abstract class Exchange(ProviderRequest request, AnswerProgress progres
     public abstract void End(V1.AiCall call, JsonObject summary, List<AnswerFrame> frames);
 
     protected abstract void Read(JsonElement json, ProviderMessage message, V1.AiCall call, List<AnswerFrame> frames);
+
+    protected virtual void Conclude(V1.AiCall call, List<AnswerFrame> frames) => Progress.Conclude();
 
     private static V1.AiUsage? ReadUsageOfError(JsonElement json) =>
         UsageReader.ReadOpenAi((json.Find("response") ?? json).Get("usage"));

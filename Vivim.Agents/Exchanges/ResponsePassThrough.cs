@@ -12,10 +12,10 @@ internal sealed class ResponsePassThrough(ProviderRequest request) : Exchange(re
 {
     /// <summary>The events before the first output. If an error follows them, the call can still go elsewhere.</summary>
     private readonly List<AnswerFrame> held = [];
-    private JsonObject? last;
-    private string? lastName;
+    private ProviderMessage last;
+    private JsonElement? response;
 
-    public override JsonObject? Response => Request.Framing == Framing.Whole ? last : last?["response"] as JsonObject;
+    public override JsonElement? Response => response;
 
     public static ResponsePassThrough Create(RequestJson json, ExchangeTarget target, bool isStream)
     {
@@ -30,9 +30,10 @@ internal sealed class ResponsePassThrough(ProviderRequest request) : Exchange(re
 
     public override void End(V1.AiCall call, JsonObject summary, List<AnswerFrame> frames)
     {
-        Response!["vivim"] = summary;
+        var end = Request.Framing == Framing.Whole ? last.Data.Length : FindEndOfResponse(last.Data.Span);
+        byte[] json = [.. PassThrough.AddSummary(last.Data[..end], summary), .. last.Data.Span[end..]];
         frames.AddRange(held);
-        frames.Add(new(lastName, last!.ToUtf8()));
+        frames.Add(new(last.Name, json));
     }
 
     protected override void Read(JsonElement json, ProviderMessage message, V1.AiCall call, List<AnswerFrame> frames)
@@ -40,8 +41,8 @@ internal sealed class ResponsePassThrough(ProviderRequest request) : Exchange(re
         var type = json.Text("type");
         if (Request.Framing == Framing.Whole || type is "response.completed" or "response.incomplete")
         {
-            ReadLast(json, Request.Framing == Framing.Whole ? json : json.Get("response"));
-            lastName = message.Name;
+            ReadLast(Request.Framing == Framing.Whole ? json : json.Get("response"));
+            last = message;
             return;
         }
 
@@ -52,12 +53,27 @@ internal sealed class ResponsePassThrough(ProviderRequest request) : Exchange(re
         held.Clear();
     }
 
-    private void ReadLast(JsonElement message, JsonElement response)
+    private static int FindEndOfResponse(ReadOnlySpan<byte> lastEvent)
     {
-        if ((response.Find("output") ?? response.Find("usage")) is null) throw new JsonException("this is no response");
-        last = JsonObject.Create(message.Clone());
-        Progress.Usage = UsageReader.ReadOpenAi(response.Get("usage"));
-        Progress.ServiceTier = response.Text("service_tier");
+        var reader = new Utf8JsonReader(lastEvent);
+        var end = 0;
+        reader.Read();
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var isResponse = reader.ValueTextEquals("response"u8);
+            reader.Skip();
+            if (isResponse) end = (int)reader.BytesConsumed;
+        }
+
+        return end;
+    }
+
+    private void ReadLast(JsonElement json)
+    {
+        if ((json.Find("output") ?? json.Find("usage")) is null) throw new JsonException("this is no response");
+        response = json.Clone();
+        Progress.Usage = UsageReader.ReadOpenAi(json.Get("usage"));
+        Progress.ServiceTier = json.Text("service_tier");
         Progress.Finish = Finish.Stop;
         Progress.IsOver = true;
     }

@@ -4,6 +4,7 @@ using Vivim.Agents.Answers;
 using Vivim.Agents.Dialects;
 using Vivim.Agents.Prompts;
 using Vivim.Agents.Providers;
+using Vivim.Agents.Wire;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Exchanges;
@@ -12,13 +13,15 @@ namespace Vivim.Agents.Exchanges;
 internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder decoder, IAnswerWriter writer)
     : Exchange(request, decoder.Progress)
 {
-    public override JsonObject? Response => writer.Response;
+    public override JsonElement? Response => writer.Response is { } response ? JsonElement.Parse(response.ToUtf8()) : null;
 
     /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT: the provider has no place for a field.</exception>
     public static TranslatedExchange Create(Prompt prompt, ExchangeTarget target, IAnswerWriter writer)
     {
         var request = Dialect.CreateEncoder(target.Provider, prompt).Encode(target.Model, target.OutputLimit);
-        return new(request, Dialect.CreateDecoder(target.Provider), writer)
+        var decoder = Dialect.CreateDecoder(target.Provider);
+        decoder.IsLimitedToOneCall = prompt.IsLimitedToOneCall;
+        return new(request, decoder, writer)
         {
             Ignored = prompt.Ignored,
             OwnAnswer = target.IsEmbedded ? EmbeddedModel.Answer(prompt) : null,
@@ -31,6 +34,18 @@ internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder 
     protected override void Read(JsonElement json, ProviderMessage message, V1.AiCall call, List<AnswerFrame> frames)
     {
         decoder.Read(json);
+        WriteParts(call, frames);
+    }
+
+    protected override void Conclude(V1.AiCall call, List<AnswerFrame> frames)
+    {
+        base.Conclude(call, frames);
+        if (Progress.Finish is not null) decoder.Flush();
+        WriteParts(call, frames);
+    }
+
+    private void WriteParts(V1.AiCall call, List<AnswerFrame> frames)
+    {
         foreach (var part in decoder.Parts) writer.Write(part, call, frames);
         decoder.Parts.Clear();
     }

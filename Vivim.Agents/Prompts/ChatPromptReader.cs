@@ -28,8 +28,7 @@ internal sealed class ChatPromptReader(RequestJson request, string provider) : P
         var role = ReadRole(message);
         var turn = new Turn(role, message.Path) { ToolCallId = role == Role.Tool ? message.RequiredText("tool_call_id") : "" };
         ReadContent(message, "content", turn);
-        if (Prompt.TakeHint(message, "cache_control") is { } marker && turn.Parts.Count > 0)
-            turn.Parts[^1] = turn.Parts[^1] with { CacheControl = marker };
+        turn.CacheControl = Prompt.TakeHint(message, "cache_control");
 
         // A tool's name follows from the call that it answers.
         if (role == Role.Tool) message.Skip("name");
@@ -41,7 +40,7 @@ internal sealed class ChatPromptReader(RequestJson request, string provider) : P
 
     private void ReadAnswer(FieldReader message, Turn turn)
     {
-        if (message.Text("refusal") is { Length: > 0 } refusal) turn.Parts.Add(new TextPart(refusal));
+        if (message.Text("refusal") is { Length: > 0 }) turn.Parts.Add(ReadText(message, "refusal"));
         message.Skip("annotations", "parsed");
         ReadThoughts(message, turn);
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vivim.Agents.Wire;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Prompts;
@@ -8,6 +9,8 @@ namespace Vivim.Agents.Prompts;
 /// <param name="provider">The target's name, for refusals.</param>
 internal sealed class Prompt(FieldReader options, string provider)
 {
+    private const int MaxIgnored = 32, MaxNameLength = 40;
+
     /// <summary>The request's fields. A dialect takes those that it can send, and the rest is refused.</summary>
     public FieldReader Options => options;
 
@@ -27,6 +30,9 @@ internal sealed class Prompt(FieldReader options, string provider)
     /// <summary>Whether the caller asks for a summary of the model's reasoning.</summary>
     public bool WantsThoughts { get; set; }
 
+    /// <summary>Whether the node must enforce <c>parallel_tool_calls: false</c>, because the provider cannot.</summary>
+    public bool IsLimitedToOneCall { get; set; }
+
     public bool IsStream { get; } = options.Flag("stream") ?? false;
 
     /// <summary>
@@ -38,7 +44,7 @@ internal sealed class Prompt(FieldReader options, string provider)
     /// <summary>Takes a field that only some providers have a place for.</summary>
     public JsonElement? TakeHint(FieldReader from, string name)
     {
-        if (from.Take(name) is not { } value || FieldReader.IsEmpty(value)) return null;
+        if (from.Take(name) is not { } value || FieldReader.IsEmpty(value) || value.ValueKind == JsonValueKind.False) return null;
         Ignored.Add(name);
         return value;
     }
@@ -49,7 +55,13 @@ internal sealed class Prompt(FieldReader options, string provider)
     /// <exception cref="CallRefusedException">The object has a field that nobody has taken.</exception>
     public void RefuseUnread(FieldReader fields)
     {
-        if (fields.Unread.Select(field => field.Name).FirstOrDefault() is { } name) throw Refuse(fields.PathOf(name));
+        foreach (var field in fields.Unread)
+        {
+            // Turning off what a provider does not have is worth no refusal.
+            var isOff = field.Value.ValueKind == JsonValueKind.False && ChosenName.IsValid(field.Name, MaxNameLength);
+            if (!isOff || Ignored.Count >= MaxIgnored) throw Refuse(fields.PathOf(field.Name));
+            Ignored.Add(field.Name);
+        }
     }
 }
 

@@ -18,7 +18,8 @@ internal abstract class PromptReader(RequestJson request, string provider)
         // The node sets these itself.
         options.Skip("model", "max_tokens", "max_completion_tokens", "max_output_tokens");
         options.Skip("stream_options", "service_tier", "modalities");
-        if (options.Value.Number("n") == 1) options.Skip("n");
+        if (options.Integer("n", 1, int.MaxValue) > 1) throw Prompt.Refuse("n above 1");
+        if (options.Flag("logprobs") == true) throw Prompt.Refuse("logprobs");
         ReadProtocolFields(options);
         ReadReasoning(options.Object("reasoning"));
         if (Prompt.ToolChoice?.Name is { } name && !Prompt.Tools.Exists(tool => tool.Name == name))
@@ -43,11 +44,14 @@ internal abstract class PromptReader(RequestJson request, string provider)
         _ => throw FieldReader.Invalid($"{message.PathOf("role")} must be system, developer, user, assistant or tool"),
     };
 
+    protected TextPart ReadText(FieldReader from, string name) =>
+        new(request.Slice(from.TakeString(name) ?? throw from.Missing(name))[1..^1]);
+
     /// <summary>Reads a field that holds a text or a list of parts.</summary>
     protected void ReadContent(FieldReader message, string name, Turn turn)
     {
         if (message.Value.Get(name).ValueKind == JsonValueKind.String)
-            turn.Parts.Add(new TextPart(message.RequiredText(name)));
+            turn.Parts.Add(ReadText(message, name));
         else
             turn.Parts.AddRange(message.Objects(name).Select(part => ReadPart(part, turn)));
     }
@@ -123,6 +127,7 @@ internal abstract class PromptReader(RequestJson request, string provider)
         if (reasoning is null) return;
         Prompt.Effort ??= ReadSetting(reasoning, "effort");
         Prompt.WantsThoughts = (reasoning.Text("summary") ?? reasoning.Text("generate_summary")) is not null;
+        if (Prompt.WantsThoughts) Prompt.Ignored.Add("summary");
         reasoning.Skip("mode");
         Prompt.RefuseUnread(reasoning);
     }
@@ -132,8 +137,8 @@ internal abstract class PromptReader(RequestJson request, string provider)
         var type = fields.RequiredText("type");
         Part part = type switch
         {
-            "text" or "input_text" or "output_text" => new TextPart(fields.RequiredText("text")),
-            "refusal" => new TextPart(fields.RequiredText("refusal")),
+            "text" or "input_text" or "output_text" => ReadText(fields, "text"),
+            "refusal" => ReadText(fields, "refusal"),
             "image_url" when fields.Value.Get(type).ValueKind == JsonValueKind.Object =>
                 ReadImage(fields.RequiredObject(type), "url"),
             "image_url" or "input_image" => ReadImage(fields, "image_url"),
@@ -148,12 +153,12 @@ internal abstract class PromptReader(RequestJson request, string provider)
 
     private ImagePart ReadImage(FieldReader image, string name)
     {
-        var url = request.Slice(image.TakeString(name) ?? throw image.Missing(name))[1..^1];
+        var url = ReadText(image, name).Escaped;
         var detail = ReadSetting(image, "detail") is { Value: not "auto" } chosen ? chosen : null;
         if (!url.Span.StartsWith("data:"u8)) return new(image.PathOf(name), url, null, default, detail);
 
         var comma = url.Span[..Math.Min(url.Length, MaxDataUrlHeaderBytes)].IndexOf((byte)',');
-        var header = comma < 0 ? "" : JsonElement.Parse([(byte)'"', .. url.Span[..comma], (byte)'"']).GetString()!;
+        var header = comma < 0 ? "" : new TextPart(url[..comma]).Decode();
         if (!header.EndsWith(";base64", StringComparison.Ordinal))
             throw FieldReader.Invalid($"{image.PathOf(name)} must have the form data:image/TYPE;base64,DATA");
         var mediaType = header.Split(':', ';')[1];

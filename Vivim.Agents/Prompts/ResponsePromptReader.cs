@@ -12,7 +12,7 @@ internal sealed class ResponsePromptReader(
     public static bool IsReference(JsonElement item) => item.Text("type") switch
     {
         "item_reference" => true,
-        "reasoning" => item.Find("id") is not null && item.Find("encrypted_content") is null,
+        "reasoning" => item.Find("id") is not null && string.IsNullOrEmpty(item.Text("encrypted_content")),
         null => item.Find("role") is null && item.Find("id") is not null,
         _ => false,
     };
@@ -21,9 +21,15 @@ internal sealed class ResponsePromptReader(
     {
         if (options.Text("previous_response_id") is not null)
             throw Prompt.Refuse("previous_response_id, instead of the whole conversation in input,");
-        if (options.Text("instructions") is { } instructions) AddText(Role.System, "instructions", instructions);
-        if (options.Value.Text("input") is not null) AddText(Role.User, "input", options.RequiredText("input"));
-        else foreach (var item in options.Objects("input")) ReadItem(Resolve(item));
+        if (options.Value.Find("instructions") is not null) AddText(Role.System, "instructions");
+        if (options.Value.Get("input").ValueKind == JsonValueKind.String)
+        {
+            AddText(Role.User, "input");
+        }
+        else
+        {
+            foreach (var item in options.Objects("input")) ReadItem(Resolve(item));
+        }
 
         ReadTools(options, nesting: null);
         if (options.Object("text") is { } text)
@@ -39,8 +45,7 @@ internal sealed class ResponsePromptReader(
         if (options.Value.Text("truncation") == "disabled") options.Skip("truncation");
     }
 
-    private void AddText(Role role, string path, string text) =>
-        Prompt.Turns.Add(new Turn(role, path) { Parts = { new TextPart(text) } });
+    private void AddText(Role role, string name) => Add(new Turn(role, name)).Parts.Add(ReadText(Prompt.Options, name));
 
     private FieldReader Resolve(FieldReader item) =>
         IsReference(item.Value) && stored.TryGetValue(item.RequiredText("id"), out var found) ? new(found, item.Path) : item;
@@ -79,7 +84,7 @@ internal sealed class ResponsePromptReader(
         var text = string.Concat(item.Objects("summary").Concat(item.Objects("content")).Select(part => part.Text("text")));
         turn.Reasoning += text;
         if (text.Length > 0) Prompt.Ignored.Add("reasoning_content");
-        if (item.Text("encrypted_content") is not { } packed) return;
+        if (item.Text("encrypted_content") is not { Length: > 0 } packed) return;
 
         if (ThoughtCodec.TryUnpack(packed) is not { } block)
         {

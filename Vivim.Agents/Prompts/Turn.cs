@@ -28,6 +28,9 @@ internal sealed class Turn(Role role, string path)
     /// <summary>The call that a tool's turn answers.</summary>
     public string ToolCallId { get; init; } = "";
 
+    /// <summary>Anthropic's marker for the end of a cached prefix.</summary>
+    public JsonElement? CacheControl { get; set; }
+
     /// <summary>The assistant's reasoning as plain text.</summary>
     public string Reasoning { get; set; } = "";
 
@@ -38,7 +41,19 @@ internal sealed class Turn(Role role, string path)
     public string? ThoughtSignature { get; set; }
 
     /// <summary>The text parts, for a provider that takes one string.</summary>
-    public string JoinText() => string.Join('\n', Parts.OfType<TextPart>().Select(part => part.Text));
+    public TextPart JoinText()
+    {
+        var texts = Parts.OfType<TextPart>().ToList();
+        if (texts is [var only]) return only;
+        List<byte> joined = [];
+        foreach (var (i, text) in texts.Index())
+        {
+            if (i > 0) joined.AddRange("\\n"u8);
+            joined.AddRange(text.Escaped.Span);
+        }
+
+        return new TextPart(joined.ToArray());
+    }
 }
 
 internal abstract record Part
@@ -47,7 +62,14 @@ internal abstract record Part
     public JsonElement? CacheControl { get; init; }
 }
 
-internal sealed record TextPart(string Text) : Part;
+/// <param name="Escaped">The characters of a JSON string, without its quotes. They reach the provider without a copy.</param>
+internal sealed record TextPart(ReadOnlyMemory<byte> Escaped) : Part
+{
+    /// <summary>Whether it has only white space, escaped or not.</summary>
+    public bool IsBlank => !Escaped.Span.ContainsAnyExcept(" \\nrt"u8) && string.IsNullOrWhiteSpace(Decode());
+
+    public string Decode() => JsonElement.Parse([(byte)'"', .. Escaped.Span, (byte)'"']).GetString()!;
+}
 
 /// <summary>An image. Its bytes are escaped as in a JSON string.</summary>
 /// <param name="Url">An https or data URL.</param>

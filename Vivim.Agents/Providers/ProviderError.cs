@@ -66,7 +66,8 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
     public static ProviderError? Find(JsonElement message)
     {
         if (message.Text("type") == "response.failed") return Read(message.Get("response"));
-        var isError = message.Find("error") is not null || message.Text("type") == "error" || message.Text("object") == "error";
+        var isError = (message.Find("error") is { } error && !FieldReader.IsEmpty(error))
+            || message.Text("type") == "error" || message.Text("object") == "error";
         return isError ? Read(message) : null;
     }
 
@@ -127,7 +128,7 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
             return (ErrorReason.ProviderRefusedKey, FailureScope.Key);
         if (Has(TooLongCodes) || (Status is 400 or 413 && TooLongMessage.IsMatch(Message)))
             return (ErrorReason.ContextLengthExceeded, FailureScope.Request);
-        if (Has(OverloadCodes)) return (ErrorReason.ProviderUnavailable, FailureScope.Server);
+        if (Status is 503 or 529 || Has(OverloadCodes)) return (ErrorReason.ProviderUnavailable, FailureScope.Model);
 
         // This request alone exceeds the tokens of a minute, so waiting would not help.
         if (IsTemplateError || (Status == 429 && Begins("Request too large")))
@@ -139,7 +140,7 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
 
             // A proxy that has given up does not know what became of the request.
             504 or 524 => (ErrorReason.ProviderBrokeOff, FailureScope.Caller),
-            407 or 502 or 503 or 529 => (ErrorReason.ProviderUnavailable, FailureScope.Server),
+            407 or 502 => (ErrorReason.ProviderUnavailable, FailureScope.Server),
             408 or >= 500 => (ErrorReason.ProviderUnavailable, FailureScope.Caller),
             _ => (ErrorReason.ProviderRefusedRequest, FailureScope.Request),
         };

@@ -14,6 +14,9 @@ internal enum FailureScope
     /// <summary>All calls of the model with this provider key.</summary>
     Key,
 
+    /// <summary>All calls of the model at this address.</summary>
+    Model,
+
     /// <summary>All calls at this address.</summary>
     Server,
 }

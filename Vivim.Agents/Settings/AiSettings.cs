@@ -99,7 +99,8 @@ internal sealed record AiSettings
         OffPeakHours.Contains(time.UtcDateTime.Hour) ? [.. OffPeakModels.Union(DefaultModels)] : DefaultModels;
 
     /// <summary>The output limit of a call that names none.</summary>
-    public int DefaultOutputLimit(bool reasons) => Math.Min(MostOutputTokens, MaxOutputTokens + (reasons ? ReasoningTokens : 0));
+    public int DefaultOutputLimit(long reasoningTokens) =>
+        MaxOutputTokens + (int)Math.Clamp(reasoningTokens, 0, MostOutputTokens - MaxOutputTokens);
 
     private static ProviderProxy? ReadProxy(SettingsReader reader)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Dispatch;
 using Vivim.Agents.Tables;
+using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Stores;
@@ -42,12 +43,20 @@ internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDis
 
     /// <summary>Commits a key's changes. All commits that arrive during one sync share the next.</summary>
     /// <returns>False if another incarnation has written the key.</returns>
-    public async Task<bool> Commit(KeyCommit commit)
+    public Task<bool> Commit(KeyCommit commit)
     {
         var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         waiting.Enqueue((commit, done));
-        await thread.Run(CommitWaiting, CancellationToken.None);
-        return await done.Task;
+        try
+        {
+            _ = thread.Run(CommitWaiting, CancellationToken.None);
+        }
+        catch (CallRefusedException stopped)
+        {
+            done.TrySetException(stopped);
+        }
+
+        return done.Task;
     }
 
     public void Dispose()
@@ -58,17 +67,20 @@ internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDis
 
     private void CommitWaiting()
     {
+        if (waiting.IsEmpty) return;
+
+        // On a busy machine, this lets more commits join. On an idle one, it returns at once.
+        Thread.Yield();
         List<(KeyCommit Commit, TaskCompletionSource<bool> Done)> group = [];
         while (waiting.TryDequeue(out var next)) group.Add(next);
-        if (group.Count == 0) return;
         try
         {
             var areWritten = Keys.Commit(group.ConvertAll(item => item.Commit));
-            foreach (var (i, item) in group.Index()) item.Done.SetResult(areWritten[i]);
+            foreach (var (i, item) in group.Index()) item.Done.TrySetResult(areWritten[i]);
         }
         catch (Exception e)
         {
-            group.ForEach(item => item.Done.SetException(e));
+            group.ForEach(item => item.Done.TrySetException(e));
         }
     }
 }

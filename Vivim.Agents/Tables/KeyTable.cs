@@ -45,7 +45,7 @@ internal sealed class KeyTable(SqlDatabase database)
             {
                 areWritten[i] = 1 == (commit.FormerVersion == 0
                     ? sql.Execute(Insert, commit.Name, commit.Version, commit.Record)
-                    : sql.Execute(Update, commit.Name, commit.Version, commit.Record, commit.FormerVersion));
+                    : sql.ExecuteEach(Update, [[commit.Name, commit.Version, commit.Record, commit.FormerVersion]]));
                 if (areWritten[i]) CallTable.Write(sql, commit.Name, commit.Calls);
             }
         });

@@ -34,10 +34,10 @@ internal sealed class FieldReader
     public static CallRefusedException Invalid(string message) =>
         ErrorReason.InvalidArgument.Because(PrintableText.Of(message, MaxMessageLength));
 
-    /// <summary>Whether a value is null, false or an empty collection. Clients send these by default.</summary>
+    /// <summary>Whether a value is null or an empty collection. Clients send these by default.</summary>
     public static bool IsEmpty(JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Null or JsonValueKind.False => true,
+        JsonValueKind.Null => true,
         JsonValueKind.Array => value.GetArrayLength() == 0,
         JsonValueKind.Object => value.GetPropertyCount() == 0,
         _ => false,

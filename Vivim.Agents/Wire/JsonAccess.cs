@@ -3,14 +3,19 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Vivim.Agents.Wire;
 
 /// <summary>Reads and writes providers' JSON. A field that is absent, null or of another kind reads as null.</summary>
-internal static class JsonAccess
+internal static partial class JsonAccess
 {
     /// <summary>This JSON goes into no page, and escapes would triple the size of most languages.</summary>
     public static readonly JsonWriterOptions Writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>Matches an escaped backslash, a surrogate pair, or half of one.</summary>
+    [GeneratedRegex(@"\\\\|\\ud[89ab]..\\ud[c-f]..|(?<lone>\\ud[89a-f]..)", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Escapes { get; }
 
     /// <summary>The undefined element has no fields, so that lookups can be chained.</summary>
     public static JsonElement Get(this JsonElement of, string name) => of.Find(name) ?? default;
@@ -38,6 +43,14 @@ internal static class JsonAccess
         var head = Encoding.UTF8.GetString(raw[..Math.Min(raw.Length, 6 * prefix.Length)]);
         return head.Replace("\\/", "/", StringComparison.Ordinal).Replace("\\u002f", "/", StringComparison.OrdinalIgnoreCase)
             .StartsWith(prefix, StringComparison.Ordinal);
+    }
+
+    /// <summary>A server may cut its text inside a surrogate pair, and no string can be read from such JSON.</summary>
+    public static ReadOnlyMemory<byte> ReplaceLoneSurrogates(ReadOnlyMemory<byte> json)
+    {
+        if (json.Span.IndexOf("\\ud"u8) < 0 && json.Span.IndexOf("\\uD"u8) < 0) return json;
+        var text = Encoding.UTF8.GetString(json.Span);
+        return Encoding.UTF8.GetBytes(Escapes.Replace(text, escape => escape.Groups["lone"].Success ? "\\ufffd" : escape.Value));
     }
 
     /// <summary>Wraps a value without copying it. The node is valid as long as the value's document.</summary>

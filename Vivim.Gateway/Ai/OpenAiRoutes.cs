@@ -22,7 +22,9 @@ internal sealed class OpenAiRoutes(
     public void Map(IEndpointRouteBuilder app)
     {
         var routes = app.MapGroup("/v1").WithMetadata(
-            new OwnErrorForm(OpenAiErrors.Refuse), new RequestSizeLimitAttribute(OpenAiRequest.MaxDrainedBytes));
+            new OwnTokenAttribute(),
+            new OwnErrorForm(OpenAiErrors.Refuse),
+            new RequestSizeLimitAttribute(OpenAiRequest.MaxDrainedBytes));
         routes.MapPost("/chat/completions", http => Call(http, Protocol.ChatCompletions));
         routes.MapPost("/responses", http => Call(http, Protocol.Responses));
         routes.MapPost("/embeddings", http => Call(http, Protocol.Embeddings));

@@ -248,7 +248,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ContextLengthExceeded =
         Row(StatusCode.InvalidArgument, "the prompt does not fit the model's context: shorten it, or take another model");
     public static readonly ErrorReason ModelFailed =
-        Row(StatusCode.Aborted, "the model has given no usable answer, and the call is charged: the message says why");
+        Row(StatusCode.Aborted, "the model has given no usable answer, and its usage is charged: the message says why");
     public static readonly ErrorReason ToolForbidden = Row(StatusCode.PermissionDenied, "call only a tool that exists and was granted");
     public static readonly ErrorReason ToolFailed =
         Row(StatusCode.Aborted, "the tool has failed, was killed or gave a wrong result: the message says which");

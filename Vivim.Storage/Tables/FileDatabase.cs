@@ -11,6 +11,9 @@ public abstract class FileDatabase(string path, Schema schema) : SqlDatabase
     private readonly Lock gate = new();
     private readonly SqliteConnection connection = SqliteDatabase.OpenWriter(path, schema);
 
+    /// <summary>The connection frees them when it closes.</summary>
+    private protected override Dictionary<string, DbCommand> Compiled { get; } = [];
+
     public override void Dispose()
     {
         lock (gate) connection.Dispose();

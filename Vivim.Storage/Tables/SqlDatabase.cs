@@ -21,10 +21,13 @@ public abstract class SqlDatabase : IDisposable
     public void Transact(Action<Sql> work) => Use(connection =>
     {
         using var transaction = connection.BeginTransaction();
-        work(new Sql(connection, transaction));
+        work(new Sql(connection, transaction) { Compiled = Compiled });
         transaction.Commit();
         return true;
     });
+
+    /// <summary>The statements of <see cref="Sql.ExecuteEach"/> by their text, if there is only one connection.</summary>
+    private protected virtual Dictionary<string, DbCommand>? Compiled => null;
 
     internal abstract T Use<T>(Func<DbConnection, T> work);
 
@@ -43,6 +46,9 @@ public abstract class SqlDatabase : IDisposable
 /// <summary>Runs statements on one connection.</summary>
 public sealed class Sql(DbConnection connection, DbTransaction? transaction)
 {
+    /// <summary>Where the connection keeps its compiled statements, or null.</summary>
+    internal Dictionary<string, DbCommand>? Compiled { get; init; }
+
     /// <inheritdoc cref="SqlDatabase.Query"/>
     public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values)
     {
@@ -63,16 +69,23 @@ public sealed class Sql(DbConnection connection, DbTransaction? transaction)
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>Runs one statement for each row of values, and compiles it only once.</summary>
-    public void ExecuteEach(string text, IEnumerable<object[]> rows)
+    /// <summary>Runs one statement for each row of values, and compiles it only once. Its text must be a constant.</summary>
+    /// <returns>The number of changed rows.</returns>
+    public int ExecuteEach(string text, IEnumerable<object[]> rows)
     {
-        if (rows.ToList() is not [var first, ..] all) return;
-        using var command = Command(text, first);
+        if (rows.ToList() is not [var first, ..] all) return 0;
+        var command = Compiled?.GetValueOrDefault(text) ?? Command(text, first);
+        Compiled?[text] = command;
+        using var own = Compiled is null ? command : null;
+        command.Transaction = transaction;
+        var changed = 0;
         foreach (var values in all)
         {
             foreach (var (i, value) in values.Index()) command.Parameters[i].Value = value;
-            command.ExecuteNonQuery();
+            changed += command.ExecuteNonQuery();
         }
+
+        return changed;
     }
 
     private DbCommand Command(string text, object[] values)

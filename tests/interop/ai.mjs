@@ -113,7 +113,7 @@ async function requests() {
   ]
   const config = {
     systemInstruction: { parts: [{ text: 'Be brief.' }] }, maxOutputTokens: 20, temperature: 0.5, seed: 7, stopSequences: ['END'],
-    thinkingConfig: { thinkingBudget: 24576 }, responseMimeType: 'application/json', responseJsonSchema: schema,
+    thinkingConfig: { thinkingBudget: 512 }, responseMimeType: 'application/json', responseJsonSchema: schema,
     tools: [{ functionDeclarations: [{ ...weather, parametersJsonSchema: schema }] }],
     toolConfig: { functionCallingConfig: { mode: 'ANY' } },
   }

@@ -84,14 +84,22 @@ function enumOf(type) {
   return { description, type: "string", enum: type.values.map(value => value.name) };
 }
 
-function schemaOf(field) {
+// A request may leave out any field, so a message in it cannot share the schema of an answer.
+const requestOf = fields => ({
+  ...objectOf(fields, type => (type.kind === "enum" ? refer(type) : requestOf(type.fields))),
+  additionalProperties: false,
+});
+
+function schemaOf(field, describe = refer) {
   const type = field.message ?? field.enum;
-  const value = type ? refer(type) : scalars[ScalarType[field.scalar]] ?? assert.fail(`${field} has a type without a schema`);
+  const value = type ? describe(type) : scalars[ScalarType[field.scalar]] ?? assert.fail(`${field} has a type without a schema`);
   return { list: { type: "array", items: value }, map: { type: "object", additionalProperties: value } }[field.fieldKind] ?? value;
 }
 
-const objectOf = fields =>
-  ({ type: "object", properties: mapBy(fields, field => [field.jsonName, { description: commentOf(field), ...schemaOf(field) }]) });
+const objectOf = (fields, describe) => ({
+  type: "object",
+  properties: mapBy(fields, field => [field.jsonName, { description: commentOf(field), ...schemaOf(field, describe) }]),
+});
 
 // The node writes default values. An answer can lack only a message, an optional field, or the other members of a oneof.
 function answerOf(message) {
@@ -123,6 +131,12 @@ function securityOf(method) {
   return personalMethods.test(method) ? [{ token: [] }, {}] : [];
 }
 
+// A query gives the fields of a message one by one, as in filter.key.
+function queryParameters(field) {
+  if (field.fieldKind !== "message") return [parameter(field, "query")];
+  return field.message.fields.map(inner => ({ ...parameter(inner, "query"), name: `${field.jsonName}.${inner.jsonName}` }));
+}
+
 function operationOf(method, { pattern, body }) {
   const { parent: service, input: { fields }, output } = method;
   const isStream = method.methodKind === "server_streaming";
@@ -137,10 +151,10 @@ function operationOf(method, { pattern, body }) {
     security: securityOf(`/${service.typeName}/${method.name}`),
     parameters: [
       ...inPath.map(field => parameter(field, "path")),
-      ...inQuery.map(field => parameter(field, "query")),
+      ...inQuery.flatMap(queryParameters),
       ...isStream && fields.some(field => field.name === "from") ? [lastEventId] : [],
     ],
-    requestBody: inBody && { required: true, content: json({ ...objectOf(inBody), additionalProperties: false }) },
+    requestBody: inBody && { required: true, content: json(requestOf(inBody)) },
     responses: {
       200: isStream ? streamOf({ anyOf: [refer(output), error] }) : { description: "The answer.", content: json(refer(output)) },
       default: { $ref: "#/components/responses/Error" },

@@ -83,6 +83,7 @@ public sealed class PassThroughTests
     [InlineData("openai/gpt-4o-mini", "", 2_048)]
     [InlineData("openai/gpt-5", "", 18_432)]
     [InlineData("anthropic/claude-haiku-4-5", """ ,"reasoning_effort":"low" """, 18_432)]
+    [InlineData("anthropic/claude-haiku-4-5", """ ,"thinking":{"type":"enabled","budget_tokens":32000} """, 34_048)]
     public void A_call_without_a_limit_has_room_to_reason(string target, string more, long limit) =>
         Assert.Equal(limit, Chat(target, Hello + more).Prepared.Size.OutputTokens);
 
@@ -117,6 +118,18 @@ public sealed class PassThroughTests
         string[] last = wantsUsage ? [finish, usage] : [finish];
         Assert.Equal([.. last.Select(chunk => chunk[..^1] + ""","vivim":{"cost_micros":1}}"""), "[DONE]"], exchange.End());
         Assert.Equal(10, exchange.Progress.Usage!.InputTokens);
+    }
+
+    [Fact]
+    public void A_responses_last_event_gains_only_the_cost()
+    {
+        const string response = """{"output":[{"text":"\ud83d \\ud83d"}],"a":1,"a":2""";
+        var exchange = Response("openai", """ "input":"hi","stream":true """);
+
+        Assert.Empty(exchange.Read($$"""{"type":"response.completed","response":{{response}}},"sequence_number":1}"""));
+
+        Assert.Equal(
+            [$$$"""{"type":"response.completed","response":{{{response}}},"vivim":{"cost_micros":1}},"sequence_number":1}"""], exchange.End());
     }
 
     [Fact]

@@ -18,8 +18,9 @@ public sealed class ClaudeTests
     public void A_conversation_arrives_with_all_results_in_one_message_and_the_standard_tier()
     {
         var sent = Chat(Haiku, """
-            "max_tokens":20,"temperature":0,"stop":["END"],"user":"ann","parallel_tool_calls":false,"tool_choice":"required",
-            "tools":[{"type":"function","function":{"name":"f","strict":true},"cache_control":{"type":"ephemeral"}}],
+            "max_tokens":20,"temperature":0,"top_p":1.0,"stop":["END"],"user":"ann","parallel_tool_calls":false,"tool_choice":"required",
+            "tools":[{"type":"function","function":{"name":"f","strict":true,"parameters":{"type":"object","additionalProperties":false}},
+              "cache_control":{"type":"ephemeral"}}],
             "messages":[{"role":"system","content":"Be brief."},{"role":"user","content":"hi"},
               {"role":"assistant","content":"","tool_calls":[{"id":"a","function":{"name":"f","arguments":"{}"}},
                 {"id":"b","function":{"name":"f","arguments":"{\"x\":1}"}}]},
@@ -28,7 +29,8 @@ public sealed class ClaudeTests
         AssertJson("""
             {"model":"claude-haiku-4-5","max_tokens":20,"service_tier":"standard_only","temperature":0,"stop_sequences":["END"],
              "metadata":{"user_id":"ann"},"tool_choice":{"type":"any","disable_parallel_tool_use":true},
-             "tools":[{"name":"f","input_schema":{"type":"object","properties":{}},"strict":true,"cache_control":{"type":"ephemeral"}}],
+             "tools":[{"name":"f","input_schema":{"type":"object","additionalProperties":false},"strict":true,
+               "cache_control":{"type":"ephemeral"}}],
              "system":[{"type":"text","text":"Be brief."}],
              "messages":[{"role":"user","content":[{"type":"text","text":"hi"}]},
               {"role":"assistant","content":[{"type":"tool_use","id":"a","name":"f","input":{}},
@@ -77,6 +79,19 @@ public sealed class ClaudeTests
             "reasoning_effort":"low",
             "messages":[{"role":"user","content":"hi"},{{said.ToJsonString()}},{"role":"tool","tool_call_id":"toolu_1","content":"sunny"}]
             """);
+    }
+
+    [Fact]
+    public void A_block_that_the_Agents_SDK_has_moved_into_a_text_is_sent_and_reserved()
+    {
+        var block = $$"""{"type":"thinking","thinking":"{{new string('a', 50_000)}}","signature":"c2ln"}""";
+        var exchange = Chat(Haiku, $$"""
+            "reasoning_effort":"low",
+            "messages":[{"role":"assistant","content":[{"type":"text","text":"x","role":"assistant","thinking_blocks":[{{block}}]}]}]
+            """);
+
+        AssertJson(block, exchange.Sent["messages"]![0]!["content"]![0]);
+        Assert.InRange(exchange.Prepared.Size.InputTokens, 50_000, 51_000);
     }
 
     [Fact]

@@ -34,6 +34,13 @@ public sealed class GeminiTests
     }
 
     [Fact]
+    public void Without_parallel_calls_only_the_first_is_passed_on()
+    {
+        var answer = Chat("google", $""" {Hello},{Weather},"parallel_tool_calls":false """).Answer(Calls);
+        Assert.Equal("time", (string?)Assert.Single(answer["choices"]![0]!["message"]!["tool_calls"]!.AsArray())!["function"]!["name"]);
+    }
+
+    [Fact]
     public void A_signature_returns_through_a_response()
     {
         var output = Response("google", """ "input":"hi" """).Answer(Calls)["output"]!.AsArray();

@@ -16,7 +16,7 @@ public sealed class TranslationTests
         [
             ("temperature", "0.123"), ("top_p", "0.456"), ("seed", "4711"), ("presence_penalty", "0.789"), ("stop", "\"HALT\""),
             ("frequency_penalty", "0.321"), ("top_k", "4712"), ("logit_bias", """{"4713":1}"""), ("verbosity", "\"low\""),
-            ("logprobs", "true"), ("n", "2"), ("made_up", "4714"), ("parallel_tool_calls", "false"), ("tool_choice", "\"required\""),
+            ("logprobs", "true"), ("n", "2"), ("made_up", "4714"), ("tool_choice", "\"required\""),
             ("tool_choice", "\"none\""), ("reasoning_effort", "\"high\""), ("response_format", """{"type":"json_object"}"""),
         ];
         var plain = Chat(provider, $""" {Hello},{Weather},"max_tokens":4000 """).SentText;
@@ -41,15 +41,16 @@ public sealed class TranslationTests
     }
 
     [Theory]
-    [InlineData("anthropic", "metadata name")]
-    [InlineData("google", "cache_control metadata name user")]
-    [InlineData("mistral", "cache_control name user")]
-    [InlineData("ollama", "cache_control metadata name strict user")]
+    [InlineData("anthropic", "echo metadata name strict system_position")]
+    [InlineData("google", "cache_control echo metadata name system_position user")]
+    [InlineData("mistral", "cache_control echo name user")]
+    [InlineData("ollama", "cache_control echo metadata name strict user")]
     public void A_hint_that_a_provider_has_no_place_for_is_named(string provider, string ignored)
     {
         const string request = """
-            "messages":[{"role":"user","name":"ann","content":[{"type":"text","text":"hi","cache_control":{"type":"ephemeral"}}]}],
-            "tools":[{"type":"function","function":{"name":"f","strict":true}}],"user":"u","metadata":{"a":"b"}
+            "messages":[{"role":"user","name":"ann","content":[{"type":"text","text":"hi","cache_control":{"type":"ephemeral"}}]},
+              {"role":"system","content":"Be brief."}],"echo":false,
+            "tools":[{"function":{"name":"f","strict":true,"parameters":{"properties":{"n":{"maximum":5}}}}}],"user":"u","metadata":{"a":"b"}
             """;
         Assert.Equal(ignored, Chat(provider, request).Ignored);
     }
@@ -86,6 +87,45 @@ public sealed class TranslationTests
               {"id":"b","function":{"name":"f","arguments":""}}]},{"role":"tool","tool_call_id":"a","content":"bad JSON"}]
             """);
         Assert.Contains("""{\"city\":\"Os""", sent.SentText, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("google", """{"candidates":[{"content":{"parts":[{"text":"\ud83d"}]}}],"usageMetadata":{"promptTokenCount":9}}""")]
+    [InlineData("anthropic", """{"type":"message","content":[{"text":"\ud83d"}],"usage":{"input_tokens":9,"output_tokens":1}}""")]
+    [InlineData("mistral", """{"choices":[{"message":{"content":"\ud83d"}}],"usage":{"prompt_tokens":9}}""")]
+    public void An_answer_without_a_finish_reason_and_with_half_a_character_has_its_text_and_usage(string provider, string answer)
+    {
+        var exchange = Chat(provider);
+        Assert.Equal("\ufffd", (string?)exchange.Answer(answer)["choices"]![0]!["message"]!["content"]);
+        Assert.Equal(9, exchange.Progress.Usage!.InputTokens);
+    }
+
+    [Theory]
+    [InlineData("local")]
+    [InlineData("mistral")]
+    public void A_count_is_final_once_the_stream_has_ended_in_order(string provider)
+    {
+        var exchange = Chat(provider, $""" {Hello},"stream":true """);
+        exchange.Read("""{"choices":[{"delta":{"content":"hi"}}]}""", """{"choices":[],"usage":{"prompt_tokens":9}}""");
+        Assert.Null(exchange.Progress.Usage);
+        exchange.Read("[DONE]");
+        Assert.Equal(9, exchange.Progress.Usage!.InputTokens);
+    }
+
+    [Fact]
+    public void A_stream_names_its_role_once()
+    {
+        var exchange = Chat("ollama", $""" {Hello},"stream":true """);
+        var frames = exchange.Read("""{"message":{"content":"a"}}""", """{"message":{"content":"b"},"done":true}""").Concat(exchange.End());
+        Assert.Single(frames, frame => frame.Contains("assistant", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_local_server_gets_its_own_options_through_a_response()
+    {
+        var sent = Response("local", """ "input":"hi","cache_prompt":false,"chat_template_kwargs":{"a":1} """).Sent;
+        Assert.Equal((false, 1), ((bool?)sent["cache_prompt"], (int?)sent["chat_template_kwargs"]!["a"]));
+        AssertRefused("n above 1", () => Response("local", """ "input":"hi","n":3 """));
     }
 
     [Fact]

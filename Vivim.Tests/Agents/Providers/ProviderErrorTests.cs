@@ -19,14 +19,15 @@ public sealed class ProviderErrorTests
     [InlineData(400, """{"error":{"type":"invalid_request_error","message":"Your credit balance is too low, words"}}""", "PROVIDER_OUT_OF_CREDIT Key")]
     [InlineData(400, """{"error":{"message":"Unknown words: Your credit balance is too low"}}""", "PROVIDER_REFUSED_REQUEST Request")]
     [InlineData(400, """{"error":{"type":"invalid_request_error","message":"prompt is too long: words"}}""", "CONTEXT_LENGTH_EXCEEDED Request")]
-    [InlineData(529, """{"type":"error","error":{"type":"overloaded_error","message":"words"}}""", "PROVIDER_UNAVAILABLE Server")]
+    [InlineData(529, """{"type":"error","error":{"type":"overloaded_error","message":"words"}}""", "PROVIDER_UNAVAILABLE Model")]
     [InlineData(400, """{"error":{"code":400,"message":"words","details":[{"reason":"API_KEY_INVALID"}]}}""", "PROVIDER_REFUSED_KEY Key")]
     [InlineData(403, """[{"error":{"code":403,"message":"words","status":"PERMISSION_DENIED"}}]""", "PROVIDER_REFUSED_REQUEST Request")]
-    [InlineData(503, """{"error":{"code":503,"message":"words","status":"UNAVAILABLE"}}""", "PROVIDER_UNAVAILABLE Server")]
-    [InlineData(429, """{"object":"error","message":"words","type":"service_tier_capacity_exceeded"}""", "PROVIDER_UNAVAILABLE Server")]
+    [InlineData(503, """{"error":{"code":503,"message":"words","status":"UNAVAILABLE"}}""", "PROVIDER_UNAVAILABLE Model")]
+    [InlineData(429, """{"object":"error","message":"words","type":"service_tier_capacity_exceeded"}""", "PROVIDER_UNAVAILABLE Model")]
     [InlineData(422, """{"object":"error","message":{"detail":[{"msg":"words"}]}}""", "PROVIDER_REFUSED_REQUEST Request")]
     [InlineData(404, """{"error":"model not found, words"}""", "PROVIDER_REFUSED_REQUEST Request")]
     [InlineData(500, """{"error":{"code":500,"message":"requires --jinja, words","type":"server_error"}}""", "PROVIDER_REFUSED_REQUEST Request")]
+    [InlineData(502, "<html>words</html>", "PROVIDER_UNAVAILABLE Server")]
     [InlineData(504, "<html>words</html>", "PROVIDER_BROKE_OFF Caller")]
     public void An_error_is_classed_by_its_body_and_keeps_its_message(int status, string body, string expected)
     {
@@ -42,6 +43,7 @@ public sealed class ProviderErrorTests
     [InlineData("""{"error":{"code":429,"status":"RESOURCE_EXHAUSTED"}}""", "PROVIDER_RATE_LIMITED")]
     [InlineData("""{"error":"the runner has stopped"}""", "PROVIDER_UNAVAILABLE")]
     [InlineData("""{"type":"response.created","error":null}""", null)]
+    [InlineData("""{"choices":[],"error":{}}""", null)]
     public void An_error_inside_an_answer_means_what_its_status_would(string message, string? reason) =>
         Assert.Equal(reason, ProviderError.Find(JsonElement.Parse(message))?.Classify(Secret).Refusal.Reason.Name);
 

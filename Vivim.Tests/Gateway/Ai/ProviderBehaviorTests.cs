@@ -118,13 +118,15 @@ public sealed class ProviderBehaviorTests(AiNode node)
     }
 
     [Fact]
-    public async Task Overload_opens_the_breaker_for_everybody()
+    public async Task Overload_opens_the_models_breaker_for_everybody()
     {
         var (key, secret) = await ScriptAsync("anthropic", [.. Enumerable.Repeat(new ScriptedAnswer(Overloaded, 529), 9)]);
         for (var i = 0; i < 3; i++) await node.ChatAsync(secret);
 
         Assert.Equal("provider_unavailable", (await node.ChatAsync((await node.CreateAsync([key])).Secret)).Error);
         Assert.Equal(5, node.AccountOf(key).Requests);
+        node.AccountOf(key).Script.Clear();
+        Assert.Null((await node.ChatAsync(secret, "claude-sonnet-4-5")).Error);
     }
 
     [Fact]

@@ -65,6 +65,20 @@ public sealed class StoredItemTests(AiNode node)
         Assert.All([stored, answer], secretive => Assert.DoesNotContain(secretive, bytes, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_translation_takes_back_its_unstored_reasoning_and_says_that_it_has_no_previous_response()
+    {
+        var key = await node.AddAsync("ollama");
+        var (_, secret) = await node.CreateAsync([key]);
+        node.AccountOf(key).Script.Enqueue(new("""{"message":{"thinking":"hm","content":"hi"},"done":true,"eval_count":1}"""));
+        var output = (await RespondAsync(secret, """ "input":"hi","store":false """))["output"]!.ToJsonString();
+
+        var id = (await RespondAsync(secret, Refer(output[1..^1])))["id"];
+
+        Assert.Equal("hm", (string?)node.AccountOf(key).LastRequest!["messages"]![1]!["thinking"]);
+        await AssertRefusedAsync(secret, $""" "input":"so?","previous_response_id":"{id}" """, "cannot be passed on to ollama");
+    }
+
     private static string Refer(string item) => $$""" "input":[{"role":"user","content":"hi"},{{item}},{"role":"user","content":"so?"}] """;
 
     private async Task<JsonNode> RespondAsync(string secret, string fields)

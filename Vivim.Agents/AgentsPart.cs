@@ -86,7 +86,8 @@ public sealed class AgentsPart : INodePart
         var reservations = new Reservations(ledger, prices, meter);
         var access = new ProviderAccess(settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)));
         var context = new AttemptContext(settings, reservations, access, clock);
-        var calls = node.Offers.Add(new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
+        var calls = node.Offers.Add(
+            new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
         var batches = node.Offers.Add(new AiBatches(calls, access, reservations, ledger, stores));
         node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
         node.Offers.Add(new Allocations(ledger, calls, log));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json;
 using Vivim.Client;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
@@ -20,7 +21,9 @@ internal sealed record AiRow(
     int Connections, GatewayFigures Vivim, GatewayFigures Portkey, GatewayFigures Bare, double ToPortkey, double ToBare);
 
 /// <summary>What `-- ai` prints.</summary>
-internal sealed record AiReport(IReadOnlyList<AiRow> Rows, double FsyncP50Ms, double FsyncP99Ms, bool ReportEqualsBill, int Cores);
+/// <param name="PeakMbWithPhotos">The node's highest resident set after fifty requests of 20 MB at once.</param>
+internal sealed record AiReport(
+    IReadOnlyList<AiRow> Rows, double FsyncP50Ms, double FsyncP99Ms, bool ReportEqualsBill, long PeakMbWithPhotos, int Cores);
 
 /// <summary>
 /// Chat completions through a node, Portkey and a <see cref="BareProxy"/>, in turns, over one fake provider.
@@ -82,7 +85,10 @@ internal static class AiBenchmark
         List<AiRow> rows = [];
         foreach (var connections in (int[])[1, 10, 50]) rows.Add(await Compare(targets, connections));
         var (syncs, cost) = (Syncs(folder.PathOf("sync")), (await keys.GetCostReportAsync(new())).Total.CostMicros);
-        return new(rows, Percentile(syncs, 50), Percentile(syncs, 99), cost == fake[Secret].BillMicros, Environment.ProcessorCount);
+        var equalsBill = cost == fake[Secret].BillMicros;
+        fake[Secret].Delay = TimeSpan.FromSeconds(2);
+        var peakMb = await targets[0].SendPhotos(50, 20_000_000);
+        return new(rows, Percentile(syncs, 50), Percentile(syncs, 99), equalsBill, peakMb, Environment.ProcessorCount);
     }
 
     private static async Task<string> CreateKeys(ApiKeyOperator keys, FakeProvider fake)
@@ -157,6 +163,24 @@ internal static class AiBenchmark
                 return own;
             }));
             return new([.. latencies.SelectMany(own => own)], clock.Elapsed.TotalSeconds, (Cpu() - cpu).TotalMilliseconds);
+        }
+
+        /// <returns>The process's highest resident set, in MB.</returns>
+        public async Task<long> SendPhotos(int count, int bytes)
+        {
+            var photo = new { type = "image_url", image_url = new { url = "data:image/png;base64," + new string('A', bytes) } };
+            var request = JsonSerializer.SerializeToUtf8Bytes(
+                new { model = "gpt-4o-mini", messages = new[] { new { role = "user", content = new[] { photo } } } });
+            using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            foreach (var (name, value) in Headers) client.DefaultRequestHeaders.Add(name, value);
+            await Task.WhenAll(Enumerable.Range(0, count).Select(async _ =>
+            {
+                using var body = new ByteArrayContent(request);
+                using var response = await client.PostAsync(Address, body);
+                response.EnsureSuccessStatusCode();
+            }));
+            using var process = Process.GetProcessById(ProcessId);
+            return process.PeakWorkingSet64 / 1_000_000;
         }
 
         private TimeSpan Cpu()

@@ -72,7 +72,9 @@ public sealed class BlockingThreads : IDisposable
         while (TakeNext() is { } work) work();
     }
 
-    /// <summary>A BlockingCollection would spin before it sleeps, and take a processor from those who make the next work.</summary>
+    /// <summary>
+    /// A BlockingCollection would spin before it sleeps, and take a processor from those who make the next work.
+    /// </summary>
     private Action? TakeNext()
     {
         lock (queue)

@@ -33,7 +33,9 @@ internal sealed class AnswerProgress
         else Usage = usage ?? Usage;
     }
 
-    /// <summary>The provider has said all. If it has given a count but no reason for stopping, that count is final.</summary>
+    /// <summary>
+    /// The provider has said all. If it has given a count but no reason for stopping, that count is final.
+    /// </summary>
     public void Conclude()
     {
         IsOver = true;

@@ -33,7 +33,8 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
                 texts[delta.Kind].Append(delta.Text);
                 break;
             case ToolCallPart tool when isStream:
-                frames.Add(new(null, CreateChunk(call, new() { ["tool_calls"] = new JsonArray(CreateToolCall(tool)) }, null).ToUtf8()));
+                var calls = new JsonObject { ["tool_calls"] = new JsonArray(CreateToolCall(tool)) };
+                frames.Add(new(null, CreateChunk(call, calls, null).ToUtf8()));
                 break;
             case ToolCallPart tool:
                 toolCalls.Add(CreateToolCall(tool));
@@ -97,7 +98,8 @@ internal sealed class ChatCompletionWriter(bool isStream, bool wantsUsage) : IAn
             ["function"] = new JsonObject { ["name"] = tool.Name, ["arguments"] = tool.Arguments },
         };
         if (tool.Signature is not null)
-            call["extra_content"] = new JsonObject { ["google"] = new JsonObject { ["thought_signature"] = tool.Signature } };
+            call["extra_content"] =
+                new JsonObject { ["google"] = new JsonObject { ["thought_signature"] = tool.Signature } };
         return call;
     }
 

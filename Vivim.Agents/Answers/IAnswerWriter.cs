@@ -3,7 +3,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Answers;
 
-/// <summary>Puts one answer into the caller's protocol. Unless the caller streams, the only frame comes at the end.</summary>
+/// <summary>
+/// Puts one answer into the caller's protocol. Unless the caller streams, the only frame comes at the end.
+/// </summary>
 internal interface IAnswerWriter
 {
     /// <summary>The response that has ended, if the protocol lets a later request refer to it.</summary>

@@ -58,7 +58,8 @@ internal sealed class ResponseWriter(bool isStream) : IAnswerWriter
     }
 
     /// <summary>A stored item is encrypted under its id, so the id must be unguessable.</summary>
-    private static string CreateId(string prefix) => $"{prefix}_{RandomNumberGenerator.GetHexString(40, lowercase: true)}";
+    private static string CreateId(string prefix) =>
+        $"{prefix}_{RandomNumberGenerator.GetHexString(40, lowercase: true)}";
 
     private static JsonObject CreateBody(V1.AiCall call, string status, JsonArray items) => new()
     {
@@ -112,7 +113,8 @@ internal sealed class ResponseWriter(bool isStream) : IAnswerWriter
         }
 
         Close();
-        var item = new TextItem(TextKind.Reasoning, CreateId("rs")).CreateItem(words: null).With("encrypted_content", packed);
+        var item = new TextItem(TextKind.Reasoning, CreateId("rs")).CreateItem(words: null)
+            .With("encrypted_content", packed);
         AddEvent("output_item.added", new() { ["item"] = item.DeepClone() });
         AddItem(item);
     }
@@ -125,7 +127,9 @@ internal sealed class ResponseWriter(bool isStream) : IAnswerWriter
         var id = CreateId("fc");
         AddEvent("output_item.added", new() { ["item"] = CreateItem("", "in_progress") });
         AddEvent("function_call_arguments.delta", new() { ["item_id"] = id, ["delta"] = tool.Arguments });
-        AddEvent("function_call_arguments.done", new() { ["item_id"] = id, ["name"] = tool.Name, ["arguments"] = tool.Arguments });
+        AddEvent(
+            "function_call_arguments.done",
+            new() { ["item_id"] = id, ["name"] = tool.Name, ["arguments"] = tool.Arguments });
         AddItem(CreateItem(tool.Arguments, "completed"));
 
         JsonObject CreateItem(string arguments, string status) => new()

@@ -12,7 +12,8 @@ internal sealed class AnthropicBatches : IBatchEndpoint
     private const string Route = "v1/messages/batches";
 
     public async Task<string> Submit(
-        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens, CancellationToken cancellation)
+        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens,
+        CancellationToken cancellation)
     {
         var requests = prompts.Select(prompt => new JsonObject
         {
@@ -23,7 +24,9 @@ internal sealed class AnthropicBatches : IBatchEndpoint
         return await client.PostForId(Route, batch, cancellation);
     }
 
-    /// <summary>The batch names the address of its results. The node builds it itself, so the secret goes nowhere else.</summary>
+    /// <summary>
+    /// The batch names the address of its results. The node builds it itself, so the secret goes nowhere else.
+    /// </summary>
     public async Task<BatchOutcome?> Poll(ProviderClient client, string id, CancellationToken cancellation)
     {
         var path = $"{Route}/{Uri.EscapeDataString(id)}";

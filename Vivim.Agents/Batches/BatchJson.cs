@@ -23,7 +23,8 @@ internal static class BatchJson
         return JsonElement.Parse(answer.Span).Text("id") ?? throw new InvalidDataException("the answer has no id");
     }
 
-    public static async Task<JsonElement> GetJson(this ProviderClient client, string path, CancellationToken cancellation) =>
+    public static async Task<JsonElement> GetJson(
+        this ProviderClient client, string path, CancellationToken cancellation) =>
         JsonElement.Parse((await client.Fetch(HttpMethod.Get, path, null, cancellation)).Span);
 
     public static async Task<IEnumerable<JsonElement>> GetLines(
@@ -35,5 +36,6 @@ internal static class BatchJson
 
     /// <summary>Joins an error's code and message.</summary>
     public static string Describe(JsonElement error) =>
-        string.Join(": ", ((string?[])[error.Text("code") ?? error.Text("type"), error.Text("message")]).OfType<string>());
+        string.Join(
+            ": ", ((string?[])[error.Text("code") ?? error.Text("type"), error.Text("message")]).OfType<string>());
 }

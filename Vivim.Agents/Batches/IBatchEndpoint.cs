@@ -19,7 +19,8 @@ internal interface IBatchEndpoint
 {
     /// <returns>The provider's id of the batch.</returns>
     Task<string> Submit(
-        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens, CancellationToken cancellation);
+        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens,
+        CancellationToken cancellation);
 
     /// <returns>Null while the batch has not ended.</returns>
     Task<BatchOutcome?> Poll(ProviderClient client, string id, CancellationToken cancellation);

@@ -12,7 +12,8 @@ internal sealed class OpenAiBatches : IBatchEndpoint
     private const string Route = "/v1/chat/completions";
 
     public async Task<string> Submit(
-        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens, CancellationToken cancellation)
+        ProviderClient client, string model, IEnumerable<BatchPrompt> prompts, int maxOutputTokens,
+        CancellationToken cancellation)
     {
         var requests = prompts.Select(prompt => new JsonObject
         {
@@ -46,7 +47,11 @@ internal sealed class OpenAiBatches : IBatchEndpoint
         if (status is not ("completed" or "failed" or "expired" or "cancelled")) return null;
         List<BatchResult> results = [];
         foreach (var file in ((string?[])[batch.Text("output_file_id"), batch.Text("error_file_id")]).OfType<string>())
-            results.AddRange((await client.GetLines($"files/{Uri.EscapeDataString(file)}/content", cancellation)).Select(ReadResult));
+        {
+            var lines = await client.GetLines($"files/{Uri.EscapeDataString(file)}/content", cancellation);
+            results.AddRange(lines.Select(ReadResult));
+        }
+
         if (batch.Text("input_file_id") is { } input) await TryDelete(client, input, cancellation);
         var errors = batch.Get("errors").Items("data").Select(BatchJson.Describe);
         return new(results, string.Join("; ", errors.Prepend($"the batch has ended as {status}")));
@@ -74,6 +79,7 @@ internal sealed class OpenAiBatches : IBatchEndpoint
         if (result.Get("response").Number("status_code") != 200)
             return new(id, "", null, BatchJson.Describe(result.Find("error") ?? body.Get("error")));
         var message = body.Items("choices").FirstOrDefault().Get("message");
-        return new(id, message.Text("content") ?? message.Text("refusal") ?? "", UsageReader.ReadOpenAi(body.Get("usage")), null);
+        var text = message.Text("content") ?? message.Text("refusal") ?? "";
+        return new(id, text, UsageReader.ReadOpenAi(body.Get("usage")), null);
     }
 }

@@ -109,7 +109,8 @@ internal sealed class KeyCore(string name, KeyRecord? stored, IEnumerable<V1.AiC
             throw ErrorReason.InvalidArgument.Because($"the call costs 0 to {call.ReservedMicros} micros, which is its reservation");
         call.Usage = outcome.Usage;
         // Each further call could overspend too, so the key that has caused this one waits for an operator.
-        if (outcome is { Reason: Overrun or UnpricedTier, Phase: V1.AiCallPhase.InDoubt } && (Key.IsVirtual() || call.VirtualKey.Length == 0))
+        if (outcome is { Reason: Overrun or UnpricedTier, Phase: V1.AiCallPhase.InDoubt }
+            && (Key.IsVirtual() || call.VirtualKey.Length == 0))
             Key.LockedReason = $"the provider reports more for the call {call.Id} than was reserved";
         if (outcome.Phase == V1.AiCallPhase.InDoubt) return call.Phase == V1.AiCallPhase.Started && Doubt(call, outcome.Reason, nowMs);
         (call.Phase, call.Reason, call.CostMicros, call.DueAtMs) = (outcome.Phase, outcome.Reason, outcome.CostMicros, 0);

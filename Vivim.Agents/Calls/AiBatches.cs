@@ -53,7 +53,8 @@ public sealed class AiBatches
                 record.Calls.Add((await reservations.Reserve(order, entry, Window)).Call);
             }
 
-            var prompts = record.Calls.Select(call => call.Id).Zip(request.Prompts, (id, text) => new BatchPrompt(id, text));
+            var prompts = record.Calls.Select(call => call.Id)
+                .Zip(request.Prompts, (id, text) => new BatchPrompt(id, text));
             var client = await CreateClient(route.Key.Name, cancellation);
             var endpoint = FindEndpoint(route.Key.Provider)!;
             record.RemoteId = await Ask(client, limit => endpoint.Submit(client, route.Model, prompts, output, limit));
@@ -123,13 +124,19 @@ public sealed class AiBatches
         _ => null,
     };
 
-    private static bool CanBatch(Route route) => route.Price.BatchPercent > 0 && FindEndpoint(route.Key.Provider) is not null;
+    private static bool CanBatch(Route route) =>
+        route.Price.BatchPercent > 0 && FindEndpoint(route.Key.Provider) is not null;
 
-    private static V1.BatchAnswer CreateAnswer(V1.AiCall call, V1.ModelPrice price, BatchOutcome outcome, ProviderClient client)
+    private static V1.BatchAnswer CreateAnswer(
+        V1.AiCall call, V1.ModelPrice price, BatchOutcome outcome, ProviderClient client)
     {
         var result = outcome.Results.FirstOrDefault(one => one.Id == call.Id);
         if (result is { Failure: null })
-            return new() { Call = Reservations.Answered(call, price, result.Usage, null, price.BatchPercent), Answer = result.Text };
+        {
+            var answered = Reservations.Answered(call, price, result.Usage, tier: null, price.BatchPercent);
+            return new() { Call = answered, Answer = result.Text };
+        }
+
         return new()
         {
             Call = Reservations.Ended(call, V1.AiCallPhase.Failed, "NOT_ANSWERED_IN_BATCH"),
@@ -154,6 +161,8 @@ public sealed class AiBatches
     private async Task<ProviderClient> CreateClient(string key, CancellationToken cancellation)
     {
         var record = (await ledger.Keys(cancellation, TimeSpan.Zero))[key];
-        return record.Current is null ? throw record.Key.Unusable(ledger.NowMs)! : access.CreateClient(record.Key, record.Current);
+        return record.Current is null
+            ? throw record.Key.Unusable(ledger.NowMs)!
+            : access.CreateClient(record.Key, record.Current);
     }
 }

@@ -30,7 +30,8 @@ public sealed class AiCalls
     private readonly ItemStore items;
     private readonly ILogger log;
 
-    internal AiCalls(AttemptContext context, KeyLedger ledger, PriceList prices, Attempts attempts, ItemStore items, ILogger log)
+    internal AiCalls(
+        AttemptContext context, KeyLedger ledger, PriceList prices, Attempts attempts, ItemStore items, ILogger log)
     {
         this.context = context;
         this.ledger = ledger;
@@ -112,7 +113,8 @@ public sealed class AiCalls
     {
         using var call = new ChatCompletionCall(ChatMapper.CreateRequest(messages, options));
         var steps = await Run(order, call, cancellation).ToListAsync(CancellationToken.None);
-        return (ChatMapper.ReadAnswer(steps.OfType<FrameReady>().Single().Frame.Data), steps.OfType<CallSettled>().Single().Receipt);
+        var answer = ChatMapper.ReadAnswer(steps.OfType<FrameReady>().Single().Frame.Data);
+        return (answer, steps.OfType<CallSettled>().Single().Receipt);
     }
 
     internal async Task<Router> Router(CancellationToken cancellation) =>

@@ -1,5 +1,6 @@
 using Vivim.Agents.Answers;
 using Vivim.Agents.Budgets;
+using Vivim.Agents.Exchanges;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Providers;
 using Vivim.Agents.Settings;
@@ -9,9 +10,12 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Calls;
 
 /// <summary>What every attempt needs of its node.</summary>
-internal sealed record AttemptContext(AiSettings Settings, Reservations Reservations, ProviderAccess Access, TimeProvider Clock);
+internal sealed record AttemptContext(
+    AiSettings Settings, Reservations Reservations, ProviderAccess Access, TimeProvider Clock);
 
-/// <summary>One reserved try of a call at one route. Disposing it settles the reservation, however the try has ended.</summary>
+/// <summary>
+/// One reserved try of a call at one route. Disposing it settles the reservation, however the try has ended.
+/// </summary>
 internal sealed class Attempt : IAsyncDisposable
 {
     private readonly AttemptContext context;
@@ -46,7 +50,7 @@ internal sealed class Attempt : IAsyncDisposable
 
     public V1.AiCall Call => reserved.Call;
 
-    public Exchanges.Exchange Exchange => prepared.Exchange;
+    public Exchange Exchange => prepared.Exchange;
 
     /// <summary>Once <see cref="Read"/> has returned false: why there is no answer, or null.</summary>
     public ProviderFailure? Failure { get; private set; }
@@ -89,7 +93,7 @@ internal sealed class Attempt : IAsyncDisposable
         await Close();
         var outcome = Failure is null || Progress.Usage is not null
             ? Reservations.Answered(Call, route.Price, Progress.Usage, Progress.ServiceTier)
-            : Reservations.Ended(Call, MayBeCharged(Failure) ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed, Failure.Refusal.Reason.Name);
+            : Reservations.Ended(Call, ChoosePhase(Failure), Failure.Refusal.Reason.Name);
         order.OnSettled?.Invoke(outcome);
         return new(outcome, await context.Reservations.Settle(outcome) ?? reserved.Payer, took);
     }
@@ -126,23 +130,32 @@ internal sealed class Attempt : IAsyncDisposable
         messages = null;
     }
 
-    private bool MayBeCharged(ProviderFailure failure) =>
-        failure.MayBeCharged || Progress.HasOutput
-        || (failure.Refusal.Reason == ErrorReason.CallCancelled && client is { HasSent: true });
+    private V1.AiCallPhase ChoosePhase(ProviderFailure failure)
+    {
+        var isAbandoned = failure.Refusal.Reason == ErrorReason.CallCancelled && client is { HasSent: true };
+        return failure.MayBeCharged || Progress.HasOutput || isAbandoned ? V1.AiCallPhase.InDoubt : V1.AiCallPhase.Failed;
+    }
 
-    private ProviderFailure? FindModelFailure() => Progress.Finish == Finish.Failure
-        ? new(ErrorReason.ModelFailed.Because($"the model has stopped with {client!.Quote(Progress.NativeFinish ?? "no answer")}"), FailureScope.Request)
-        : null;
+    private ProviderFailure? FindModelFailure()
+    {
+        if (Progress.Finish != Finish.Failure) return null;
+        var cause = client!.Quote(Progress.NativeFinish ?? "no answer");
+        return new(ErrorReason.ModelFailed.Because($"the model has stopped with {cause}"), FailureScope.Request);
+    }
 
     private ProviderFailure Explain(Exception thrown)
     {
         if (callerGone.IsCancellationRequested && thrown is not ProviderErrorException)
             return new(ErrorReason.CallCancelled.Because(), FailureScope.Request);
-        if (client is null) return new(thrown as CallRefusedException ?? ErrorReason.Internal.Because(), FailureScope.Request);
+        if (client is null)
+            return new(thrown as CallRefusedException ?? ErrorReason.Internal.Because(), FailureScope.Request);
 
         // An error after work has been done is no free refusal, and is not worth buying again.
         var failure = client.Explain(thrown);
-        if (Progress.Usage is not null) return new(ErrorReason.ModelFailed.Because(failure.Refusal.Message), FailureScope.Request);
-        return Progress.HasOutput ? new(ErrorReason.ProviderBrokeOff.Because(failure.Refusal.Message), FailureScope.Caller) : failure;
+        if (Progress.Usage is not null)
+            return new(ErrorReason.ModelFailed.Because(failure.Refusal.Message), FailureScope.Request);
+        return Progress.HasOutput
+            ? new(ErrorReason.ProviderBrokeOff.Because(failure.Refusal.Message), FailureScope.Caller)
+            : failure;
     }
 }

@@ -6,7 +6,9 @@ using Vivim.Agents.Wire;
 
 namespace Vivim.Agents.Calls;
 
-/// <summary>Turns the node's own conversations into chat completions, so that they take the same path as a program's.</summary>
+/// <summary>
+/// Turns the node's own conversations into chat completions, so that they take the same path as a program's.
+/// </summary>
 internal static class ChatMapper
 {
     /// <param name="options">Only the tools and the output limit are read.</param>
@@ -21,8 +23,10 @@ internal static class ChatMapper
 
     public static ChatResponse ReadAnswer(ReadOnlyMemory<byte> completion)
     {
-        var said = JsonElement.Parse(completion.Span).Items("choices").FirstOrDefault().Get("message");
-        var message = new ChatMessage(ChatRole.Assistant, said.Text("content") ?? said.Text("refusal")) { RawRepresentation = said };
+        var json = JsonElement.Parse(JsonAccess.ReplaceLoneSurrogates(completion).Span);
+        var said = json.Items("choices").FirstOrDefault().Get("message");
+        var words = said.Text("content") ?? said.Text("refusal");
+        var message = new ChatMessage(ChatRole.Assistant, words) { RawRepresentation = said };
         foreach (var call in said.Items("tool_calls")) message.Contents.Add(ReadToolCall(call));
         return new ChatResponse(message);
     }
@@ -46,7 +50,8 @@ internal static class ChatMapper
         var schema = tool.JsonSchema.ToNode() as JsonObject ?? [];
         schema["type"] ??= "object";
         schema["properties"] ??= new JsonObject();
-        var function = new JsonObject { ["name"] = tool.Name, ["description"] = tool.Description, ["parameters"] = schema };
+        var function =
+            new JsonObject { ["name"] = tool.Name, ["description"] = tool.Description, ["parameters"] = schema };
         return new() { ["type"] = "function", ["function"] = function };
     }
 
@@ -63,7 +68,8 @@ internal static class ChatMapper
 
     private static JsonObject CreateToolCall(FunctionCallContent call)
     {
-        var arguments = JsonSerializer.SerializeToElement(call.Arguments ?? new Dictionary<string, object?>()).ToArguments();
+        var arguments = JsonSerializer.SerializeToElement(call.Arguments ?? new Dictionary<string, object?>())
+            .ToArguments();
         return new JsonObject { ["id"] = call.CallId, ["type"] = "function" }
             .With("function", new JsonObject { ["name"] = call.Name, ["arguments"] = arguments })
             .With("extra_content", (call.RawRepresentation as JsonElement?)?.Get("extra_content").ToNode());

@@ -44,12 +44,14 @@ public sealed class EmbeddingCall : ModelCall
     {
         if (hasTokens && route.Provider.Name is Provider.Mistral or Provider.Ollama)
             throw FieldReader.Invalid($"input as tokens cannot be passed on to {route.Provider.Name}: send texts");
-        var exchange = EmbeddingPassThrough.Create(Json, new ExchangeTarget(route.Provider, route.Model, 0, IsEmbedded: false));
+        var exchange = EmbeddingPassThrough.Create(
+            Json, new ExchangeTarget(route.Provider, route.Model, 0, IsEmbedded: false));
         return new(exchange, new CallSize(size.CountText(route.Price.Tokenizer), 0), (long)inputs * MaxVectorBytes);
     }
 
     private static bool IsTokens(JsonElement value) =>
-        value.ValueKind == JsonValueKind.Array && value.EnumerateArray().All(token => token.ValueKind == JsonValueKind.Number);
+        value.ValueKind == JsonValueKind.Array
+            && value.EnumerateArray().All(token => token.ValueKind == JsonValueKind.Number);
 
     private void Add(JsonElement item)
     {

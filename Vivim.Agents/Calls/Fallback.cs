@@ -17,7 +17,9 @@ internal sealed class Fallback(IReadOnlyList<Route> routes, AiSettings settings,
 
     public void Fail(Route route, CallRefusedException refusal) => failed.Add((route, refusal));
 
-    /// <exception cref="CallRefusedException">No route is left. The reason is that of the last one that fits the request.</exception>
+    /// <exception cref="CallRefusedException">
+    /// No route is left. The reason is that of the last one that fits the request.
+    /// </exception>
     public async ValueTask<Route> Next(TimeProvider clock, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -27,7 +29,8 @@ internal sealed class Fallback(IReadOnlyList<Route> routes, AiSettings settings,
             return waiting.Dequeue();
         }
 
-        var again = failed.FindAll(one => one.Refusal.RetryAfter <= settings.LongestPause && IsWorthRepeating(one.Refusal));
+        var again = failed.FindAll(
+            one => one.Refusal.RetryAfter <= settings.LongestPause && IsWorthRepeating(one.Refusal));
         if (again.Count == 0 || round == settings.Rounds)
             throw failed.FindLast(one => one.Refusal.Reason != ErrorReason.InvalidArgument).Refusal ?? failed[0].Refusal;
         PassOverLast();

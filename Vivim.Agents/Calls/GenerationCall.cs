@@ -64,5 +64,6 @@ public abstract class GenerationCall : ModelCall
     private protected abstract Exchange CreateExchange(Route route, ExchangeTarget target);
 
     private long CountReasoningTokens(Route route, AiSettings settings) =>
-        Json.Root.Get("thinking").Number("budget_tokens") ?? (route.Price.Reasons || AsksForReasoning ? settings.ReasoningTokens : 0);
+        Json.Root.Get("thinking").Number("budget_tokens")
+            ?? (route.Price.Reasons || AsksForReasoning ? settings.ReasoningTokens : 0);
 }

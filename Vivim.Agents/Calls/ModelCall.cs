@@ -7,7 +7,9 @@ namespace Vivim.Agents.Calls;
 /// <summary>One attempt's exchange, and the most that it can cost.</summary>
 internal sealed record PreparedAttempt(Exchange Exchange, CallSize Size, long MaxAnswerBytes);
 
-/// <summary>A validated request in one of OpenAI's protocols. It refers to the caller's bytes until it is disposed.</summary>
+/// <summary>
+/// A validated request in one of OpenAI's protocols. It refers to the caller's bytes until it is disposed.
+/// </summary>
 public abstract class ModelCall : IDisposable
 {
     private protected ModelCall(ReadOnlyMemory<byte> body)
@@ -42,6 +44,8 @@ public abstract class ModelCall : IDisposable
 
     internal abstract bool CanBeServedBy(Route route);
 
-    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT: this route cannot take the request.</exception>
+    /// <exception cref="Protocol.Errors.CallRefusedException">
+    /// INVALID_ARGUMENT: this route cannot take the request.
+    /// </exception>
     internal abstract PreparedAttempt Prepare(Route route, AiSettings settings);
 }

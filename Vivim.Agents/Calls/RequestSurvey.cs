@@ -39,11 +39,14 @@ internal sealed class RequestSurvey
         "best_of", "use_beam_search", "n_predict", "n_cmpl", "max_new_tokens", "models", "plugins",
     ];
 
-    /// <summary>The items of tools that run at the caller's. A provider's own tools cost more than their tokens.</summary>
+    /// <summary>
+    /// The items of tools that run at the caller's. A provider's own tools cost more than their tokens.
+    /// </summary>
     private static readonly string[] ItemTypes =
     [
         "message", "reasoning", "item_reference", "function_call", "function_call_output", "custom_tool_call",
-        "custom_tool_call_output", "local_shell_call", "local_shell_call_output", "apply_patch_call", "apply_patch_call_output",
+        "custom_tool_call_output", "local_shell_call", "local_shell_call_output", "apply_patch_call",
+        "apply_patch_call_output",
     ];
 
     /// <param name="list">"messages" for a chat completion, or "input" for a response.</param>
@@ -53,7 +56,8 @@ internal sealed class RequestSurvey
         var request = json.ReadFields();
         RefuseUnbounded(request);
         request.Skip("model", "stream_options");
-        if (request.Text("previous_response_id") is { } previous) AddReference(previous, "previous_response_id", ItemContent.None);
+        if (request.Text("previous_response_id") is { } previous)
+            AddReference(previous, "previous_response_id", ItemContent.None);
         if (request.TakeString("instructions") is { } instructions) Options.AddText(instructions);
         AddConversation(request, list);
         foreach (var tool in request.Objects("tools").Concat(request.Objects("functions"))) AddTool(tool);
@@ -62,10 +66,12 @@ internal sealed class RequestSurvey
         // A server may put any other field into its prompt.
         foreach (var field in request.Unread)
         {
-            if (field.Value.ValueKind is JsonValueKind.String or JsonValueKind.Array or JsonValueKind.Object) Options.AddJson(field.Value);
+            if (field.Value.ValueKind is JsonValueKind.String or JsonValueKind.Array or JsonValueKind.Object)
+                Options.AddJson(field.Value);
         }
 
-        var hasSchemas = Tools.Count > 0 || (json.Root.Find("response_format") ?? json.Root.Get("text").Find("format")) is not null;
+        var hasSchemas = Tools.Count > 0
+            || (json.Root.Find("response_format") ?? json.Root.Get("text").Find("format")) is not null;
         Options.AddTokens(TokenBound.PerCall + (hasSchemas ? TokenBound.PerCallWithSchemas : 0));
     }
 
@@ -92,11 +98,15 @@ internal sealed class RequestSurvey
         }
 
         // An empty object turns the search on.
-        if (request.Value.Get("web_search_options").ValueKind == JsonValueKind.Object) throw Unbounded("web_search_options");
+        if (request.Value.Get("web_search_options").ValueKind == JsonValueKind.Object)
+            throw Unbounded("web_search_options");
         if (request.Text("service_tier") is { } tier and not ("auto" or "default"))
-            throw FieldReader.Invalid($"service_tier {tier} is refused, because the node has only the default tier's prices");
-        if (request.Value.Items("modalities").Any(one => one.ToString() != "text")) throw Unbounded("modalities other than text");
-        if (request.Value.Get("reasoning").Text("mode") is { } mode and not "standard") throw Unbounded($"reasoning.mode {mode}");
+            throw FieldReader.Invalid(
+                $"service_tier {tier} is refused, because the node has only the default tier's prices");
+        if (request.Value.Items("modalities").Any(one => one.ToString() != "text"))
+            throw Unbounded("modalities other than text");
+        if (request.Value.Get("reasoning").Text("mode") is { } mode and not "standard")
+            throw Unbounded($"reasoning.mode {mode}");
     }
 
     private void AddConversation(FieldReader request, string list)
@@ -120,21 +130,24 @@ internal sealed class RequestSurvey
 
     private void AddItemReference(FieldReader item)
     {
+        var partial = item.Text("type") == "reasoning" ? ItemContent.Summary : ItemContent.None;
         if (ResponsePromptReader.IsReference(item.Value))
-            AddReference(item.RequiredText("id"), item.Path, item.Text("type") == "reasoning" ? ItemContent.Summary : ItemContent.None);
+            AddReference(item.RequiredText("id"), item.Path, partial);
         else if (item.Text("id") is { } id)
             AddReference(id, item.Path, ItemContent.Whole);
     }
 
     private void AddReference(string id, string path, ItemContent content)
     {
-        if (References.Count == MaxReferences) throw FieldReader.Invalid($"a request has at most {MaxReferences} items with an id");
+        if (References.Count == MaxReferences)
+            throw FieldReader.Invalid($"a request has at most {MaxReferences} items with an id");
         References.Add(new(id, path, content));
     }
 
     private void AddMessage(FieldReader message)
     {
-        if (message.Text("type") is { } type && !ItemTypes.Contains(type)) throw Unbounded($"{message.PathOf("type")} {type}");
+        if (message.Text("type") is { } type && !ItemTypes.Contains(type))
+            throw Unbounded($"{message.PathOf("type")} {type}");
         if (message.Take("audio") is not null) throw Unbounded(message.PathOf("audio"));
         message.Skip("role", "status", "annotations");
         var hasContent = AddContent(message, "content") | AddContent(message, "output");
@@ -195,7 +208,8 @@ internal sealed class RequestSurvey
         var url = image.TakeString(name) ?? throw image.Missing(name);
         if (!url.StartsWith("data:image/") && !url.StartsWith("https://"))
             throw FieldReader.Invalid($"{image.PathOf(name)} must begin with data:image/ or https://");
-        if (image.Text("detail") is { } detail and not ("auto" or "low" or "high")) throw Unbounded($"{image.PathOf("detail")} {detail}");
+        if (image.Text("detail") is { } detail and not ("auto" or "low" or "high"))
+            throw Unbounded($"{image.PathOf("detail")} {detail}");
         Conversation.AddTokens(TokenBound.PerMessage);
         Conversation.AddImages(1);
     }

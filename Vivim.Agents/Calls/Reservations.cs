@@ -21,15 +21,17 @@ internal sealed class Reservations(KeyLedger ledger, PriceList prices, AiMeter m
     /// <summary>The outcome of a call that the provider has answered. A usage that cannot be true leaves the call in doubt.</summary>
     /// <param name="tier">The service tier that the provider has named, if any.</param>
     /// <param name="percent">100, or the model's percentage for a batch.</param>
-    public static V1.AiCall Answered(V1.AiCall call, V1.ModelPrice price, V1.AiUsage? usage, string? tier, int percent = 100)
+    public static V1.AiCall Answered(
+        V1.AiCall call, V1.ModelPrice price, V1.AiUsage? usage, string? tier, int percent = 100)
     {
         if (usage is null) return Ended(call, V1.AiCallPhase.InDoubt, "USAGE_MISSING");
-        if (PriceList.Cost(price, usage, percent) is not { } cost) return Ended(call, V1.AiCallPhase.InDoubt, "USAGE_IMPLAUSIBLE");
+        if (PriceList.Cost(price, usage, percent) is not { } cost)
+            return Ended(call, V1.AiCallPhase.InDoubt, "USAGE_IMPLAUSIBLE");
 
         // The node has asked for the standard tier, and has no price for a dearer one.
-        var isDearer = cost > 0 && tier is "priority" or "fast";
-        if (isDearer || cost > call.ReservedMicros)
-            return new(Ended(call, V1.AiCallPhase.InDoubt, isDearer ? KeyCore.UnpricedTier : KeyCore.Overrun)) { Usage = usage };
+        if (cost > 0 && tier is "priority" or "fast")
+            return new(Ended(call, V1.AiCallPhase.InDoubt, KeyCore.UnpricedTier)) { Usage = usage };
+        if (cost > call.ReservedMicros) return new(Ended(call, V1.AiCallPhase.InDoubt, KeyCore.Overrun)) { Usage = usage };
         return new(call) { Phase = V1.AiCallPhase.Done, CostMicros = cost, Usage = usage };
     }
 

@@ -12,7 +12,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Calls;
 
-/// <summary>A request of <c>/v1/responses</c>. It may refer to what earlier responses of the same key have stored.</summary>
+/// <summary>
+/// A request of <c>/v1/responses</c>. It may refer to what earlier responses of the same key have stored.
+/// </summary>
 public sealed class ResponseCall : GenerationCall
 {
     /// <summary>Covers the tokens that frame an item.</summary>
@@ -35,12 +37,14 @@ public sealed class ResponseCall : GenerationCall
     internal async Task LoadItems(ItemStore store, string owner, CancellationToken cancellation)
     {
         if (Survey.References.Count == 0) return;
-        var found = await store.Find(Survey.References.Select(reference => reference.Id), MaxReferencedBytes, cancellation);
+        var found = await store.Find(
+            Survey.References.Select(reference => reference.Id), MaxReferencedBytes, cancellation);
         long bytes = 0;
         foreach (var reference in Survey.References)
         {
             var item = found.GetValueOrDefault(reference.Id);
-            if (item is null ? reference.Content == ItemContent.None : item.Owner != owner) throw RefuseUnknown(reference);
+            if (item is null ? reference.Content == ItemContent.None : item.Owner != owner)
+                throw RefuseUnknown(reference);
             if (item is null && reference.Content == ItemContent.Summary) unknownReasoning ??= reference;
             if (item is null || reference.Content == ItemContent.Whole) continue;
             bytes += item.Content.Length;
@@ -97,7 +101,8 @@ public sealed class ResponseCall : GenerationCall
     }
 
     private static CallRefusedException RefuseUnknown(ItemReference reference) => FieldReader.Invalid(
-        $"{reference.Path} names nothing that this key has stored: send the whole items, as clients do with store set to false");
+        $"{reference.Path} names nothing that this key has stored: "
+        + "send the whole items, as clients do with store set to false");
 
     private static bool IsPassedThrough(Route route) => route.Provider.Name == Provider.OpenAi;
 }

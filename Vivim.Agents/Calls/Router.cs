@@ -95,7 +95,9 @@ internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceL
         if (key.Name == EmbeddedModel.Name && model != EmbeddedModel.Name) return null;
 
         // A model's own name may begin like a provider's, as openai/gpt-oss-20b does. A bare * claims no such name.
-        var patterns = key.Permissions.Models.Where(pattern => prefix is null || pattern.Contains('/', StringComparison.Ordinal)).ToList();
+        var patterns = key.Permissions.Models
+            .Where(pattern => prefix is null || pattern.Contains('/', StringComparison.Ordinal))
+            .ToList();
         if (prices.HasOwnPrice(key.Provider, wanted) || (patterns.Count > 0 && KeyRules.Permits(patterns, wanted)))
             return RouteOf(key, wanted);
         return prefix == key.Provider ? RouteOf(key, model) : null;

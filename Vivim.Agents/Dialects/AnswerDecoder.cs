@@ -47,7 +47,9 @@ internal abstract class AnswerDecoder
         Parts.Add(new ToolCallPart(id, name ?? "", arguments.Length == 0 ? "{}" : arguments, signature));
     }
 
-    /// <summary>A reason that is newer than the table counts as a stop. The caller gets the provider's word too.</summary>
+    /// <summary>
+    /// A reason that is newer than the table counts as a stop. The caller gets the provider's word too.
+    /// </summary>
     protected void SetFinish(string? reason, IReadOnlyDictionary<string, Finish> reasons)
     {
         if (string.IsNullOrEmpty(reason)) return;

@@ -8,7 +8,8 @@ namespace Vivim.Agents.Dialects;
 internal class ChatEncoder(Prompt prompt) : RequestEncoder(prompt)
 {
     /// <summary>Fields that only a response has. A server would ignore them without a word.</summary>
-    private static readonly string[] OnlyInResponses = ["include", "truncation", "max_tool_calls", "top_logprobs", "metadata"];
+    private static readonly string[] OnlyInResponses =
+        ["include", "truncation", "max_tool_calls", "top_logprobs", "metadata"];
 
     /// <summary>Whether the server takes the reasoning of earlier turns.</summary>
     protected virtual bool TakesReasoning => true;
@@ -72,7 +73,9 @@ internal class ChatEncoder(Prompt prompt) : RequestEncoder(prompt)
     private JsonObject CreateMessage(Turn turn)
     {
         var message = new JsonObject { ["role"] = turn.Role.ToString().ToLowerInvariant() };
-        message["content"] = turn.Parts is [] or [TextPart] ? Splice(turn.JoinText()) : turn.Parts.Select(CreatePart).ToJsonArray();
+        message["content"] = turn.Parts is [] or [TextPart]
+            ? Splice(turn.JoinText())
+            : turn.Parts.Select(CreatePart).ToJsonArray();
         if (TakesReasoning && turn.Reasoning.Length > 0) message["reasoning_content"] = turn.Reasoning;
         if (turn.Role == Role.Tool) message["tool_call_id"] = ConvertId(turn.ToolCallId);
         if (turn.ToolCalls.Count > 0) message["tool_calls"] = turn.ToolCalls.Select(CreateCall).ToJsonArray();

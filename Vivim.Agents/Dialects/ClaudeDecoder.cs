@@ -95,7 +95,8 @@ internal sealed class ClaudeDecoder : AnswerDecoder
                     new JsonObject { ["type"] = "thinking", ["thinking"] = text.ToString(), ["signature"] = signature }));
                 break;
             case "redacted_thinking":
-                Parts.Add(new ThinkingBlock(new JsonObject { ["type"] = "redacted_thinking", ["data"] = block.Text("data") }));
+                Parts.Add(
+                    new ThinkingBlock(new JsonObject { ["type"] = "redacted_thinking", ["data"] = block.Text("data") }));
                 break;
         }
 

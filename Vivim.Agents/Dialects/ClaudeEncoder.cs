@@ -14,8 +14,6 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
     /// <summary>Claude has no JSON mode without a schema.</summary>
     private const string JsonInstruction = "Answer with one JSON object, and with nothing else.";
 
-    private static readonly JsonElement One = JsonElement.Parse("1");
-
     /// <summary>The models up to 4.5, which take a budget of thinking tokens. Later ones take an effort.</summary>
     [GeneratedRegex(@"^claude-(3|[a-z]+-4(-[0-5])?(-\d{8}|-latest)?$)", RegexOptions.ExplicitCapture, 1_000)]
     private static partial Regex BudgetModels { get; }
@@ -30,7 +28,8 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         var takesBudget = BudgetModels.IsMatch(model);
         var thinking = CreateThinking(takesBudget, outputLimit, output);
         var replaysThinking = thinking is not null || !takesBudget;
-        if (replaysThinking && Prompt.Ignored.Contains("thinking_blocks")) Deliver("thinking_blocks", "reasoning_content");
+        if (replaysThinking && Prompt.Ignored.Contains("thinking_blocks"))
+            Deliver("thinking_blocks", "reasoning_content");
         if (Prompt.Format?.Schema is { } schema)
             output["format"] = new JsonObject { ["type"] = "json_schema", ["schema"] = schema.ToNode() };
 
@@ -45,7 +44,7 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         Move("top_k", json);
 
         // Claude refuses top_p beside a temperature, and many clients send the 1 that changes nothing.
-        if (Prompt.Options.Take("top_p") is { } topP && !JsonElement.DeepEquals(topP, One)) json["top_p"] = topP.ToNode();
+        if (Prompt.Options.Take("top_p") is { } topP && !topP.IsNumber(1)) json["top_p"] = topP.ToNode();
         if ((Prompt.Options.Text("safety_identifier") ?? Prompt.Options.Text("user")) is { } user)
             json["metadata"] = new JsonObject { ["user_id"] = user };
         Deliver("cache_control");
@@ -70,12 +69,15 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         }
 
         if (Prompt.Effort is not { } effort) return native?.ToNode();
-        if (takesBudget) return new JsonObject { ["type"] = "enabled", ["budget_tokens"] = ChooseBudget(effort, outputLimit) };
+        if (takesBudget)
+            return new JsonObject { ["type"] = "enabled", ["budget_tokens"] = ChooseBudget(effort, outputLimit) };
         output["effort"] = effort.Value == "minimal" ? "low" : effort.Value;
         return new JsonObject { ["type"] = "adaptive" }.With("display", Prompt.WantsThoughts ? "summarized" : null);
     }
 
-    /// <summary>The budget is part of the output limit. The answer keeps half of that limit if the minimum allows it.</summary>
+    /// <summary>
+    /// The budget is part of the output limit. The answer keeps half of that limit if the minimum allows it.
+    /// </summary>
     private int ChooseBudget(Setting effort, int outputLimit)
     {
         if (outputLimit <= MinThinkingBudget)
@@ -92,7 +94,9 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         return Math.Max(MinThinkingBudget, Math.Min(budget, outputLimit / 2));
     }
 
-    /// <summary>Claude goes on thinking after a tool's result only if it gets its signed block back. Many clients drop it.</summary>
+    /// <summary>
+    /// Claude goes on thinking after a tool's result only if it gets its signed block back. Many clients drop it.
+    /// </summary>
     private bool HasLostThinking() => Prompt.Turns
         .Skip(Prompt.Turns.FindLastIndex(turn => turn.Role == Role.User) + 1)
         .FirstOrDefault(turn => turn.Role == Role.Assistant) is { ToolCalls.Count: > 0, ThinkingBlocks.Count: 0 };
@@ -102,11 +106,14 @@ internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prom
         var system = Prompt.Turns.Where(turn => turn.Role == Role.System)
             .SelectMany(turn => MarkCached([.. CreateBlocks(turn)], turn))
             .ToJsonArray();
-        if (Prompt.Format is { Schema: null }) system.Add(new JsonObject { ["type"] = "text", ["text"] = JsonInstruction });
+        if (Prompt.Format is { Schema: null })
+            system.Add(new JsonObject { ["type"] = "text", ["text"] = JsonInstruction });
         return system.Count > 0 ? system : null;
     }
 
-    /// <summary>Neighbours of one role share a message, because all results of a turn's calls must be in the next one.</summary>
+    /// <summary>
+    /// Neighbours of one role share a message, because all results of a turn's calls must be in the next one.
+    /// </summary>
     private JsonArray CreateMessages(bool replaysThinking)
     {
         JsonArray messages = [];

@@ -29,7 +29,8 @@ internal static class ClaudeSchemas
     private static bool IsEnforceable(JsonElement schema)
     {
         if (Unsupported.Any(keyword => schema.Find(keyword) is not null) || schema.Number("minItems") > 1) return false;
-        if (schema.Text("type") == "object" && schema.Get("additionalProperties").ValueKind != JsonValueKind.False) return false;
+        if (schema.Text("type") == "object" && schema.Get("additionalProperties").ValueKind != JsonValueKind.False)
+            return false;
         var properties = schema.Get("properties") is { ValueKind: JsonValueKind.Object } named
             ? named.EnumerateObject().Select(property => property.Value)
             : [];

@@ -7,8 +7,10 @@ using Vivim.Agents.Wire;
 namespace Vivim.Agents.Dialects;
 
 /// <summary>
-/// A few rules that stand in for a model, so that every flow can be tried without a key. It understands nothing, and says so.
-/// It repeats what follows "say". It calls an offered tool that the question names, with the question's JSON object as arguments.
+/// A few rules that stand in for a model, so that every flow can be tried without a key.
+/// It understands nothing, and says so.
+/// It repeats what follows "say".
+/// It calls an offered tool that the question names, with the question's JSON object as arguments.
 /// </summary>
 internal static class EmbeddedModel
 {
@@ -26,13 +28,15 @@ internal static class EmbeddedModel
             ["prompt_tokens"] = 1 + prompt.Turns.Sum(turn => Encoding.UTF8.GetByteCount(turn.JoinText().Decode())),
             ["completion_tokens"] = Encoding.UTF8.GetByteCount((string?)message["content"] ?? ""),
         };
-        return new JsonObject { ["choices"] = new JsonArray(new JsonObject { ["message"] = message }), ["usage"] = usage }.ToUtf8();
+        var choice = new JsonObject { ["message"] = message };
+        return new JsonObject { ["choices"] = new JsonArray(choice), ["usage"] = usage }.ToUtf8();
     }
 
     private static JsonObject CreateMessage(Prompt prompt, Turn last)
     {
         var question = last.JoinText().Decode().Trim();
-        if (last.Role == Role.User && prompt.Tools.Find(tool => question.Contains(tool.Name, StringComparison.Ordinal)) is { } named)
+        if (last.Role == Role.User
+            && prompt.Tools.Find(tool => question.Contains(tool.Name, StringComparison.Ordinal)) is { } named)
         {
             var start = question.IndexOf('{', StringComparison.Ordinal);
             var function = new JsonObject { ["name"] = named.Name, ["arguments"] = start < 0 ? "{}" : question[start..] };
@@ -42,7 +46,9 @@ internal static class EmbeddedModel
         var text = last.Role == Role.Tool ? $"The tool has answered: {question}"
             : question.StartsWith("say ", StringComparison.OrdinalIgnoreCase) ? question["say ".Length..]
             : "I only repeat what follows 'say', and call a tool that you name. For a real model, run: vivim keys add";
-        var content = prompt.Format is null ? $"{Signature} {text}" : JsonSerializer.Serialize(new { model = Signature, text });
+        var content = prompt.Format is null
+            ? $"{Signature} {text}"
+            : JsonSerializer.Serialize(new { model = Signature, text });
         return new() { ["content"] = content };
     }
 }

@@ -40,7 +40,8 @@ internal sealed class GeminiDecoder : AnswerDecoder
             var isThought = part.Get("thought").ValueKind == JsonValueKind.True;
             AddText(isThought ? TextKind.Reasoning : TextKind.Answer, part.Text("text"));
             if (part.Find("functionCall") is { } call)
-                AddToolCall(call.Text("id"), call.Text("name"), call.Get("args").ToArguments(), part.Text("thoughtSignature"));
+                AddToolCall(
+                    call.Text("id"), call.Text("name"), call.Get("args").ToArguments(), part.Text("thoughtSignature"));
         }
 
         SetFinish(candidate.Text("finishReason"), Finishes);

@@ -21,7 +21,8 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     ];
 
     protected override string GetPath(string model) =>
-        $"v1beta/models/{Uri.EscapeDataString(model)}:{(Prompt.IsStream ? "streamGenerateContent?alt=sse" : "generateContent")}";
+        $"v1beta/models/{Uri.EscapeDataString(model)}:"
+        + (Prompt.IsStream ? "streamGenerateContent?alt=sse" : "generateContent");
 
     protected override JsonObject CreateJson(string model, int outputLimit)
     {
@@ -45,14 +46,19 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     private static string? GetNativeId(ToolCall call) =>
         call.Id.Length == 0 || call.Id.StartsWith(AnswerDecoder.OwnIdPrefix, StringComparison.Ordinal) ? null : call.Id;
 
-    /// <summary>Gemini wants a linked file's type. Naming an image also keeps it from reading a video or a document.</summary>
+    /// <summary>
+    /// Gemini wants a linked file's type. Naming an image also keeps it from reading a video or a document.
+    /// </summary>
     private static string GuessMediaType(ImagePart image) =>
         Encoding.UTF8.GetString(image.Url.Span[..Math.Min(image.Url.Length, 4_096)]).Split('?')[0].Split('.')[^1]
             .ToLowerInvariant() is var type and ("png" or "webp" or "heic" or "heif")
             ? $"image/{type}"
             : "image/jpeg";
 
-    /// <summary>The models before 3 take a budget of tokens, and later ones a level. The answer keeps half of the output limit.</summary>
+    /// <summary>
+    /// The models before 3 take a budget of tokens, and later ones a level.
+    /// The answer keeps half of the output limit.
+    /// </summary>
     private JsonObject? CreateThinking(string model, int outputLimit)
     {
         var thinking = new JsonObject().With("includeThoughts", Prompt.WantsThoughts ? true : null);
@@ -77,7 +83,8 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
         for (var i = 0; i < turns.Count; i++)
         {
             var turn = turns[i];
-            if (turn.Role == Role.Tool) throw FieldReader.Invalid($"{turn.Path} does not follow the tool call that it answers");
+            if (turn.Role == Role.Tool)
+                throw FieldReader.Invalid($"{turn.Path} does not follow the tool call that it answers");
             Add(turn.Role == Role.Assistant ? "model" : "user", [.. CreateParts(turn), .. CreateCalls(turn)]);
             var results = turns.Skip(i + 1).TakeWhile(next => next.Role == Role.Tool).ToList();
             Add("user", CreateResults(turn, results));
@@ -116,12 +123,14 @@ internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)
     /// <summary>Gemini wants all results in one turn, and matches them to the calls by their order.</summary>
     private JsonArray CreateResults(Turn asked, List<Turn> results)
     {
-        var byId = results.GroupBy(result => result.ToolCallId).ToDictionary(group => group.Key, group => new Queue<Turn>(group));
+        var byId = results.GroupBy(result => result.ToolCallId)
+            .ToDictionary(group => group.Key, group => new Queue<Turn>(group));
         JsonArray parts = [];
         foreach (var call in asked.ToolCalls)
         {
             if (!byId.TryGetValue(call.Id, out var queue) || !queue.TryDequeue(out var result)) continue;
-            var response = new JsonObject { ["name"] = call.Name, ["response"] = new JsonObject { ["output"] = RequireText(result) } };
+            var output = new JsonObject { ["output"] = RequireText(result) };
+            var response = new JsonObject { ["name"] = call.Name, ["response"] = output };
             parts.Add(new JsonObject { ["functionResponse"] = response.With("id", GetNativeId(call)) });
         }
 

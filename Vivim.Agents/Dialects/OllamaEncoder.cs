@@ -5,10 +5,13 @@ using Vivim.Agents.Wire;
 
 namespace Vivim.Agents.Dialects;
 
-/// <summary>Writes a request for Ollama's own chat route. Its OpenAI route has no way to set the context's size.</summary>
+/// <summary>
+/// Writes a request for Ollama's own chat route. Its OpenAI route has no way to set the context's size.
+/// </summary>
 internal sealed class OllamaEncoder(Prompt prompt) : RequestEncoder(prompt)
 {
-    private static readonly string[] Sampling = ["temperature", "top_p", "top_k", "seed", "presence_penalty", "frequency_penalty"];
+    private static readonly string[] Sampling =
+        ["temperature", "top_p", "top_k", "seed", "presence_penalty", "frequency_penalty"];
 
     /// <summary>The tools' names, by the id of each call so far.</summary>
     private readonly Dictionary<string, string> toolNames = [];
@@ -48,7 +51,8 @@ internal sealed class OllamaEncoder(Prompt prompt) : RequestEncoder(prompt)
 
     private JsonObject CreateMessage(Turn turn)
     {
-        var message = new JsonObject { ["role"] = turn.Role.ToString().ToLowerInvariant(), ["content"] = Splice(turn.JoinText()) };
+        var message =
+            new JsonObject { ["role"] = turn.Role.ToString().ToLowerInvariant(), ["content"] = Splice(turn.JoinText()) };
         var images = turn.Parts.OfType<ImagePart>().Select(CreateImage).ToJsonArray();
         if (images.Count > 0) message["images"] = images;
         if (turn.Reasoning.Length > 0) message["thinking"] = turn.Reasoning;

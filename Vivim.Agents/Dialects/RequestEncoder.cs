@@ -9,7 +9,9 @@ using Vivim.Agents.Wire;
 
 namespace Vivim.Agents.Dialects;
 
-/// <summary>Puts one prompt into a provider's protocol. Each field arrives, is named as ignored, or is refused by name.</summary>
+/// <summary>
+/// Puts one prompt into a provider's protocol. Each field arrives, is named as ignored, or is refused by name.
+/// </summary>
 internal abstract class RequestEncoder(Prompt prompt)
 {
     /// <summary>OpenAI's fields for accounting and caching, which change no answer.</summary>
@@ -18,8 +20,7 @@ internal abstract class RequestEncoder(Prompt prompt)
         "user", "safety_identifier", "metadata", "prompt_cache_key", "prompt_cache_retention", "prompt_cache_options",
     ];
 
-    private static readonly (string Name, double Value)[] Defaults =
-        [("frequency_penalty", 0), ("presence_penalty", 0), ("top_logprobs", 0)];
+    private static readonly string[] OffAtZero = ["frequency_penalty", "presence_penalty", "top_logprobs"];
 
     protected Prompt Prompt => prompt;
 
@@ -27,15 +28,12 @@ internal abstract class RequestEncoder(Prompt prompt)
 
     protected virtual Framing StreamFraming => Framing.Events;
 
-    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT: the provider has no place for a field.</exception>
+    /// <exception cref="Protocol.Errors.CallRefusedException">
+    /// INVALID_ARGUMENT: the provider has no place for a field.
+    /// </exception>
     public ProviderRequest Encode(string model, int outputLimit)
     {
-        foreach (var (name, value) in Defaults)
-        {
-            if (prompt.Options.Value.Find(name) is { ValueKind: JsonValueKind.Number } given && given.GetDouble() == value)
-                prompt.Options.Skip(name);
-        }
-
+        prompt.Options.Skip([.. OffAtZero.Where(name => prompt.Options.Value.Get(name).IsNumber(0))]);
         var json = CreateJson(model, outputLimit);
         if (prompt.Verbosity is { } verbosity) throw prompt.Refuse(verbosity.Path);
         foreach (var name in prompt.Options.Unread.Select(field => field.Name).Intersect(Bookkeeping).ToList())
@@ -49,9 +47,13 @@ internal abstract class RequestEncoder(Prompt prompt)
 
     protected abstract JsonObject CreateJson(string model, int outputLimit);
 
-    /// <summary>Derives an id of letters and digits from another provider's id. A call and its result get the same.</summary>
+    /// <summary>
+    /// Derives an id of letters and digits from another provider's id. A call and its result get the same.
+    /// </summary>
     protected static string HashId(string id, int length) => string.Concat(
-        Base64Url.EncodeToString(SHA512.HashData(Encoding.UTF8.GetBytes(id))).Where(char.IsAsciiLetterOrDigit).Take(length));
+        Base64Url.EncodeToString(SHA512.HashData(Encoding.UTF8.GetBytes(id)))
+            .Where(char.IsAsciiLetterOrDigit)
+            .Take(length));
 
     protected static JsonNode CreateSchema(FunctionTool tool) =>
         tool.Parameters?.ToNode() ?? new JsonObject { ["type"] = "object", ["properties"] = new JsonObject() };
@@ -93,5 +95,7 @@ internal abstract class RequestEncoder(Prompt prompt)
 
     /// <summary>Returns a turn's text, for a place that takes no images.</summary>
     protected JsonNode RequireText(Turn turn) =>
-        turn.Parts.OfType<ImagePart>().FirstOrDefault() is { } image ? throw prompt.Refuse(image.Path) : Splice(turn.JoinText());
+        turn.Parts.OfType<ImagePart>().FirstOrDefault() is { } image
+            ? throw prompt.Refuse(image.Path)
+            : Splice(turn.JoinText());
 }

@@ -22,7 +22,11 @@ internal sealed class ChatPassThrough(ProviderRequest request, bool wantsUsage) 
         else
             changes["max_tokens"] = target.OutputLimit; // A server that ignored the newer name would overspend.
         if (isStream)
-            changes["stream_options"] = (json.Root.Get("stream_options").ToNode() as JsonObject ?? []).With("include_usage", true);
+        {
+            var options = json.Root.Get("stream_options").ToNode() as JsonObject ?? [];
+            changes["stream_options"] = options.With("include_usage", true);
+        }
+
         var framing = isStream ? Framing.Events : Framing.Whole;
         return new(new("chat/completions", PassThrough.Rewrite(json, changes), framing), wantsUsage);
     }
@@ -43,7 +47,8 @@ internal sealed class ChatPassThrough(ProviderRequest request, bool wantsUsage) 
     {
         var choices = json.Items("choices").ToList();
         var usage = UsageReader.ReadOpenAi(json.Get("usage"));
-        var isFinish = choices.Exists(choice => choice.Text("finish_reason") is { Length: > 0 } || choice.Find("message") is not null);
+        var isFinish = choices.Exists(
+            choice => choice.Text("finish_reason") is { Length: > 0 } || choice.Find("message") is not null);
         var hasOutput = choices.Exists(choice => HasOutput(choice.Get("delta")));
         Progress.HasOutput |= hasOutput;
         Progress.ServiceTier ??= json.Text("service_tier");

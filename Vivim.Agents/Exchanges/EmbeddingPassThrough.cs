@@ -44,7 +44,8 @@ internal sealed class EmbeddingPassThrough(ProviderRequest request) : Exchange(r
         base.Read(new ProviderMessage(null, others.ToUtf8()), call, frames);
     }
 
-    public override void End(V1.AiCall call, JsonObject summary, List<AnswerFrame> frames) => frames.Add(new(null, answer));
+    public override void End(V1.AiCall call, JsonObject summary, List<AnswerFrame> frames) =>
+        frames.Add(new(null, answer));
 
     protected override void Read(JsonElement json, ProviderMessage message, V1.AiCall call, List<AnswerFrame> frames)
     {

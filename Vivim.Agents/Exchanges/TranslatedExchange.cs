@@ -13,9 +13,12 @@ namespace Vivim.Agents.Exchanges;
 internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder decoder, IAnswerWriter writer)
     : Exchange(request, decoder.Progress)
 {
-    public override JsonElement? Response => writer.Response is { } response ? JsonElement.Parse(response.ToUtf8()) : null;
+    public override JsonElement? Response =>
+        writer.Response is { } response ? JsonElement.Parse(response.ToUtf8()) : null;
 
-    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT: the provider has no place for a field.</exception>
+    /// <exception cref="Protocol.Errors.CallRefusedException">
+    /// INVALID_ARGUMENT: the provider has no place for a field.
+    /// </exception>
     public static TranslatedExchange Create(Prompt prompt, ExchangeTarget target, IAnswerWriter writer)
     {
         var request = Dialect.CreateEncoder(target.Provider, prompt).Encode(target.Model, target.OutputLimit);

@@ -29,13 +29,18 @@ internal sealed class ItemStore(AiStores stores)
     public Task Add(IReadOnlyList<StoredItem> items, long nowMs)
     {
         if (items.Count == 0) return Task.CompletedTask;
-        var rows = items.Select(item => new ItemRow(Hash(item.Id), item.Owner, item.HeldBy, item.Tokens, item.Images, Encrypt(item))).ToList();
+        var rows = items
+            .Select(item => new ItemRow(Hash(item.Id), item.Owner, item.HeldBy, item.Tokens, item.Images, Encrypt(item)))
+            .ToList();
         return stores.Run(() => stores.Items.Add(rows, nowMs), CancellationToken.None);
     }
 
     /// <summary>Finds the known items among some ids, whoever owns them.</summary>
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: they have more than <paramref name="maxBytes"/>.</exception>
-    public async Task<Dictionary<string, StoredItem>> Find(IEnumerable<string> ids, int maxBytes, CancellationToken cancellation)
+    /// <exception cref="CallRefusedException">
+    /// INVALID_ARGUMENT: they have more than <paramref name="maxBytes"/>.
+    /// </exception>
+    public async Task<Dictionary<string, StoredItem>> Find(
+        IEnumerable<string> ids, int maxBytes, CancellationToken cancellation)
     {
         Dictionary<string, StoredItem> found = [];
         long bytes = 0;
@@ -56,7 +61,8 @@ internal sealed class ItemStore(AiStores stores)
 
     private static string Hash(string id) => Convert.ToHexStringLower(Derive(id, "row"u8));
 
-    private static byte[] Derive(string id, ReadOnlySpan<byte> purpose) => HMACSHA256.HashData(Encoding.UTF8.GetBytes(id), purpose);
+    private static byte[] Derive(string id, ReadOnlySpan<byte> purpose) =>
+        HMACSHA256.HashData(Encoding.UTF8.GetBytes(id), purpose);
 
     /// <returns>The nonce, the tag and the ciphertext.</returns>
     private static byte[] Encrypt(StoredItem item)
@@ -64,7 +70,8 @@ internal sealed class ItemStore(AiStores stores)
         var box = new byte[NonceBytes + TagBytes + item.Content.Length];
         RandomNumberGenerator.Fill(box.AsSpan(0, NonceBytes));
         using var cipher = new AesGcm(Derive(item.Id, "content"u8), TagBytes);
-        cipher.Encrypt(box.AsSpan(0, NonceBytes), item.Content, box.AsSpan(NonceBytes + TagBytes), box.AsSpan(NonceBytes, TagBytes));
+        cipher.Encrypt(
+            box.AsSpan(0, NonceBytes), item.Content, box.AsSpan(NonceBytes + TagBytes), box.AsSpan(NonceBytes, TagBytes));
         return box;
     }
 
@@ -72,7 +79,8 @@ internal sealed class ItemStore(AiStores stores)
     {
         var content = new byte[box.Length - NonceBytes - TagBytes];
         using var cipher = new AesGcm(Derive(id, "content"u8), TagBytes);
-        cipher.Decrypt(box.AsSpan(0, NonceBytes), box.AsSpan(NonceBytes + TagBytes), box.AsSpan(NonceBytes, TagBytes), content);
+        cipher.Decrypt(
+            box.AsSpan(0, NonceBytes), box.AsSpan(NonceBytes + TagBytes), box.AsSpan(NonceBytes, TagBytes), content);
         return content;
     }
 }

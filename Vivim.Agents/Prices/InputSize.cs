@@ -6,7 +6,9 @@ namespace Vivim.Agents.Prices;
 /// <summary>Collects what a request's input counts for, before the model and its tokenizer are known.</summary>
 internal sealed class InputSize
 {
-    /// <summary>Texts beyond this count in bytes, which bounds the work that a call causes before any budget is asked.</summary>
+    /// <summary>
+    /// Texts beyond this count in bytes, which bounds the work that a call causes before any budget is asked.
+    /// </summary>
     private const int MaxTokenizedBytes = 1 << 20;
 
     private readonly List<JsonElement> texts = [];
@@ -34,7 +36,9 @@ internal sealed class InputSize
         texts.Add(text);
     }
 
-    /// <summary>Providers rewrite JSON before they count it, and do not say how. So it counts indented and escaped.</summary>
+    /// <summary>
+    /// Providers rewrite JSON before they count it, and do not say how. So it counts indented and escaped.
+    /// </summary>
     public void AddJson(JsonElement value)
     {
         const int punctuation = 4, bytesPerEscapedByte = 3;
@@ -49,5 +53,6 @@ internal sealed class InputSize
 
     /// <summary>Counts all but the images.</summary>
     /// <param name="tokenizer">Empty for none.</param>
-    public long CountText(string tokenizer) => tokens + texts.Sum(text => TokenBound.OfText(tokenizer, text.GetString()!));
+    public long CountText(string tokenizer) =>
+        tokens + texts.Sum(text => TokenBound.OfText(tokenizer, text.GetString()!));
 }

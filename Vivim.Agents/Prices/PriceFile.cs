@@ -38,8 +38,10 @@ internal static class PriceFile
         HashSet<(string, string)> seen = [];
         foreach (var (i, (price, row)) in table.Prices.Zip(json.Items("prices")).Index())
         {
-            var fault = FindFault(price, row) ?? (seen.Add((price.Provider, price.Model)) ? null : "repeats an earlier row's model");
-            if (fault is not null) throw new InvalidDataException($"row {i + 1} ({price.Provider}/{price.Model}) {fault}");
+            var fault = FindFault(price, row)
+                ?? (seen.Add((price.Provider, price.Model)) ? null : "repeats an earlier row's model");
+            if (fault is not null)
+                throw new InvalidDataException($"row {i + 1} ({price.Provider}/{price.Model}) {fault}");
         }
 
         return new PriceList(table);
@@ -58,7 +60,8 @@ internal static class PriceFile
         if (price.Model.Length == 0) return "has no model";
         foreach (var kind in (string[])["input", "output"])
         {
-            if ((row.Find($"{kind}Micros") ?? row.Find($"{kind}_micros")) is null) return $"has no {kind}Micros: write 0 if it is free";
+            if ((row.Find($"{kind}Micros") ?? row.Find($"{kind}_micros")) is null)
+                return $"has no {kind}Micros: write 0 if it is free";
         }
 
         long[] prices = [price.InputMicros, price.CachedMicros, price.CacheWriteMicros, price.OutputMicros];

@@ -51,7 +51,8 @@ internal sealed partial class PriceList(V1.PriceTable table)
     }
 
     /// <summary>A model's own row, or else its provider's row for every model. Null if the model has no price.</summary>
-    public V1.ModelPrice? Find(string provider, string model) => FindOwn(provider, model) ?? rows.GetValueOrDefault((provider, AnyModel));
+    public V1.ModelPrice? Find(string provider, string model) =>
+        FindOwn(provider, model) ?? rows.GetValueOrDefault((provider, AnyModel));
 
     /// <summary>Whether a model has a row, or is a dated snapshot of one that has.</summary>
     public bool HasOwnPrice(string provider, string model) => FindOwn(provider, model) is not null;

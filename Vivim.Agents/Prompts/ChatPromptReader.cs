@@ -26,7 +26,8 @@ internal sealed class ChatPromptReader(RequestJson request, string provider) : P
     private Turn ReadMessage(FieldReader message)
     {
         var role = ReadRole(message);
-        var turn = new Turn(role, message.Path) { ToolCallId = role == Role.Tool ? message.RequiredText("tool_call_id") : "" };
+        var turn =
+            new Turn(role, message.Path) { ToolCallId = role == Role.Tool ? message.RequiredText("tool_call_id") : "" };
         ReadContent(message, "content", turn);
         turn.CacheControl = Prompt.TakeHint(message, "cache_control");
 

@@ -44,7 +44,8 @@ internal sealed class Prompt(FieldReader options, string provider)
     /// <summary>Takes a field that only some providers have a place for.</summary>
     public JsonElement? TakeHint(FieldReader from, string name)
     {
-        if (from.Take(name) is not { } value || FieldReader.IsEmpty(value) || value.ValueKind == JsonValueKind.False) return null;
+        if (from.Take(name) is not { } value || FieldReader.IsEmpty(value) || value.ValueKind == JsonValueKind.False)
+            return null;
         Ignored.Add(name);
         return value;
     }
@@ -77,4 +78,5 @@ internal sealed record ToolChoice(string Mode, string? Name = null);
 
 /// <summary>Asks for JSON.</summary>
 /// <param name="Schema">Null for any JSON object.</param>
-internal sealed record OutputFormat(JsonElement? Schema, string? Name = null, string? Description = null, bool? IsStrict = null);
+internal sealed record OutputFormat(
+    JsonElement? Schema, string? Name = null, string? Description = null, bool? IsStrict = null);

@@ -3,7 +3,9 @@ using Vivim.Agents.Wire;
 
 namespace Vivim.Agents.Prompts;
 
-/// <summary>Reads what chat completions and responses have in common. It refuses each field that it cannot keep.</summary>
+/// <summary>
+/// Reads what chat completions and responses have in common. It refuses each field that it cannot keep.
+/// </summary>
 internal abstract class PromptReader(RequestJson request, string provider)
 {
     private const int MaxDataUrlHeaderBytes = 256;
@@ -97,7 +99,10 @@ internal abstract class PromptReader(RequestJson request, string provider)
     private OutputFormat ReadSchema(FieldReader fields)
     {
         var format = new OutputFormat(
-            fields.RequiredObject("schema").Value, fields.Text("name"), fields.Text("description"), fields.Flag("strict"));
+            fields.RequiredObject("schema").Value,
+            fields.Text("name"),
+            fields.Text("description"),
+            fields.Flag("strict"));
         if (format.Description is { Length: > 0 }) Prompt.Ignored.Add("description");
         Prompt.RefuseUnread(fields);
         return format;
@@ -162,6 +167,7 @@ internal abstract class PromptReader(RequestJson request, string provider)
         if (!header.EndsWith(";base64", StringComparison.Ordinal))
             throw FieldReader.Invalid($"{image.PathOf(name)} must have the form data:image/TYPE;base64,DATA");
         var mediaType = header.Split(':', ';')[1];
-        return new(image.PathOf(name), url, mediaType == "image/jpg" ? "image/jpeg" : mediaType, url[(comma + 1)..], detail);
+        return new(
+            image.PathOf(name), url, mediaType == "image/jpg" ? "image/jpeg" : mediaType, url[(comma + 1)..], detail);
     }
 }

@@ -41,14 +41,17 @@ internal sealed class ResponsePromptReader(
 
         // The node stores the answer itself, and always includes the reasoning that it has.
         options.Skip("store");
-        if (options.Value.Items("include").All(one => one.ToString() == "reasoning.encrypted_content")) options.Skip("include");
+        if (options.Value.Items("include").All(one => one.ToString() == "reasoning.encrypted_content"))
+            options.Skip("include");
         if (options.Value.Text("truncation") == "disabled") options.Skip("truncation");
     }
 
     private void AddText(Role role, string name) => Add(new Turn(role, name)).Parts.Add(ReadText(Prompt.Options, name));
 
     private FieldReader Resolve(FieldReader item) =>
-        IsReference(item.Value) && stored.TryGetValue(item.RequiredText("id"), out var found) ? new(found, item.Path) : item;
+        IsReference(item.Value) && stored.TryGetValue(item.RequiredText("id"), out var found)
+            ? new(found, item.Path)
+            : item;
 
     private void ReadItem(FieldReader item)
     {
@@ -56,16 +59,19 @@ internal sealed class ResponsePromptReader(
         {
             case "message":
                 var role = ReadRole(item);
-                ReadContent(item, "content", role == Role.Assistant ? ContinueAnswer(item) : Add(new Turn(role, item.Path)));
+                ReadContent(
+                    item, "content", role == Role.Assistant ? ContinueAnswer(item) : Add(new Turn(role, item.Path)));
                 Prompt.TakeHint(item, "phase");
                 break;
             case "function_call":
-                var call = new ToolCall(item.RequiredText("call_id"), item.RequiredText("name"), item.Text("arguments") ?? "");
+                var call = new ToolCall(
+                    item.RequiredText("call_id"), item.RequiredText("name"), item.Text("arguments") ?? "");
                 ContinueAnswer(item).ToolCalls.Add(call);
                 item.Skip("parsed_arguments", "caller");
                 break;
             case "function_call_output":
-                ReadContent(item, "output", Add(new Turn(Role.Tool, item.Path) { ToolCallId = item.RequiredText("call_id") }));
+                ReadContent(
+                    item, "output", Add(new Turn(Role.Tool, item.Path) { ToolCallId = item.RequiredText("call_id") }));
                 item.Skip("name");
                 break;
             case "reasoning":
@@ -81,7 +87,8 @@ internal sealed class ResponsePromptReader(
 
     private void ReadThoughts(FieldReader item, Turn turn)
     {
-        var text = string.Concat(item.Objects("summary").Concat(item.Objects("content")).Select(part => part.Text("text")));
+        var text = string.Concat(
+            item.Objects("summary").Concat(item.Objects("content")).Select(part => part.Text("text")));
         turn.Reasoning += text;
         if (text.Length > 0) Prompt.Ignored.Add("reasoning_content");
         if (item.Text("encrypted_content") is not { Length: > 0 } packed) return;

@@ -62,7 +62,9 @@ internal abstract record Part
     public JsonElement? CacheControl { get; init; }
 }
 
-/// <param name="Escaped">The characters of a JSON string, without its quotes. They reach the provider without a copy.</param>
+/// <param name="Escaped">
+/// The characters of a JSON string, without its quotes. They reach the provider without a copy.
+/// </param>
 internal sealed record TextPart(ReadOnlyMemory<byte> Escaped) : Part
 {
     /// <summary>Whether it has only white space, escaped or not.</summary>

@@ -73,7 +73,7 @@ internal sealed class ProviderClient(
         }
 
         if (!HasSent)
-            return new(ErrorReason.ProviderUnavailable.Because("the provider has not taken the whole request"), FailureScope.Caller);
+            return new(ErrorReason.ProviderUnavailable.Because("the request did not leave whole"), FailureScope.Caller);
         var fault = thrown is OperationCanceledException ? "took too long" : "was cut or malformed";
         return new(ErrorReason.ProviderBrokeOff.Because($"the provider's answer {fault}"), FailureScope.Caller);
     }
@@ -102,7 +102,8 @@ internal sealed class ProviderClient(
         provider.Authorize(request, secret);
         var response = await network.SendAsync(request, cancellation);
         hasAnswered = true;
-        var answer = new BoundedAnswer(await response.Content.ReadAsStreamAsync(cancellation), MaxAnswerBytes, stalledAfter);
+        var answer = new BoundedAnswer(
+            await response.Content.ReadAsStreamAsync(cancellation), MaxAnswerBytes, stalledAfter);
         if (response.IsSuccessStatusCode) return answer;
 
         await using var unread = answer;

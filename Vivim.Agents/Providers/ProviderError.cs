@@ -8,10 +8,13 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Providers;
 
-/// <summary>An error of any provider. Statuses alone mislead: no credit is a 429 at OpenAI, and a 400 at Anthropic.</summary>
+/// <summary>
+/// An error of any provider. Statuses alone mislead: no credit is a 429 at OpenAI, and a 400 at Anthropic.
+/// </summary>
 /// <param name="Status">The HTTP status, or the one that an error inside an answer stands for.</param>
 /// <param name="Codes">The body's machine-readable words.</param>
-internal sealed partial record ProviderError(int Status, IReadOnlyList<string> Codes, string Message, TimeSpan? RetryAfter)
+internal sealed partial record ProviderError(
+    int Status, IReadOnlyList<string> Codes, string Message, TimeSpan? RetryAfter)
 {
     private const int MaxQuotedLength = 400;
     private const double MaxWaitSeconds = 86_400;
@@ -25,15 +28,19 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
     private static readonly string[] NoCreditCodes =
         ["insufficient_quota", "billing_hard_limit_reached", "billing_not_active", "billing_error", "BILLING_DISABLED"];
 
-    /// <summary>A provider may quote the caller, so only the beginning of a message counts as the provider's own.</summary>
+    /// <summary>
+    /// A provider may quote the caller, so only the beginning of a message counts as the provider's own.
+    /// </summary>
     private static readonly string[] NoCreditMessages =
         ["Your credit balance is too low", "You have reached your specified", "Your prepayment credits are depleted"];
 
-    private static readonly string[] OverloadCodes = ["overloaded_error", "server_is_overloaded", "service_tier_capacity_exceeded"];
+    private static readonly string[] OverloadCodes =
+        ["overloaded_error", "server_is_overloaded", "service_tier_capacity_exceeded"];
 
     private static readonly string[] TooLongCodes = ["context_length_exceeded", "exceed_context_size_error"];
 
-    [GeneratedRegex("prompt is too long|maximum context length|input token count.*exceeds", RegexOptions.NonBacktracking, 1_000)]
+    [GeneratedRegex(
+        "prompt is too long|maximum context length|input token count.*exceeds", RegexOptions.NonBacktracking, 1_000)]
     private static partial Regex TooLongMessage { get; }
 
     [GeneratedRegex(@"try again in (?<amount>\d{1,6}(\.\d+)?)(?<unit>ms|s)\b", RegexOptions.ExplicitCapture, 1_000)]
@@ -46,7 +53,9 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
     public static ProviderError Read(HttpResponseMessage response, ReadOnlyMemory<byte> body)
     {
         var headers = response.Headers;
-        var milliseconds = headers.TryGetValues("retry-after-ms", out var values) ? ParseSeconds(values.First(), 0.001) : null;
+        var milliseconds = headers.TryGetValues("retry-after-ms", out var values)
+            ? ParseSeconds(values.First(), 0.001)
+            : null;
 
         // A date counts from the provider's own clock.
         var wait = milliseconds ?? headers.RetryAfter?.Delta ?? (headers.RetryAfter?.Date - headers.Date);
@@ -104,7 +113,8 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
             : WaitInMessage.Match(message) is { Success: true, Groups: var found }
                 ? ParseSeconds(found["amount"].Value, found["unit"].Value == "ms" ? 0.001 : 1)
                 : null;
-        return new(error.Number("code") is { } code and >= 400 and < 600 ? (int)code : InferStatus(codes), codes, message, wait);
+        return new(
+            error.Number("code") is { } code and >= 400 and < 600 ? (int)code : InferStatus(codes), codes, message, wait);
     }
 
     private static int InferStatus(List<string> codes)
@@ -116,7 +126,8 @@ internal sealed partial record ProviderError(int Status, IReadOnlyList<string> C
     }
 
     private static TimeSpan? ParseSeconds(string amount, double unit) =>
-        double.TryParse(amount, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) && number >= 0
+        double.TryParse(amount, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            && number >= 0
             ? TimeSpan.FromSeconds(Math.Min(number * unit, MaxWaitSeconds))
             : null;
 

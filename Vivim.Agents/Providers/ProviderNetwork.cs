@@ -93,11 +93,13 @@ internal sealed class ProviderNetwork(ProviderProxy? proxy) : IDisposable
 
         private readonly HttpMessageInvoker proxied = new(CreateHandler(proxy, _ => true));
 
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var target = request.RequestUri!;
             if (proxy.IsBypassed(target)) return await base.SendAsync(request, cancellationToken);
-            if (!(await TryResolve(target.IdnHost, cancellationToken)).All(isAllowed)) throw ErrorReason.ProviderAddressForbidden.Because();
+            if (!(await TryResolve(target.IdnHost, cancellationToken)).All(isAllowed))
+                throw ErrorReason.ProviderAddressForbidden.Because();
             return await proxied.SendAsync(request, cancellationToken);
         }
 

@@ -4,7 +4,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Providers;
 
-/// <summary>Reads each provider's count of tokens. Providers leave out a count of 0. Null means no count at all.</summary>
+/// <summary>
+/// Reads each provider's count of tokens. Providers leave out a count of 0. Null means no count at all.
+/// </summary>
 internal static class UsageReader
 {
     /// <summary>Reads the usage of a chat completion, a response or an embedding.</summary>
@@ -21,7 +23,9 @@ internal static class UsageReader
             CacheWriteTokens = inputDetails.Number("cache_write_tokens") ?? 0,
 
             // Some compatible servers count reasoning only in the total.
-            OutputTokens = input > 0 && output >= 0 ? Math.Max(output, usage.Number("total_tokens") - input ?? 0) : output,
+            OutputTokens = input > 0 && output >= 0
+                ? Math.Max(output, usage.Number("total_tokens") - input ?? 0)
+                : output,
             ReasoningTokens = outputDetails.Number("reasoning_tokens") ?? 0,
         });
     }
@@ -33,7 +37,8 @@ internal static class UsageReader
         earlier ??= new();
         var cached = usage.Number("cache_read_input_tokens") ?? earlier.CachedTokens;
         var written = usage.Number("cache_creation_input_tokens") ?? earlier.CacheWriteTokens;
-        var fresh = usage.Number("input_tokens") ?? (earlier.InputTokens - earlier.CachedTokens - earlier.CacheWriteTokens);
+        var fresh = usage.Number("input_tokens")
+            ?? (earlier.InputTokens - earlier.CachedTokens - earlier.CacheWriteTokens);
         return NullIfEmpty(new()
         {
             InputTokens = fresh + cached + written,
@@ -57,7 +62,9 @@ internal static class UsageReader
     }
 
     public static V1.AiUsage? ReadOllama(JsonElement last) =>
-        NullIfEmpty(new() { InputTokens = last.Number("prompt_eval_count") ?? 0, OutputTokens = last.Number("eval_count") ?? 0 });
+        NullIfEmpty(
+            new() { InputTokens = last.Number("prompt_eval_count") ?? 0, OutputTokens = last.Number("eval_count") ?? 0 });
 
-    private static V1.AiUsage? NullIfEmpty(V1.AiUsage usage) => usage is { InputTokens: 0, OutputTokens: 0 } ? null : usage;
+    private static V1.AiUsage? NullIfEmpty(V1.AiUsage usage) =>
+        usage is { InputTokens: 0, OutputTokens: 0 } ? null : usage;
 }

@@ -109,9 +109,11 @@ internal sealed record AiSettings
         if (text.Length == 0) return null;
         if (text.Contains('@', StringComparison.Ordinal))
             throw reader.Wrong(key, "…@…", "an address without a user: set ai.proxy.user and ai.proxy.password-file");
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var address) || address is not { Scheme: "http" or "https" or "socks5", PathAndQuery: "/" })
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var address)
+            || address is not { Scheme: "http" or "https" or "socks5", PathAndQuery: "/" })
             throw reader.Wrong(key, text, "an address such as http://proxy:3128 or socks5://proxy:1080, or nothing");
-        return new(address, reader.List("ai.proxy.bypass"), reader.Text("ai.proxy.user"), reader.Secret("ai.proxy.password"));
+        return new(
+            address, reader.List("ai.proxy.bypass"), reader.Text("ai.proxy.user"), reader.Secret("ai.proxy.password"));
     }
 
     private static int[] ReadHours(SettingsReader reader, string key)

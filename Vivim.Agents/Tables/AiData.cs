@@ -15,7 +15,8 @@ internal static class AiData
     public static readonly SharedSchema SharedSchema = new("ai_key", Schema);
 
     /// <summary>Jobs stay out: they hold prompts, and their tasks are in no backup.</summary>
-    public static readonly TableExport Export = new("ai", Schema, ["ai_key", "ai_call", "ai_batch", "ai_note", "ai_item"]);
+    public static readonly TableExport Export = new(
+        "ai", Schema, ["ai_key", "ai_call", "ai_batch", "ai_note", "ai_item"]);
 
     public static readonly DatabaseFile File = new("ai.db", Schema)
     {

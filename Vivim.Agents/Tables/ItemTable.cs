@@ -27,12 +27,14 @@ internal sealed class ItemTable(SqlDatabase database)
         var parameters = string.Join(", ", Enumerable.Range(0, idHashes.Count).Select(i => $"@p{i}"));
         return database.Query(
             $"SELECT id_hash, owner, held_by, tokens, images, content FROM ai_item WHERE id_hash IN ({parameters})",
-            row => new ItemRow(row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetInt64(4), (byte[])row[5]),
+            row => new ItemRow(
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetInt64(4), (byte[])row[5]),
             [.. idHashes]);
     }
 
     /// <summary>Deletes some of the rows that were added before a time.</summary>
     /// <returns>How many were deleted.</returns>
     public int DeleteBefore(long beforeMs) => database.Execute(
-        $"DELETE FROM ai_item WHERE id_hash IN (SELECT id_hash FROM ai_item WHERE at_ms < @p0 LIMIT {DeletedAtOnce})", beforeMs);
+        $"DELETE FROM ai_item WHERE id_hash IN (SELECT id_hash FROM ai_item WHERE at_ms < @p0 LIMIT {DeletedAtOnce})",
+        beforeMs);
 }

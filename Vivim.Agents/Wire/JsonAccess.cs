@@ -14,7 +14,10 @@ internal static partial class JsonAccess
     public static readonly JsonWriterOptions Writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Matches an escaped backslash, a surrogate pair, or half of one.</summary>
-    [GeneratedRegex(@"\\\\|\\ud[89ab]..\\ud[c-f]..|(?<lone>\\ud[89a-f]..)", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 10_000)]
+    [GeneratedRegex(
+        @"\\\\|\\ud[89ab]..\\ud[c-f]..|(?<lone>\\ud[89a-f]..)",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
+        10_000)]
     private static partial Regex Escapes { get; }
 
     /// <summary>The undefined element has no fields, so that lookups can be chained.</summary>
@@ -32,6 +35,9 @@ internal static partial class JsonAccess
     public static long? Number(this JsonElement of, string name) =>
         of.Find(name) is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out var number) ? number : null;
 
+    public static bool IsNumber(this JsonElement value, double expected) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out var number) && number == expected;
+
     public static IEnumerable<JsonElement> Items(this JsonElement of, string name) =>
         of.Find(name) is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray() : [];
 
@@ -41,7 +47,8 @@ internal static partial class JsonAccess
         // An escaped character takes up to six bytes.
         var raw = JsonMarshal.GetRawUtf8Value(text)[1..];
         var head = Encoding.UTF8.GetString(raw[..Math.Min(raw.Length, 6 * prefix.Length)]);
-        return head.Replace("\\/", "/", StringComparison.Ordinal).Replace("\\u002f", "/", StringComparison.OrdinalIgnoreCase)
+        return head.Replace("\\/", "/", StringComparison.Ordinal)
+            .Replace("\\u002f", "/", StringComparison.OrdinalIgnoreCase)
             .StartsWith(prefix, StringComparison.Ordinal);
     }
 
@@ -50,7 +57,8 @@ internal static partial class JsonAccess
     {
         if (json.Span.IndexOf("\\ud"u8) < 0 && json.Span.IndexOf("\\uD"u8) < 0) return json;
         var text = Encoding.UTF8.GetString(json.Span);
-        return Encoding.UTF8.GetBytes(Escapes.Replace(text, escape => escape.Groups["lone"].Success ? "\\ufffd" : escape.Value));
+        return Encoding.UTF8.GetBytes(
+            Escapes.Replace(text, escape => escape.Groups["lone"].Success ? "\\ufffd" : escape.Value));
     }
 
     /// <summary>Wraps a value without copying it. The node is valid as long as the value's document.</summary>

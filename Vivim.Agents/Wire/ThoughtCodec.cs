@@ -19,7 +19,8 @@ internal static class ThoughtCodec
     /// <returns>Null if somebody else has made the text.</returns>
     public static JsonElement? TryUnpack(string text)
     {
-        if (!text.StartsWith(Prefix, StringComparison.Ordinal) || !Base64Url.IsValid(text.AsSpan(Prefix.Length))) return null;
+        if (!text.StartsWith(Prefix, StringComparison.Ordinal) || !Base64Url.IsValid(text.AsSpan(Prefix.Length)))
+            return null;
         var json = Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length));
         return RequestJson.IsObject(json) ? JsonElement.Parse(json) : null;
     }

@@ -27,7 +27,8 @@ internal sealed class FakeAnswer
         (Written, Reasoning) = (provider == "anthropic" ? Input / 4 : 0, provider is "openai" or "google" ? 2 : 0);
         var last = ((request["messages"] ?? request["contents"] ?? request["input"]) as JsonArray)?.LastOrDefault();
         var hasResult = ((string[])["\"role\":\"tool\"", "tool_result", "functionResponse", "function_call_output"])
-            .Any(mark => request["tools"] is not null && last?.ToJsonString().Contains(mark, StringComparison.Ordinal) == true);
+            .Any(mark => request["tools"] is not null
+                && last?.ToJsonString().Contains(mark, StringComparison.Ordinal) == true);
         tool = hasResult ? null : Strings(request["tools"], "name").FirstOrDefault();
     }
 

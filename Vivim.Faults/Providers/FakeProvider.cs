@@ -99,7 +99,8 @@ internal sealed class FakeProvider : IAsyncDisposable
         var (account, provider) = (this[secret], path.Split('/')[1]);
         if (account.Script.TryDequeue(out var scripted))
         {
-            account.Received(http.Request.HasJsonContentType() ? (await JsonNode.ParseAsync(http.Request.Body))! : new JsonObject());
+            account.Received(
+                http.Request.HasJsonContentType() ? (await JsonNode.ParseAsync(http.Request.Body))! : new JsonObject());
             await scripted.WriteAsync(http);
             return;
         }
@@ -161,7 +162,9 @@ internal sealed class FakeProvider : IAsyncDisposable
         /// <summary>How the next requests are answered.</summary>
         public ConcurrentQueue<ProviderFault> Faults { get; } = new();
 
-        /// <summary>The exact answers to the next requests. They come before <see cref="Faults"/>, and are not billed.</summary>
+        /// <summary>
+        /// The exact answers to the next requests. They come before <see cref="Faults"/>, and are not billed.
+        /// </summary>
         public ConcurrentQueue<ScriptedAnswer> Script { get; } = new();
 
         public FakeResponses Responses { get; } = new();

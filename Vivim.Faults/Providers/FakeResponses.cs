@@ -45,7 +45,7 @@ internal sealed class FakeResponses
         return [.. events.Select((one, i) => FormatEvent($"response.{one.Type}", one.Fields, i))];
 
         object CreateResponse(string status, object[] output, object? usage) =>
-            new { id, @object = "response", created_at = 1, status, model = answer.Model, service_tier = "default", output, usage };
+            new { id, @object = "response", created_at = 1, status, model = answer.Model, output, usage };
     }
 
     private static string FormatEvent(string type, object fields, int sequenceNumber)
@@ -56,13 +56,14 @@ internal sealed class FakeResponses
         return $"event: {type}\ndata: {data.ToJsonString()}\n\n";
     }
 
-    private static object CreatePart(string text) => new { type = "output_text", text, annotations = Array.Empty<object>() };
+    private static object CreatePart(string text) =>
+        new { type = "output_text", text, annotations = Array.Empty<object>() };
 
     private static object CreateItem(FakeAnswer answer, string id, bool isDone)
     {
         var status = isDone ? "completed" : "in_progress";
-        if (answer.Tool is null)
-            return new { type = "message", id, role = "assistant", status, content = isDone ? (object[])[CreatePart(FakeAnswer.Text)] : [] };
+        object[] content = isDone ? [CreatePart(FakeAnswer.Text)] : [];
+        if (answer.Tool is null) return new { type = "message", id, role = "assistant", status, content };
         var arguments = isDone ? JsonSerializer.Serialize(FakeAnswer.Arguments) : "";
         return new { type = "function_call", id, call_id = $"call_{id[3..]}", name = answer.Tool, arguments, status };
     }

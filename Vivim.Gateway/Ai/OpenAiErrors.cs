@@ -35,7 +35,10 @@ internal static class OpenAiErrors
         },
     };
 
-    /// <summary>OpenAI's reference has the fields of an error event at its top, and clients also look for them in <c>error</c>.</summary>
+    /// <summary>
+    /// OpenAI's reference has the fields of an error event at its top, and clients also look for them in
+    /// <c>error</c>.
+    /// </summary>
     public static JsonObject CreateResponseEvent(CallRefusedException refusal, int sequenceNumber)
     {
         var body = CreateBody(refusal);
@@ -55,7 +58,8 @@ internal static class OpenAiErrors
 
     private static string ChooseType(ErrorReason reason)
     {
-        if (reason == ErrorReason.BudgetExceeded || reason == ErrorReason.ProviderOutOfCredit) return "insufficient_quota";
+        if (reason == ErrorReason.BudgetExceeded || reason == ErrorReason.ProviderOutOfCredit)
+            return "insufficient_quota";
         return ChooseStatus(reason) switch
         {
             401 => "authentication_error",

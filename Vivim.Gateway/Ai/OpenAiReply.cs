@@ -11,7 +11,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Gateway.Ai;
 
 /// <summary>Writes the events of one call as an HTTP response: headers, and then JSON or server-sent events.</summary>
-/// <param name="hasTypedEvents">Whether each event must have a type and a sequence number, as in a response's stream.</param>
+/// <param name="hasTypedEvents">
+/// Whether each event must have a type and a sequence number, as in a response's stream.
+/// </param>
 internal sealed class OpenAiReply(HttpContext http, bool hasTypedEvents, TimeProvider clock)
 {
     /// <summary>Proxies end a connection that is silent for a minute, and a model can reason for longer.</summary>
@@ -36,8 +38,11 @@ internal sealed class OpenAiReply(HttpContext http, bool hasTypedEvents, TimePro
         }
         else if (!http.RequestAborted.IsCancellationRequested)
         {
-            var error = hasTypedEvents ? OpenAiErrors.CreateResponseEvent(refusal, sentEvents) : OpenAiErrors.CreateBody(refusal);
-            await WriteEvent(new AnswerFrame(hasTypedEvents ? "error" : null, JsonSerializer.SerializeToUtf8Bytes(error)));
+            var error = hasTypedEvents
+                ? OpenAiErrors.CreateResponseEvent(refusal, sentEvents)
+                : OpenAiErrors.CreateBody(refusal);
+            await WriteEvent(
+                new AnswerFrame(hasTypedEvents ? "error" : null, JsonSerializer.SerializeToUtf8Bytes(error)));
         }
     }
 
@@ -79,7 +84,8 @@ internal sealed class OpenAiReply(HttpContext http, bool hasTypedEvents, TimePro
         }
         finally
         {
-            // An enumerator cannot be disposed in mid-step. A write fails only with the connection, which ends the step too.
+            // An enumerator cannot be disposed in mid-step.
+            // A write fails only with the connection, which ends the step too.
             await pending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -11,7 +11,9 @@ internal sealed class OpenAiRequest(HttpContext http, AiMemory memory, InputLimi
     /// <summary>Room for a photo of 20 MB in base64.</summary>
     public const int MaxBytes = 32 << 20;
 
-    /// <summary>Most clients see a refusal only if they could send their whole request, so this much is read and dropped.</summary>
+    /// <summary>
+    /// Most clients see a refusal only if they could send their whole request, so this much is read and dropped.
+    /// </summary>
     public const int MaxDrainedBytes = 4 * MaxBytes;
 
     /// <summary>A request is held as it has come, and its texts again for a translation.</summary>
@@ -58,7 +60,8 @@ internal sealed class OpenAiRequest(HttpContext http, AiMemory memory, InputLimi
     }
 
     private static CallRefusedException TooLarge() =>
-        ErrorReason.MessageTooLarge.Because($"a request has at most {MaxBytes} bytes", ErrorMetadata.OfLimit(MaxBytes, "bytes"));
+        ErrorReason.MessageTooLarge.Because(
+            $"a request has at most {MaxBytes} bytes", ErrorMetadata.OfLimit(MaxBytes, "bytes"));
 
     private async Task<ReadOnlyMemory<byte>> ReadBody()
     {

@@ -32,7 +32,8 @@ internal sealed class OpenAiRoutes(
         routes.MapGet("/models/{**id}", ShowModels);
     }
 
-    private static object DescribeModel(string id, string provider) => new { id, @object = "model", created = 0, owned_by = provider };
+    private static object DescribeModel(string id, string provider) =>
+        new { id, @object = "model", created = 0, owned_by = provider };
 
     private async Task Call(HttpContext http, Protocol protocol)
     {
@@ -53,7 +54,8 @@ internal sealed class OpenAiRoutes(
         }
         catch (Exception e)
         {
-            await reply.Refuse(CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+            await reply.Refuse(
+                CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
         }
     }
 
@@ -64,14 +66,16 @@ internal sealed class OpenAiRoutes(
             var order = await Authenticate(http);
 
             // Clients escape the slash of a model's name, and the router keeps that escape.
-            var answer = http.GetRouteValue("id") is string { Length: > 0 } escaped && Uri.UnescapeDataString(escaped) is var id
+            var answer = http.GetRouteValue("id") is string { Length: > 0 } escaped
+                && Uri.UnescapeDataString(escaped) is var id
                 ? DescribeModel(id, await calls.Value.FindProvider(order with { Model = id }, http.RequestAborted))
                 : await ListModels(order, http.RequestAborted);
             await http.Response.WriteAsJsonAsync(answer, http.RequestAborted);
         }
         catch (Exception e)
         {
-            await OpenAiErrors.Refuse(http, CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+            await OpenAiErrors.Refuse(
+                http, CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
         }
     }
 
@@ -82,5 +86,7 @@ internal sealed class OpenAiRoutes(
     }
 
     private Task<CallOrder> Authenticate(HttpContext http) => calls.Value.Authenticate(
-        TokenGate.TextOf(http.Request.Headers.Authorization) ?? "", http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
+        TokenGate.TextOf(http.Request.Headers.Authorization) ?? "",
+        http.Features.GetRequiredFeature<Caller>().Origin,
+        http.RequestAborted);
 }

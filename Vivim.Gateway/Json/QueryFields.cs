@@ -46,7 +46,8 @@ internal static class QueryFields
     /// <summary>A query gives the fields of a message one by one, as in <c>filter.key</c>.</summary>
     private static IEnumerable<(string Name, string JsonName, FieldDescriptor Field)> ListNames(FieldDescriptor field)
     {
-        if (field is not { FieldType: FieldType.Message, IsRepeated: false }) return [(field.Name, field.JsonName, field)];
+        if (field is not { FieldType: FieldType.Message, IsRepeated: false })
+            return [(field.Name, field.JsonName, field)];
         return field.MessageType.Fields.InDeclarationOrder()
             .Select(inner => ($"{field.Name}.{inner.Name}", $"{field.JsonName}.{inner.JsonName}", inner));
     }

@@ -42,7 +42,9 @@ internal sealed class BytesInFlight(long total, TimeProvider clock)
         lock (gate) return budget.TryTakeForCall(address, bytes);
     }
 
-    /// <summary>Takes bytes for an answer before it is made; waits for them in turn, for at most <see cref="MaxWait"/>.</summary>
+    /// <summary>
+    /// Takes bytes for an answer before it is made; waits for them in turn, for at most <see cref="MaxWait"/>.
+    /// </summary>
     /// <returns>
     /// What is taken, which is less for an answer that is larger than one may count for; null where there was not enough in time, or too
     /// many wait.

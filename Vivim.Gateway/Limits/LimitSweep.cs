@@ -2,8 +2,8 @@ namespace Vivim.Gateway.Limits;
 
 /// <summary>Once a second ends what has had its time, and once a minute says in the log what limits have refused and ended.</summary>
 internal sealed class LimitSweep(
-    ConnectionLimiter connections, InputLimiter input, CallLimiter calls, BytesInFlight bytes, ContentLimiter content, AiMemory ai,
-    LimitTally tally, TimeProvider clock, ILogger<LimitSweep> log) : BackgroundService
+    ConnectionLimiter connections, InputLimiter input, CallLimiter calls, BytesInFlight bytes, ContentLimiter content,
+    AiMemory ai, LimitTally tally, TimeProvider clock, ILogger<LimitSweep> log) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);

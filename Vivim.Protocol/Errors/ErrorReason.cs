@@ -244,7 +244,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ProviderRefusedRequest =
         Row(StatusCode.InvalidArgument, "change the request: the message has the provider's words");
     public static readonly ErrorReason ProviderOutOfCredit =
-        Row(StatusCode.ResourceExhausted, "the provider's account has no credit left: the operator must add some, or another key");
+        Row(StatusCode.ResourceExhausted, "the provider's account has no credit left: the operator must add some");
     public static readonly ErrorReason ContextLengthExceeded =
         Row(StatusCode.InvalidArgument, "the prompt does not fit the model's context: shorten it, or take another model");
     public static readonly ErrorReason ModelFailed =

@@ -69,7 +69,9 @@ public sealed class Sql(DbConnection connection, DbTransaction? transaction)
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>Runs one statement for each row of values, and compiles it only once. Its text must be a constant.</summary>
+    /// <summary>
+    /// Runs one statement for each row of values, and compiles it only once. Its text must be a constant.
+    /// </summary>
     /// <returns>The number of changed rows.</returns>
     public int ExecuteEach(string text, IEnumerable<object[]> rows)
     {

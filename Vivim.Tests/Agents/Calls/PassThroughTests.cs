@@ -61,8 +61,10 @@ public sealed class PassThroughTests
     [Theory]
     [InlineData("""{"role":"user","content":[{"type":"input_file","file_id":"f"}]}""", "input[0].content[0].type input_file")]
     [InlineData("""{"role":"user","content":[{"type":"input_image","file_id":"f"}]}""", "input[0].content[0].file_id")]
-    [InlineData("""{"role":"user","content":[{"type":"input_image","image_url":"file:///etc/passwd"}]}""", "image_url must begin")]
-    [InlineData("""{"type":"function_call_output","call_id":"c","output":[{"type":"input_file"}]}""", "input[0].output[0].type")]
+    [InlineData("""{"role":"user","content":[{"type":"input_image","image_url":"file:///etc/passwd"}]}""",
+        "image_url must begin")]
+    [InlineData("""{"type":"function_call_output","call_id":"c","output":[{"type":"input_file"}]}""",
+        "input[0].output[0].type")]
     [InlineData("""{"type":"additional_tools","tools":[]}""", "input[0].type additional_tools")]
     [InlineData("""{"role":"user","content":7}""", "input[0].content must be")]
     [InlineData("""{"role":"user","role":"system"}""", "not valid JSON")]
@@ -73,7 +75,8 @@ public sealed class PassThroughTests
     public void The_worst_case_covers_every_choice_and_every_field()
     {
         var plain = Chat("openai", $""" {Hello},"max_tokens":20 """).Prepared.Size;
-        var large = Chat("openai", $$""" {{Hello}},"max_tokens":20,"n":3,"documents":["{{new string('a', 5_000)}}"] """).Prepared.Size;
+        var large = Chat("openai", $$""" {{Hello}},"max_tokens":20,"n":3,"documents":["{{new string('a', 5_000)}}"] """)
+            .Prepared.Size;
 
         Assert.Equal((20, 60), (plain.OutputTokens, large.OutputTokens));
         Assert.InRange(large.InputTokens - plain.InputTokens, 5_000, 5_100);
@@ -116,7 +119,8 @@ public sealed class PassThroughTests
         Assert.Equal([role, text], exchange.Read(text, finish, usage, "[DONE]"));
 
         string[] last = wantsUsage ? [finish, usage] : [finish];
-        Assert.Equal([.. last.Select(chunk => chunk[..^1] + ""","vivim":{"cost_micros":1}}"""), "[DONE]"], exchange.End());
+        Assert.Equal(
+            [.. last.Select(chunk => chunk[..^1] + ""","vivim":{"cost_micros":1}}"""), "[DONE]"], exchange.End());
         Assert.Equal(10, exchange.Progress.Usage!.InputTokens);
     }
 

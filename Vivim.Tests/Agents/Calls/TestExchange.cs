@@ -11,12 +11,15 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Calls;
 
-/// <summary>One attempt without a node: what the provider would get, and what the caller would get of an answer.</summary>
+/// <summary>
+/// One attempt without a node: what the provider would get, and what the caller would get of an answer.
+/// </summary>
 internal sealed class TestExchange
 {
     public const string Hello = """ "messages":[{"role":"user","content":"hello"}] """;
 
-    public const string Weather = """ "tools":[{"type":"function","function":{"name":"weather","parameters":{"type":"object"}}}] """;
+    public const string Weather =
+        """ "tools":[{"type":"function","function":{"name":"weather","parameters":{"type":"object"}}}] """;
 
     private static readonly PriceList Prices = PriceFile.Read("");
     private static readonly AiSettings Settings = AiSettings.From(TestSettings.Of().Reader);
@@ -41,7 +44,8 @@ internal sealed class TestExchange
 
     /// <param name="target">PROVIDER or PROVIDER/MODEL.</param>
     /// <param name="fields">The request's JSON without its braces.</param>
-    public static TestExchange Chat(string target, string fields = Hello) => new(new ChatCompletionCall(Wrap(fields)), target);
+    public static TestExchange Chat(string target, string fields = Hello) =>
+        new(new ChatCompletionCall(Wrap(fields)), target);
 
     public static TestExchange Response(string target, string fields) => new(new ResponseCall(Wrap(fields)), target);
 
@@ -62,7 +66,8 @@ internal sealed class TestExchange
     public List<string> Read(params string[] messages)
     {
         List<AnswerFrame> frames = [];
-        foreach (var message in messages) Prepared.Exchange.Read(new ProviderMessage(null, Encoding.UTF8.GetBytes(message)), new(), frames);
+        foreach (var message in messages)
+            Prepared.Exchange.Read(new ProviderMessage(null, Encoding.UTF8.GetBytes(message)), new(), frames);
         return frames.ConvertAll(frame => Encoding.UTF8.GetString(frame.Data.Span));
     }
 

@@ -29,7 +29,8 @@ public sealed class GeminiTests
               {"role":"tool","tool_call_id":"{{ids[1]}}","content":"Oslo"},{"role":"tool","tool_call_id":"{{ids[0]}}","content":"noon"}]
             """).Sent;
 
-        Assert.Equal((2, "tool_calls"), (ids.Where(id => id.Length > 0).Distinct().Count(), (string?)choice["finish_reason"]));
+        Assert.Equal(
+            (2, "tool_calls"), (ids.Where(id => id.Length > 0).Distinct().Count(), (string?)choice["finish_reason"]));
         AssertJson(Replayed, sent["contents"]);
     }
 
@@ -69,7 +70,8 @@ public sealed class GeminiTests
     [InlineData("true")]
     public void A_blocked_prompt_is_a_filtered_answer_with_a_usage(string stream)
     {
-        const string blocked = """{"promptFeedback":{"blockReason":"PROHIBITED_CONTENT"},"usageMetadata":{"promptTokenCount":10}}""";
+        const string blocked =
+            """{"promptFeedback":{"blockReason":"PROHIBITED_CONTENT"},"usageMetadata":{"promptTokenCount":10}}""";
         var chat = Chat("google", $""" {Hello},"stream":{stream} """);
         var response = Response("google", $""" "input":"hi","stream":{stream} """).Answer(blocked);
 
@@ -82,7 +84,8 @@ public sealed class GeminiTests
     public void A_malformed_call_is_a_failure_and_no_empty_answer()
     {
         var exchange = Chat("google");
-        exchange.Read("""{"candidates":[{"finishReason":"MALFORMED_FUNCTION_CALL"}],"usageMetadata":{"promptTokenCount":10}}""");
+        exchange.Read(
+            """{"candidates":[{"finishReason":"MALFORMED_FUNCTION_CALL"}],"usageMetadata":{"promptTokenCount":10}}""");
         Assert.Equal(Finish.Failure, exchange.Progress.Finish);
     }
 }

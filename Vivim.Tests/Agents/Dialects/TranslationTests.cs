@@ -23,7 +23,8 @@ public sealed class TranslationTests
         foreach (var (name, value) in fields)
         {
             var request = $""" {Hello},{Weather},"max_tokens":4000,"{name}":{value} """;
-            if (Record.Exception(() => Chat(provider, request)) is not null) AssertRefused(name, () => Chat(provider, request));
+            if (Record.Exception(() => Chat(provider, request)) is not null)
+                AssertRefused(name, () => Chat(provider, request));
             else Assert.True(plain != Chat(provider, request).SentText, $"{name} is dropped");
         }
     }
@@ -59,7 +60,8 @@ public sealed class TranslationTests
     [MemberData(nameof(Translated))]
     public void A_schema_and_an_escaped_image_arrive_unchanged(string provider)
     {
-        const string schema = """{"type":"object","properties":{"stars":{"type":"integer","maximum":5},"note":{}},"required":["stars"]}""";
+        const string schema =
+            """{"type":"object","properties":{"stars":{"type":"integer","maximum":5},"note":{}},"required":["stars"]}""";
         var sent = Chat(provider, $$$"""
             "messages":[{"role":"user","content":[{"type":"image_url","image_url":{"url":"data:image\/png;base64,AA\u002B\/"}}]}],
             "response_format":{"type":"json_schema","json_schema":{"name":"a","schema":{{{schema}}} }}
@@ -93,7 +95,8 @@ public sealed class TranslationTests
     [InlineData("google", """{"candidates":[{"content":{"parts":[{"text":"\ud83d"}]}}],"usageMetadata":{"promptTokenCount":9}}""")]
     [InlineData("anthropic", """{"type":"message","content":[{"text":"\ud83d"}],"usage":{"input_tokens":9,"output_tokens":1}}""")]
     [InlineData("mistral", """{"choices":[{"message":{"content":"\ud83d"}}],"usage":{"prompt_tokens":9}}""")]
-    public void An_answer_without_a_finish_reason_and_with_half_a_character_has_its_text_and_usage(string provider, string answer)
+    public void An_answer_without_a_finish_reason_and_with_half_a_character_has_its_text_and_usage(
+        string provider, string answer)
     {
         var exchange = Chat(provider);
         Assert.Equal("\ufffd", (string?)exchange.Answer(answer)["choices"]![0]!["message"]!["content"]);
@@ -116,7 +119,8 @@ public sealed class TranslationTests
     public void A_stream_names_its_role_once()
     {
         var exchange = Chat("ollama", $""" {Hello},"stream":true """);
-        var frames = exchange.Read("""{"message":{"content":"a"}}""", """{"message":{"content":"b"},"done":true}""").Concat(exchange.End());
+        var frames = exchange.Read("""{"message":{"content":"a"}}""", """{"message":{"content":"b"},"done":true}""")
+            .Concat(exchange.End());
         Assert.Single(frames, frame => frame.Contains("assistant", StringComparison.Ordinal));
     }
 
@@ -201,6 +205,7 @@ public sealed class TranslationTests
         Assert.Equal(("response.created", "response.completed"), ((string?)all[0]["type"], (string?)all[^1]["type"]));
         Assert.Equal(
             ["reasoning  ", "message  ", "function_call a {\"x\":1}", "function_call b {}"],
-            all[^1]["response"]!["output"]!.AsArray().Select(item => $"{item!["type"]} {item["call_id"]} {item["arguments"]}"));
+            all[^1]["response"]!["output"]!.AsArray().Select(
+                item => $"{item!["type"]} {item["call_id"]} {item["arguments"]}"));
     }
 }

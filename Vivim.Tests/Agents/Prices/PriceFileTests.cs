@@ -17,8 +17,10 @@ public sealed class PriceFileTests : IDisposable
     [Theory]
     [InlineData("""{"provider":"openai","model":"b","inputMicros":1}""", "row 2 (openai/b) has no outputMicros")]
     [InlineData("""{"provider":"openai","model":"b","inputMicros":null,"outputMicros":1}""", "has no inputMicros")]
-    [InlineData("""{"provider":"openai","model":"b","inputMicros":9,"input_micros":0,"outputMicros":1}""", "has inputMicros twice")]
-    [InlineData("""{"provider":"openai","model":"b","inputMicros":9,"outputMicros":1,"outputMicros":0}""", "has outputMicros twice")]
+    [InlineData("""{"provider":"openai","model":"b","inputMicros":9,"input_micros":0,"outputMicros":1}""",
+        "has inputMicros twice")]
+    [InlineData("""{"provider":"openai","model":"b","inputMicros":9,"outputMicros":1,"outputMicros":0}""",
+        "has outputMicros twice")]
     [InlineData("""{"provider":"opneai","model":"b","inputMicros":1,"outputMicros":1}""", "needs one of the providers")]
     [InlineData("""{"provider":"openai","inputMicros":1,"outputMicros":1}""", "has no model")]
     [InlineData(Row, "row 2 (openai/a) repeats")]
@@ -51,7 +53,8 @@ public sealed class PriceFileTests : IDisposable
         var found = "";
 
         var refusal = Record.Exception(() => found = string.Join(
-            ", ", router.Routes(new(model, ""), []).Select(route => $"{route.Key.Name} {route.Model} {route.Price.InputMicros}")));
+            ", ", router.Routes(new(model, ""), []).Select(
+                route => $"{route.Key.Name} {route.Model} {route.Price.InputMicros}")));
 
         Assert.Equal(expected, (refusal as Vivim.Protocol.Errors.CallRefusedException)?.Reason.Name ?? found);
     }

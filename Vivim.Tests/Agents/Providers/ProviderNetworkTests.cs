@@ -24,7 +24,8 @@ public sealed class ProviderNetworkTests : IDisposable
     [InlineData(true)]
     public async Task A_name_that_resolves_to_loopback_is_not_dialled(bool hasProxy)
     {
-        var failure = await FailAsync(hasProxy ? ReadProxy(bypass: "") : null, $"http://localhost:{Port}", allowsPrivateAddress: false);
+        var failure = await FailAsync(
+            hasProxy ? ReadProxy(bypass: "") : null, $"http://localhost:{Port}", allowsPrivateAddress: false);
 
         Assert.Equal((ErrorReason.ProviderAddressForbidden, false), (failure.Refusal.Reason, failure.MayBeCharged));
         Assert.False(listener.Pending());
@@ -51,15 +52,18 @@ public sealed class ProviderNetworkTests : IDisposable
     [Fact]
     public void A_password_in_the_proxys_address_is_refused_and_not_repeated()
     {
-        var refusal = Assert.Throws<SettingsException>(() => TestSettings.Of(("ai.proxy.address", "http://ann:hunter2@proxy:3128")));
+        var refusal = Assert.Throws<SettingsException>(
+            () => TestSettings.Of(("ai.proxy.address", "http://ann:hunter2@proxy:3128")));
         Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task<ProviderFailure> FailAsync(ProviderProxy? proxy, string address, bool allowsPrivateAddress)
     {
         using var network = new ProviderNetwork(proxy);
-        var client = new ProviderClient(network.To(allowsPrivateAddress), Provider.All[0], address, "", TimeSpan.FromMinutes(1));
-        return client.Explain(await Assert.ThrowsAnyAsync<Exception>(() => client.Fetch(HttpMethod.Get, "models", null, default)));
+        var client = new ProviderClient(
+            network.To(allowsPrivateAddress), Provider.All[0], address, "", TimeSpan.FromMinutes(1));
+        return client.Explain(
+            await Assert.ThrowsAnyAsync<Exception>(() => client.Fetch(HttpMethod.Get, "models", null, default)));
     }
 
     private ProviderProxy? ReadProxy(string bypass) =>

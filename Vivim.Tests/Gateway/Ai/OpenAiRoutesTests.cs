@@ -110,7 +110,8 @@ public sealed class OpenAiRoutesTests(AiNode node)
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", secret) } };
 
         using var response = await http.PostAsJsonAsync(
-            new Uri(node.Process.Http, "v1/chat/completions"), new { messages = new[] { new { role = "user", content } } });
+            new Uri(
+                node.Process.Http, "v1/chat/completions"), new { messages = new[] { new { role = "user", content } } });
 
         Assert.True(response.IsSuccessStatusCode && response.RequestMessage!.Headers.TransferEncodingChunked == true);
         Assert.Equal(content, (string?)node.AccountOf(key).LastRequest!["messages"]![0]!["content"]);

@@ -11,7 +11,8 @@ namespace Vivim.Tests.Gateway.Ai;
 public sealed class ProviderBehaviorTests(AiNode node)
 {
     private const string Overloaded = """{"type":"error","error":{"type":"overloaded_error","message":"Overloaded"}}""";
-    private const string Blocked = """{"promptFeedback":{"blockReason":"SAFETY"},"usageMetadata":{"promptTokenCount":10}}""";
+    private const string Blocked =
+        """{"promptFeedback":{"blockReason":"SAFETY"},"usageMetadata":{"promptTokenCount":10}}""";
 
     [InteropFact]
     public async Task Every_finish_reason_in_the_providers_libraries_has_a_meaning()
@@ -41,7 +42,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
               {"role":"assistant","tool_calls":[{"id":"call12345","function":{"name":"weather","arguments":"{}"}}]},
               {"role":"tool","tool_call_id":"call12345","content":"rain"}]
             """;
-        TestExchange.AssertJson(theirs["google"]!.ToJsonString(), TestExchange.Chat("google/gemini-2.5-flash", request).Sent);
+        TestExchange.AssertJson(
+            theirs["google"]!.ToJsonString(), TestExchange.Chat("google/gemini-2.5-flash", request).Sent);
         TestExchange.AssertJson(theirs["mistral"]!.ToJsonString(), TestExchange.Chat("mistral", request).Sent);
     }
 
@@ -60,11 +62,15 @@ public sealed class ProviderBehaviorTests(AiNode node)
     }
 
     [Theory]
-    [InlineData("anthropic", """{"type":"message_start","message":{"usage":{"input_tokens":9,"output_tokens":1}}}""", Overloaded)]
-    [InlineData("openai", """{"choices":[{"delta":{"role":"assistant","content":""}}]}""", """{"error":{"type":"server_error"}}""")]
-    [InlineData("mistral", """{"choices":[{"delta":{"role":"assistant","content":""}}]}""", """{"object":"error","message":"no"}""")]
+    [InlineData("anthropic", """{"type":"message_start","message":{"usage":{"input_tokens":9,"output_tokens":1}}}""",
+        Overloaded)]
+    [InlineData("openai", """{"choices":[{"delta":{"role":"assistant","content":""}}]}""",
+        """{"error":{"type":"server_error"}}""")]
+    [InlineData("mistral", """{"choices":[{"delta":{"role":"assistant","content":""}}]}""",
+        """{"object":"error","message":"no"}""")]
     [InlineData("google", "{}", """{"error":{"code":503,"status":"UNAVAILABLE"}}""")]
-    public async Task An_error_event_before_any_output_costs_nothing_and_is_retried(string provider, string start, string error)
+    public async Task An_error_event_before_any_output_costs_nothing_and_is_retried(
+        string provider, string start, string error)
     {
         var (key, secret) = await ScriptAsync(provider, ScriptedAnswer.Events(start, error));
 
@@ -82,7 +88,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
 
         var reply = await node.PostAsync(secret, """{"input":"hi","stream":true}""", "responses");
 
-        var last = JsonNode.Parse(reply.Body[reply.Body.LastIndexOf("data: ", StringComparison.Ordinal)..]["data: ".Length..])!;
+        var last =
+            JsonNode.Parse(reply.Body[reply.Body.LastIndexOf("data: ", StringComparison.Ordinal)..]["data: ".Length..])!;
         Assert.Equal("error 4 provider_broke_off", $"{last["type"]} {last["sequence_number"]} {last["code"]}");
         Assert.Contains("Overloaded", (string?)last["message"], StringComparison.Ordinal);
         Assert.Equal("InDoubt PROVIDER_BROKE_OFF", await DescribeLogAsync(key));
@@ -120,7 +127,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
     [Fact]
     public async Task Overload_opens_the_models_breaker_for_everybody()
     {
-        var (key, secret) = await ScriptAsync("anthropic", [.. Enumerable.Repeat(new ScriptedAnswer(Overloaded, 529), 9)]);
+        var (key, secret) = await ScriptAsync(
+            "anthropic", [.. Enumerable.Repeat(new ScriptedAnswer(Overloaded, 529), 9)]);
         for (var i = 0; i < 3; i++) await node.ChatAsync(secret);
 
         Assert.Equal("provider_unavailable", (await node.ChatAsync((await node.CreateAsync([key])).Secret)).Error);
@@ -133,11 +141,13 @@ public sealed class ProviderBehaviorTests(AiNode node)
     public async Task No_credit_is_not_retried_and_keeps_the_providers_message()
     {
         var (key, secret) = await ScriptAsync(
-            "openai", new ScriptedAnswer("""{"error":{"message":"No quota is left.","code":"insufficient_quota"}}""", 429));
+            "openai", new ScriptedAnswer(
+                """{"error":{"message":"No quota is left.","code":"insufficient_quota"}}""", 429));
 
         var reply = await node.ChatAsync(secret);
 
-        Assert.Equal((429, "provider_out_of_credit", "false"), (reply.Status, reply.Error, reply.Headers["x-should-retry"]));
+        Assert.Equal(
+            (429, "provider_out_of_credit", "false"), (reply.Status, reply.Error, reply.Headers["x-should-retry"]));
         Assert.Contains("No quota is left.", reply.Body, StringComparison.Ordinal);
         Assert.Equal("Failed PROVIDER_OUT_OF_CREDIT", await DescribeLogAsync(key));
     }
@@ -151,7 +161,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
         var seeded = await node.PostAsync(secret, $$"""{"seed":7,{{TestExchange.Hello}}}""");
         var tagged = await node.PostAsync(secret, $$"""{"metadata":{"a":"b"},{{TestExchange.Hello}}}""");
 
-        Assert.Equal((openAi, $"{claude}: INVALID_ARGUMENT"), (seeded.Headers["vivim-key"], seeded.Headers["vivim-fallback"]));
+        Assert.Equal(
+            (openAi, $"{claude}: INVALID_ARGUMENT"), (seeded.Headers["vivim-key"], seeded.Headers["vivim-fallback"]));
         Assert.Equal((claude, "metadata"), (tagged.Headers["vivim-key"], tagged.Headers["vivim-ignored"]));
         Assert.Equal(1, node.AccountOf(claude).Requests);
     }
@@ -159,7 +170,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
     [Fact]
     public async Task A_stream_is_kept_alive_while_the_model_is_silent()
     {
-        var (_, secret) = await ScriptAsync("google", ScriptedAnswer.Events(Blocked) with { Silence = TimeSpan.FromSeconds(16) });
+        var (_, secret) = await ScriptAsync(
+            "google", ScriptedAnswer.Events(Blocked) with { Silence = TimeSpan.FromSeconds(16) });
 
         var reply = await node.ChatAsync(secret, stream: true);
 
@@ -175,7 +187,8 @@ public sealed class ProviderBehaviorTests(AiNode node)
               {"functionCall":{"name":"current_time"},"thoughtSignature":"c2ln"},{"functionCall":{"name":"chain_status"}}]}}]}
             """));
 
-        await node.Ai.AskAsync(new() { Question = "When?", Model = $"google/{key}", Tools = { "current_time", "chain_status" } });
+        await node.Ai.AskAsync(
+            new() { Question = "When?", Model = $"google/{key}", Tools = { "current_time", "chain_status" } });
 
         var contents = node.AccountOf(key).LastRequest!["contents"]!.AsArray();
         Assert.Equal("c2ln", (string?)contents[^2]!["parts"]![0]!["thoughtSignature"]);
@@ -183,9 +196,12 @@ public sealed class ProviderBehaviorTests(AiNode node)
     }
 
     [Theory]
-    [InlineData("openai", """{"status":"failed","errors":{"data":[{"code":"token_limit_exceeded","message":"Too many."}]}}""", "")]
-    [InlineData("openai", """{"status":"completed","error_file_id":"e"}""", """ "response":{"body":{"error":{"message":"Too many."}}} """)]
-    [InlineData("anthropic", """{"processing_status":"ended"}""", """ "result":{"type":"errored","error":{"error":{"message":"Too many."}}} """)]
+    [InlineData("openai", """{"status":"failed","errors":{"data":[{"code":"token_limit_exceeded","message":"Too many."}]}}""",
+        "")]
+    [InlineData("openai", """{"status":"completed","error_file_id":"e"}""",
+        """ "response":{"body":{"error":{"message":"Too many."}}} """)]
+    [InlineData("anthropic", """{"processing_status":"ended"}""",
+        """ "result":{"type":"errored","error":{"error":{"message":"Too many."}}} """)]
     public async Task A_failed_batch_gives_the_providers_reason(string provider, string batch, string result)
     {
         var model = provider == "openai" ? "gpt-4.1" : "claude-opus-4-5";

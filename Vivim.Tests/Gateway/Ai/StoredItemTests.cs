@@ -25,7 +25,8 @@ public sealed class StoredItemTests(AiNode node)
             $$"""{"type":"item_reference","id":"{{id}}"}""", $$"""{"id":"{{id}}"}""", $$"""{"type":"reasoning","id":"{{id}}"}""",
             $$"""{"role":"assistant","id":"{{id}}","content":"a"}""", """{"type":"item_reference","id":"msg_unknown"}""",
         ];
-        foreach (var item in foreign) await AssertRefusedAsync(ben, Refer(item), "input[1] names nothing that this key has stored");
+        foreach (var item in foreign)
+            await AssertRefusedAsync(ben, Refer(item), "input[1] names nothing that this key has stored");
         Assert.Equal(2, node.AccountOf(key).Requests);
     }
 
@@ -54,13 +55,15 @@ public sealed class StoredItemTests(AiNode node)
         var key = await node.AddAsync("mistral");
         var (_, secret) = await node.CreateAsync([key]);
         const string answer = "a confidential answer";
-        node.AccountOf(key).Script.Enqueue(new($$$"""{"choices":[{"message":{"content":"{{{answer}}}"}}],"usage":{"prompt_tokens":1}}"""));
+        node.AccountOf(key).Script.Enqueue(
+            new($$$"""{"choices":[{"message":{"content":"{{{answer}}}"}}],"usage":{"prompt_tokens":1}}"""));
 
         var stored = (string)(await RespondAsync(secret, """ "input":"hi" """))["output"]![0]!["id"]!;
         var unstored = (await RespondAsync(secret, """ "input":"hi","store":false """))["output"]![0]!["id"];
 
         await AssertRefusedAsync(secret, Refer($$"""{"id":"{{unstored}}"}"""), "store");
-        var bytes = string.Concat(Directory.GetFiles(node.Files.Data, "ai.db*").Select(file => File.ReadAllText(file, Encoding.Latin1)));
+        var bytes = string.Concat(
+            Directory.GetFiles(node.Files.Data, "ai.db*").Select(file => File.ReadAllText(file, Encoding.Latin1)));
         Assert.Contains(key, bytes, StringComparison.Ordinal);
         Assert.All([stored, answer], secretive => Assert.DoesNotContain(secretive, bytes, StringComparison.Ordinal));
     }
@@ -70,16 +73,19 @@ public sealed class StoredItemTests(AiNode node)
     {
         var key = await node.AddAsync("ollama");
         var (_, secret) = await node.CreateAsync([key]);
-        node.AccountOf(key).Script.Enqueue(new("""{"message":{"thinking":"hm","content":"hi"},"done":true,"eval_count":1}"""));
+        node.AccountOf(key).Script.Enqueue(
+            new("""{"message":{"thinking":"hm","content":"hi"},"done":true,"eval_count":1}"""));
         var output = (await RespondAsync(secret, """ "input":"hi","store":false """))["output"]!.ToJsonString();
 
         var id = (await RespondAsync(secret, Refer(output[1..^1])))["id"];
 
         Assert.Equal("hm", (string?)node.AccountOf(key).LastRequest!["messages"]![1]!["thinking"]);
-        await AssertRefusedAsync(secret, $""" "input":"so?","previous_response_id":"{id}" """, "cannot be passed on to ollama");
+        await AssertRefusedAsync(
+            secret, $""" "input":"so?","previous_response_id":"{id}" """, "cannot be passed on to ollama");
     }
 
-    private static string Refer(string item) => $$""" "input":[{"role":"user","content":"hi"},{{item}},{"role":"user","content":"so?"}] """;
+    private static string Refer(string item) =>
+        $$""" "input":[{"role":"user","content":"hi"},{{item}},{"role":"user","content":"so?"}] """;
 
     private async Task<JsonNode> RespondAsync(string secret, string fields)
     {

@@ -23,7 +23,8 @@ public sealed class LimitSweepTests
         var input = new InputLimiter(settings, tally, clock);
         var content = new ContentLimiter(TestSettings.Of().Limits, tally, clock);
         var ai = new AiMemory(settings, content, tally, clock);
-        using var sweep = new LimitSweep(connections, input, calls, bytes, content, ai, tally, clock, NullLogger<LimitSweep>.Instance);
+        using var sweep = new LimitSweep(
+            connections, input, calls, bytes, content, ai, tally, clock, NullLogger<LimitSweep>.Instance);
         var silent = Enumerable.Range(0, 3).Select(i => new Stubborn(isStubborn: i == 0)).ToList();
         var serving = silent.Select(connection => connections.Serve(connection, one => ((Stubborn)one).Ended)).ToList();
 

@@ -54,7 +54,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         foreach (var command in commands) await RunAsync(command);
         var provider = await node.AddAsync("openai");
         var app = await node.CreateAsync([provider]);
-        Assert.Null((await node.ChatAsync(app.Secret)).Error);
+        var response = JsonNode.Parse((await node.PostAsync(app.Secret, """{"input":"hi"}""", "responses")).Body)!["id"];
         var spent = await node.TotalAsync(app.Name);
         AssertNamesOmissions((string)(await RunAsync("backup create"))["outcome"]!);
         AssertHoldsNoSecret(app.Secret, AiNode.SecretOf(provider));
@@ -75,7 +75,8 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         }
 
         await node.RestartAsync(() => { });
-        Assert.Null((await node.ChatAsync(app.Secret)).Error);
+        var next = $$"""{"input":"so?","previous_response_id":"{{response}}"}""";
+        Assert.Equal(200, (await node.PostAsync(app.Secret, next, "responses")).Status);
         Assert.Equal(2, node.AccountOf(provider).Requests);
     }
 

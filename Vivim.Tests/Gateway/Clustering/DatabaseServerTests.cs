@@ -77,6 +77,11 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         Assert.NotNull(jobs.OutcomeOf("j"));
         Assert.Equal((0, 1), (notes.Delete("ben", ""), notes.Delete("ann", "")));
         Assert.Null(jobs.RequestOf("j"));
+
+        var items = new ItemTable(database);
+        items.Add([new("i", "ann", "k", 5, 1, [7]), new("i", "ben", "k", 0, 0, [])], atMs: 1);
+        Assert.Equivalent(new ItemRow("i", "ann", "k", 5, 1, [7]), Assert.Single(items.Find(["i", "other"])));
+        Assert.Equal((0, 1), (items.DeleteBefore(1), items.DeleteBefore(2)));
     }
 
     [PostgresFact]

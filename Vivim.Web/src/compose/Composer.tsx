@@ -25,6 +25,7 @@ import {
   createDraft,
   getDraftKey,
   getFinalText,
+  isEmptyPost,
   type PostDraft,
   submitDraft,
   validateDraft,
@@ -75,7 +76,8 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
   const texts = TEXTS[target.kind];
   const text = getFinalText(draft);
   const problem = validateDraft(draft);
-  const isEmpty = !text && draft.pictures.length === 0;
+  const isEmpty = isEmptyPost(target, draft);
+  const hasInput = draft.text !== "" || draft.pictures.length > 0;
   const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
@@ -114,6 +116,7 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
       </div>
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
       <div role="status" className="text-xs text-muted-foreground">
+        {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text or a picture.</p>}
         {attach.isPending && <p>Preparing pictures…</p>}
         {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
         {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}
@@ -133,7 +136,7 @@ function ComposeDialog({ target, onClose }: { target: ComposeTarget; onClose: ()
           >
             <ImagePlus />
           </PictureInput>
-          {!isEmpty && (
+          {hasInput && (
             <Button variant="ghost" size="sm" className="px-2.5" onClick={() => setDiscarding(true)}>
               Discard
             </Button>

@@ -2,10 +2,11 @@
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { getCachedName } from "../people/queries.ts";
-import { MAX_ALT_BYTES, MAX_TEXT_BYTES, withoutControls } from "../protocol/document.ts";
+import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "../protocol/document.ts";
 import { fromHex, utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
 import { decodeMentions, type EditableText, encodeMentions, listMentions } from "../text/mentions.ts";
+import { cleanText } from "../text/plain.ts";
 import { type DraftPicture, loadPicture } from "./drafts.ts";
 
 /** What the composer is open for. */
@@ -29,7 +30,13 @@ export function createDraft(target: ComposeTarget): PostDraft {
 
 /** The text as it will be published. */
 export function getFinalText(draft: PostDraft): string {
-  return withoutControls(encodeMentions(draft)).trim();
+  return cleanText(encodeMentions(draft));
+}
+
+/** Whether the post would show nothing: no visible text, no attachment and no quote. */
+export function isEmptyPost(target: ComposeTarget, draft: PostDraft): boolean {
+  const hasQuote = target.kind === "quote" || (target.kind === "edit" && target.post.quote !== "");
+  return !getFinalText(draft) && draft.pictures.length === 0 && !hasQuote;
 }
 
 /** Says why a draft cannot be published, if it breaks a limit. */
@@ -39,7 +46,7 @@ export function validateDraft(draft: PostDraft): string | undefined {
   if (excess > 0) return `The text is ${pluralize(excess, "byte")} too long.`;
   if (listMentions(text).length > MAX_MENTIONS) return `A post can mention at most ${MAX_MENTIONS} people.`;
   for (const [index, { alt }] of draft.pictures.entries()) {
-    const altExcess = utf8(alt).length - MAX_ALT_BYTES;
+    const altExcess = utf8(cleanText(alt)).length - MAX_ALT_BYTES;
     if (altExcess > 0) return `The alt text of picture ${index + 1} is ${pluralize(altExcess, "byte")} too long.`;
   }
   return undefined;
@@ -48,7 +55,7 @@ export function validateDraft(draft: PostDraft): string | undefined {
 /** Puts a valid draft in the outbox. */
 export async function submitDraft(target: ComposeTarget, draft: PostDraft): Promise<void> {
   const text = getFinalText(draft);
-  const pictures = draft.pictures.map((picture) => ({ ...picture, alt: withoutControls(picture.alt).trim() }));
+  const pictures = draft.pictures.map((picture) => ({ ...picture, alt: cleanText(picture.alt) }));
   const attachments = await Promise.all(pictures.map(loadPicture));
   if (target.kind === "edit") {
     const { id, language } = target.post;

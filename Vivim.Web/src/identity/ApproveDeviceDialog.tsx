@@ -66,7 +66,7 @@ export function ApproveDeviceDialog({ devices, onClose }: { devices: DeviceRecor
 
 /** Validates what the chain would refuse later, while the user can still correct it. */
 async function approveDevice(typedRequest: string, typedName: string, devices: DeviceRecord[]): Promise<void> {
-  const request = parseDeviceRequest(typedRequest.replace(/\s/g, ""));
+  const request = parseDeviceRequest(typedRequest);
   if (!request) {
     throw new Error("This is not a whole request. A request is “device:” and 128 more characters.");
   }

@@ -3,7 +3,7 @@ import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { Avatar } from "../people/Avatar.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
-import { isDid } from "../protocol/did.ts";
+import { parseDid } from "../protocol/did.ts";
 import { formatName } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -20,9 +20,10 @@ const DEBOUNCE_MS = 150;
 export function FindAccount(): ReactNode {
   const [typed, setTyped] = useState("");
   const query = useDebounced(typed.trim(), DEBOUNCE_MS);
-  const search = usePeopleSearch(query && !isDid(query) ? query : undefined, MAX_RESULTS);
+  const typedDid = parseDid(query);
+  const search = usePeopleSearch(query && !typedDid ? query : undefined, MAX_RESULTS);
   // An account need not have a profile that the search could find.
-  const accounts = isDid(query) ? [{ did: query, name: "Continue with this DID" }] : search.data;
+  const accounts = typedDid ? [{ did: typedDid, name: "Continue with this DID" }] : search.data;
   const request = useMutation({ mutationFn: requestApproval });
   return (
     <Screen
@@ -47,7 +48,7 @@ export function FindAccount(): ReactNode {
               <span className="block truncate font-semibold">
                 <bdi>{formatName(name)}</bdi>
               </span>
-              <span className="block truncate text-sm text-muted-foreground">{did}</span>
+              <span className="block text-sm break-all text-muted-foreground">{did}</span>
             </span>
           </button>
         ))}

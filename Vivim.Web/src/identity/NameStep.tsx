@@ -1,6 +1,6 @@
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { Link } from "wouter";
-import { withoutControls } from "../protocol/document.ts";
+import { cleanName } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
@@ -14,7 +14,7 @@ type Props = { initialName: string; onContinue: (name: string) => void };
 export function NameStep({ initialName, onContinue }: Props): ReactNode {
   const [typed, setTyped] = useState(initialName);
   const [isSubmitted, setSubmitted] = useState(false);
-  const name = withoutControls(typed).replace(/\s+/g, " ").trim();
+  const name = cleanName(typed);
   const error = validateName(name);
 
   function submit(event: SubmitEvent): void {
@@ -52,7 +52,7 @@ export function NameStep({ initialName, onContinue }: Props): ReactNode {
 }
 
 function validateName(name: string): string | undefined {
-  if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "Enter a name.";
+  if (!name) return "Enter a name.";
   const { length } = [...name];
   if (length > MAX_NAME_LENGTH) return `A name has at most ${MAX_NAME_LENGTH} characters. This one has ${length}.`;
   return undefined;

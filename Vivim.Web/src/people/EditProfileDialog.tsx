@@ -7,9 +7,10 @@ import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { preparePicture } from "../pictures/prepare.ts";
-import { MAX_TEXT_BYTES, withoutControls } from "../protocol/document.ts";
+import { MAX_TEXT_BYTES } from "../protocol/document.ts";
 import { utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
+import { cleanName, cleanText } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
@@ -86,10 +87,10 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
 }
 
 async function saveProfile(draft: ProfileDraft): Promise<void> {
-  const name = withoutControls(draft.name).trim();
+  const name = cleanName(draft.name);
   if (!name) throw new Error("Enter a name.");
   if ([...name].length > MAX_NAME_LENGTH) throw new Error(`A name can have at most ${MAX_NAME_LENGTH} characters.`);
-  const text = `${name}\n${withoutControls(draft.about).trim()}`.trimEnd();
+  const text = `${name}\n${cleanText(draft.about)}`.trimEnd();
   const excess = utf8(text).length - MAX_TEXT_BYTES;
   if (excess > 0) throw new Error(`The text about you is ${pluralize(excess, "byte")} too long.`);
   const attachments = await Promise.all(draft.pictures.map(loadPicture));

@@ -1,6 +1,7 @@
 // DIDs as text: docs/spec/encoding.md#dids.
 import { base32nopad, base58 } from "@scure/base";
 import { concat, ensure, sha256, text } from "./encoding.ts";
+import { cleanCode } from "./pasted.ts";
 
 /** Matches a did:vivim within a text. */
 export const DID = /did:vivim:b[a-z2-7]{51}[aq]/;
@@ -26,9 +27,17 @@ export function keyOf(did: string): Uint8Array {
   return key;
 }
 
-/** Parses a short DID, as the app or the CLI shows it, into the first 10 bytes of its identifier. */
+const cleanDid = (pasted: string) => cleanCode(pasted).toLowerCase().replace(/^@/, "");
+
+/** Parses a pasted did:vivim, also in the form of a mention. Returns undefined if the text is none. */
+export function parseDid(pasted: string): string | undefined {
+  const did = cleanDid(pasted);
+  return isDid(did) ? did : undefined;
+}
+
+/** Parses a pasted short DID, as the app or the CLI shows it, into the first 10 bytes of its identifier. */
 export function parseShortDid(value: string): Uint8Array | undefined {
-  const letters = /^(?:did:vivim:)?b([a-z2-7]{16})$/.exec(value)?.[1];
+  const letters = /^(?:did:vivim:)?b([a-z2-7]{16})$/.exec(cleanDid(value))?.[1];
   return letters ? base32nopad.decode(letters.toUpperCase()) : undefined;
 }
 

@@ -3,6 +3,7 @@ import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 as hash } from "@noble/hashes/sha2.js";
 import { base32crockford } from "@scure/base";
 import { concat, equal, sha256, text, utf8 } from "./encoding.ts";
+import { cleanCode } from "./pasted.ts";
 import { type Key, keyFromSeed } from "./signing.ts";
 
 export const SECRET_BYTES = 16;
@@ -25,7 +26,7 @@ export function formatCode(secret: Uint8Array, identifier: Uint8Array): string {
 
 /** Returns undefined if the code has a typing error. */
 export function parseCode(code: string): { secret: Uint8Array; prefix: Uint8Array } | undefined {
-  const characters = code.replace(/[\s-]/g, "");
+  const characters = cleanCode(code).replaceAll("-", "");
   if (!/^[0-9a-tv-z]{48}$/i.test(characters)) return undefined;
   const bytes = base32crockford.decode(characters);
   const secret = bytes.slice(0, SECRET_BYTES);

@@ -2,6 +2,7 @@
 import { base64urlnopad } from "@scure/base";
 import { identifierOf } from "./did.ts";
 import { concat, frame, fromHex, sha256, text, toHex, u8, u64 } from "./encoding.ts";
+import { cleanCode } from "./pasted.ts";
 
 /** No script can read the private key. */
 export type Key = { privateKey: CryptoKey; publicKey: Uint8Array };
@@ -72,9 +73,11 @@ export async function deviceRequest(key: Key, chainId: string, did: string): Pro
   return `device:${base64urlnopad.encode(concat(key.publicKey, consent))}`;
 }
 
-/** Returns undefined if the text is not a device request. */
+/** Parses a pasted device request. Returns undefined if the text is none. */
 export function parseDeviceRequest(request: string): { publicKey: Uint8Array; consent: Uint8Array } | undefined {
-  const encoded = /^device:([\w-]{128})$/.exec(request)?.[1];
+  // Smart punctuation joins two hyphens into one dash. The length tells whether it has.
+  const readings = [request, request.replace(/\u2014/g, "--"), request.replace(/[\u2013\u2014]/g, "--")];
+  const encoded = readings.map((reading) => /^device:([\w-]{128})$/i.exec(cleanCode(reading))?.[1]).find(Boolean);
   if (!encoded) return undefined;
   const bytes = base64urlnopad.decode(encoded);
   return { publicKey: bytes.slice(0, 32), consent: bytes.slice(32) };

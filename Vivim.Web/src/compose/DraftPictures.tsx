@@ -1,7 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { File, X } from "lucide-react";
-import type { ReactNode } from "react";
-import { isPicture, Picture } from "../pictures/Picture.tsx";
+import { type ReactNode, useState } from "react";
+import { isPicture } from "../pictures/formats.ts";
+import { Picture } from "../pictures/Picture.tsx";
 import { Button } from "../ui/button.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 import { type DraftPicture, loadPicture } from "./drafts.ts";
@@ -41,6 +42,15 @@ export function DraftThumbnail({ picture }: { picture: DraftPicture }): ReactNod
     queryFn: () => loadPicture(picture),
     gcTime: 0,
   });
-  if (!isPicture(picture)) return <File />;
-  return data && <Picture key={picture.cid} picture={{ ...data, alt: "Preview" }} />;
+  const [unsupportedCid, setUnsupportedCid] = useState<string>();
+  if (!isPicture(picture) || picture.cid === unsupportedCid) return <File />;
+  return (
+    data && (
+      <Picture
+        key={picture.cid}
+        picture={{ ...data, alt: "Preview" }}
+        onUnsupported={() => setUnsupportedCid(picture.cid)}
+      />
+    )
+  );
 }

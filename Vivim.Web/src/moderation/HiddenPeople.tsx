@@ -15,7 +15,7 @@ const TEXTS = {
   block: {
     title: "Blocked accounts",
     description:
-      "As with a mute, and replies to them and quotes of them are hidden too. They can still read and answer your posts.",
+      "As with a mute, and other people's replies to them and quotes of them are hidden too. They can still read and answer your posts.",
     empty: "You have blocked nobody.",
     undo: "Unblock",
   },

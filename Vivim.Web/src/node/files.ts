@@ -10,6 +10,9 @@ const RETRYABLE_STATUSES = [429, 502, 503, 504];
 
 let downloads = 0;
 
+/** A file exceeds the size that its reader allows. */
+export class FileTooLarge extends Error {}
+
 /** The address at which the node serves a file. */
 export function getFileUrl(cid: string): string {
   return `/v1/media/${encodeURIComponent(cid)}`;
@@ -52,7 +55,7 @@ async function fetchFile(cid: string, maxBytes: number, cancel: AbortSignal, cac
     size += value.length;
     if (size > maxBytes) {
       await reader.cancel();
-      throw new Error("This file is too large to show here.");
+      throw new FileTooLarge("This file is too large to show here.");
     }
   }
 }

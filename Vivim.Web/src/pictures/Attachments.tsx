@@ -6,23 +6,15 @@ import { excerpt, neutralizeBidi } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Dialog } from "../ui/dialog.tsx";
-import { isPicture, Picture } from "./Picture.tsx";
-
-/** A download needs an extension to open. The author chooses the type, so programs and web pages get none. */
-const EXTENSIONS = new Map([
-  ["application/pdf", ".pdf"],
-  ["application/zip", ".zip"],
-  ["audio/mpeg", ".mp3"],
-  ["text/plain", ".txt"],
-  ["video/mp4", ".mp4"],
-  ["video/webm", ".webm"],
-]);
+import { getExtension, getPlayer, isPicture } from "./formats.ts";
+import { Picture } from "./Picture.tsx";
 
 /** A post's pictures and other files. The grid has a fixed shape, so that loading moves nothing. */
 export function Attachments({ attachments }: { attachments: Attachment[] }): ReactNode {
   const [opened, setOpened] = useState<number>();
-  const pictures = attachments.filter(isPicture);
-  const files = attachments.filter((one) => !isPicture(one));
+  const [unsupported, setUnsupported] = useState<string[]>([]);
+  const pictures = attachments.filter((one) => isPicture(one) && !unsupported.includes(one.cid));
+  const files = attachments.filter((one) => !pictures.includes(one));
   return (
     <>
       {pictures.length > 0 && (
@@ -34,7 +26,7 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
         >
           {pictures.map((picture, index) => (
             <button
-              key={index}
+              key={attachments.indexOf(picture)}
               type="button"
               aria-haspopup="dialog"
               onClick={() => setOpened(index)}
@@ -43,25 +35,57 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
                 pictures.length === 3 && "first:row-span-2",
               )}
             >
-              <Picture key={picture.cid} picture={picture} />
+              <Picture
+                key={picture.cid}
+                picture={picture}
+                onUnsupported={() => setUnsupported((cids) => [...cids, picture.cid])}
+              />
             </button>
           ))}
         </div>
       )}
-      {files.map(({ cid, alt, mediaType }, index) => (
-        <a
-          key={index}
-          href={getFileUrl(cid)}
-          download={`${cid}${EXTENSIONS.get(mediaType) ?? ""}`}
-          className="flex items-center gap-3 rounded-xl border p-3 text-sm hover:bg-muted"
-        >
-          <Download className="size-5 shrink-0" />
-          <bdi className="truncate font-medium">{excerpt(alt) || "File"}</bdi>
-          <bdi className="truncate text-muted-foreground">{excerpt(mediaType)}</bdi>
-        </a>
+      {files.map((file) => (
+        <AttachedFile key={`${attachments.indexOf(file)} ${file.cid}`} file={file} />
       ))}
       {opened !== undefined && <Lightbox pictures={pictures} index={opened} onChange={setOpened} />}
     </>
+  );
+}
+
+/** A download, below a player if it is audio or video. The download stays, since a player may lack just one codec. */
+function AttachedFile({ file }: { file: Attachment }): ReactNode {
+  const { cid, alt, mediaType } = file;
+  const [hasFailed, setFailed] = useState(false);
+  const Player = getPlayer(mediaType);
+  const name = excerpt(alt) || "File";
+  return (
+    <div className="overflow-hidden rounded-xl border text-sm">
+      {Player && !hasFailed && (
+        <Player
+          controls
+          playsInline
+          preload="none"
+          src={getFileUrl(cid)}
+          aria-label={name}
+          className={cn("w-full -outline-offset-2", Player === "video" ? "aspect-video bg-black" : "px-3 pt-3")}
+          onError={() => setFailed(true)}
+        />
+      )}
+      {(hasFailed || isPicture(file)) && (
+        <p className="px-3 pt-3 text-muted-foreground">
+          This {Player ? "file cannot be played" : "picture cannot be shown"} here. Download it to open it.
+        </p>
+      )}
+      <a
+        href={getFileUrl(cid)}
+        download={cid + getExtension(mediaType)}
+        className="flex items-center gap-3 p-3 -outline-offset-2 hover:bg-muted"
+      >
+        <Download className="size-5 shrink-0" />
+        <bdi className="truncate font-medium">{name}</bdi>
+        <bdi className="truncate text-muted-foreground">{excerpt(mediaType)}</bdi>
+      </a>
+    </div>
   );
 }
 

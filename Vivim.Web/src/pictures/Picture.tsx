@@ -1,29 +1,24 @@
 import { useQuery } from "@tanstack/react-query";
 import { ImageOff } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import type { Attachment } from "../device/database.ts";
 import { describeError } from "../node/errors.ts";
-import { download } from "../node/files.ts";
+import { download, FileTooLarge } from "../node/files.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
 import { useNearViewport } from "../ui/hooks.ts";
 import { BlobImage } from "./BlobImage.tsx";
 
-/** SVG is missing, because it can hold scripts. */
-const PICTURE_TYPES = ["image/png", "image/jpeg", "image/gif", "image/webp", "image/avif"];
-
 const MAX_PICTURE_BYTES = 20_000_000;
 
-/** Whether an attachment can be shown in the page. */
-export function isPicture({ mediaType }: Attachment): boolean {
-  return PICTURE_TYPES.includes(mediaType);
-}
+/** `onUnsupported` is called if the file is too large, or this browser cannot decode it. */
+type Props = { picture: Attachment; className?: string; onUnsupported?: () => void };
 
 /** A picture that loads as it comes near, and shows once its bytes match its CID. */
-export function Picture({ picture, className }: { picture: Attachment; className?: string }): ReactNode {
+export function Picture({ picture, className, onUnsupported }: Props): ReactNode {
   const { cid, mediaType, alt, file } = picture;
   const [ref, isNear] = useNearViewport();
-  const [isDamaged, setDamaged] = useState(false);
+  const [isUndecodable, setUndecodable] = useState(false);
   const { data, error } = useQuery({
     queryKey: ["picture", cid, mediaType],
     queryFn: async ({ signal }) => new Blob([await download(cid, MAX_PICTURE_BYTES, signal)], { type: mediaType }),
@@ -34,14 +29,19 @@ export function Picture({ picture, className }: { picture: Attachment; className
   });
   const classes = cn("size-full bg-muted object-cover", className);
 
-  if (error || isDamaged) {
+  const isUnsupported = isUndecodable || error instanceof FileTooLarge;
+  useEffect(() => {
+    if (isUnsupported) onUnsupported?.();
+  }, [isUnsupported, onUnsupported]);
+
+  if (error || isUndecodable) {
     return (
       <span
         ref={ref}
         className={cn(classes, "flex flex-col items-center justify-center gap-2 p-4 text-sm text-muted-foreground")}
       >
         <ImageOff />
-        {error ? describeError(error) : "This picture is damaged."}
+        {error ? describeError(error) : "This browser cannot show this picture."}
       </span>
     );
   }
@@ -52,5 +52,5 @@ export function Picture({ picture, className }: { picture: Attachment; className
         <span className="sr-only">{description}</span>
       </span>
     );
-  return <BlobImage blob={data} alt={description} className={classes} onError={() => setDamaged(true)} />;
+  return <BlobImage blob={data} alt={description} className={classes} onError={() => setUndecodable(true)} />;
 }

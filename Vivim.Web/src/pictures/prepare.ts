@@ -2,6 +2,7 @@
 import type { Attachment } from "../device/database.ts";
 import { cidOf } from "../protocol/cid.ts";
 import { excerpt, isolate } from "../text/plain.ts";
+import { isHeic } from "./formats.ts";
 
 const MAX_SOURCE_MB = 50;
 const MAX_OPAQUE_PNG_BYTES = 1_000_000;
@@ -29,9 +30,10 @@ async function decode(source: File): Promise<ImageBitmap> {
   try {
     return await createImageBitmap(source, { imageOrientation: "from-image" });
   } catch (cause) {
-    throw new Error(`${name} is damaged, or not a picture that this browser can read. Use JPEG, PNG or WebP.`, {
-      cause,
-    });
+    const problem = (await isHeic(source))
+      ? "is a HEIC photo, which this browser cannot read. Export it as JPEG, or add it in Safari."
+      : "is damaged, or not a picture that this browser can read. Use JPEG, PNG or WebP.";
+    throw new Error(`${name} ${problem}`, { cause });
   }
 }
 

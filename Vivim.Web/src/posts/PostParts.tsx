@@ -68,7 +68,8 @@ export function PostTime({ post }: { post: FeedPost }): ReactNode {
 /** Opens a post's thread on a click that meant nothing else. */
 export function openThread(event: MouseEvent, id: string): void {
   // React also bubbles the clicks of dialogs and menus, which lie elsewhere in the document.
-  const isOnCard = (event.target as Element).closest("a, button, blockquote, article") === event.currentTarget;
+  const isOnCard =
+    (event.target as Element).closest("a, button, audio, video, blockquote, article") === event.currentTarget;
   if (isOnCard && !getSelection()?.toString()) navigate(`/post/${id}`);
 }
 

@@ -11,7 +11,7 @@ import { cn } from "../ui/cn.ts";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";
-import type { PendingChanges } from "./optimistic.ts";
+import { isSameEmoji, type PendingChanges } from "./optimistic.ts";
 
 const LIKE = "❤️";
 const SUGGESTED = ["👍", "😂", "🎉", "😮", "😢"];
@@ -19,16 +19,18 @@ const SUGGESTED = ["👍", "😂", "🎉", "😮", "😢"];
 /** The like button, and a menu of the other reactions. A person has one reaction to a post, so a new one replaces it. */
 export function Reactions({ post, changes }: { post: FeedPost; changes: PendingChanges }): ReactNode {
   const { ownReaction, reactions } = changes;
-  const others = reactions.filter(({ emoji }) => emoji !== LIKE);
-  const choices = [...new Set([...SUGGESTED, ...others.map(({ emoji }) => emoji)])];
-  const getCount = (emoji: string) => reactions.find((one) => one.emoji === emoji)?.count;
+  const others = reactions.filter(({ emoji }) => !isSameEmoji(emoji, LIKE));
+  const isSuggested = (emoji: string) => SUGGESTED.some((one) => isSameEmoji(one, emoji));
+  const choices = [...SUGGESTED, ...others.map(({ emoji }) => emoji).filter((emoji) => !isSuggested(emoji))];
+  const isOwn = (emoji: string) => isSameEmoji(emoji, ownReaction);
+  const getCount = (emoji: string) => reactions.find((one) => isSameEmoji(one.emoji, emoji))?.count;
 
   const change = useMutation({
     async mutationFn(emoji: string) {
       const target = `a post by ${formatPerson({ did: post.author, name: post.authorName })}`;
       const id = fromHex(post.id);
       if (ownReaction) await enqueue(`Remove your reaction to ${target}`, { case: "unreact", value: { post: id } });
-      if (emoji !== ownReaction) await enqueue(`React to ${target}`, { case: "react", value: { post: id, emoji } });
+      if (!isOwn(emoji)) await enqueue(`React to ${target}`, { case: "react", value: { post: id, emoji } });
     },
     onError: toastError,
   });
@@ -41,7 +43,7 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
     <ActionButton
       label="React"
       count={others.reduce((sum, { count }) => sum + count, 0)}
-      className={cn(ownReaction && ownReaction !== LIKE && "bg-accent text-primary")}
+      className={cn(ownReaction && !isOwn(LIKE) && "bg-accent text-primary")}
     >
       {others.length === 0 ? (
         <SmilePlus />
@@ -59,7 +61,7 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
       <ActionButton
         label="Like"
         count={getCount(LIKE)}
-        aria-pressed={ownReaction === LIKE}
+        aria-pressed={isOwn(LIKE)}
         className="aria-pressed:text-like aria-pressed:*:fill-current"
         onClick={ignoreRepeatClicks(createToggle(LIKE))}
       >
@@ -70,7 +72,7 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
           <DropdownMenuItem
             key={emoji}
             role="menuitemradio"
-            aria-checked={emoji === ownReaction}
+            aria-checked={isOwn(emoji)}
             className="gap-1 p-2 aria-checked:bg-accent [&_bdi]:text-xl"
             onSelect={createToggle(emoji)}
           >
@@ -83,7 +85,12 @@ export function Reactions({ post, changes }: { post: FeedPost; changes: PendingC
   );
 }
 
-/** The chain accepts any short text as a reaction. */
+/** The chain accepts any short text as a reaction. A font that lacks a joined emoji draws up to four parts. */
 function Emoji({ emoji }: { emoji: string }): ReactNode {
-  return <bdi className="max-w-12 truncate [font-variant-emoji:emoji]">{excerpt(emoji, 4)}</bdi>;
+  const isJoined = /^\p{Extended_Pictographic}.*\u200d/u.test(emoji);
+  return (
+    <bdi className={cn("truncate [font-variant-emoji:emoji]", isJoined ? "max-w-[5.5em]" : "max-w-12")}>
+      {excerpt(emoji, 4)}
+    </bdi>
+  );
 }

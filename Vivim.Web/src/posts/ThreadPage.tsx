@@ -3,11 +3,13 @@ import { MessageCircleOff } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
+import { getViewer } from "../device/device.ts";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { getReason } from "../node/errors.ts";
 import { PAGING } from "../node/paging.ts";
 import { formatPerson } from "../text/plain.ts";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
+import { findHiddenParents } from "./hidden-parents.ts";
 import { PendingPost, type UnsentPost, usePendingPosts } from "./PendingPost.tsx";
 import { Post } from "./Post.tsx";
 import { fetchPosts, type PostRef, usePost } from "./queries.ts";
@@ -39,10 +41,7 @@ export function ThreadPage({ id }: { id: string }): ReactNode {
       </Page>
     );
   }
-  // A muted post is left out of the thread, but the replies to it are not.
-  const ids = new Set(posts.map((one) => one.id));
-  const hiddenParents =
-    post?.replyTo === "" ? [...thread.replies.keys()].filter((parent) => parent && !ids.has(parent)) : [];
+  const hiddenParents = post === undefined ? [] : findHiddenParents(id, posts, getViewer());
   return (
     <Page
       title="Thread"

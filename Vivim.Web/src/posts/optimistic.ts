@@ -11,6 +11,12 @@ export type PendingChanges = {
   isDeleted: boolean;
 };
 
+/** Whether two reactions are equal. Keyboards differ in the variation selectors that they add to an emoji. */
+export function isSameEmoji(a: string, b: string): boolean {
+  const bare = (emoji: string) => emoji.replace(/[\ufe0e\ufe0f]/g, "") || emoji;
+  return bare(a) === bare(b);
+}
+
 /** Applies pending actions to a post. The result is the same if the node's answer already includes some of them. */
 export function applyPending(post: FeedPost, entries: PendingEntry[]): PendingChanges {
   let { ownReaction, isDeleted } = post;
@@ -23,9 +29,15 @@ export function applyPending(post: FeedPost, entries: PendingEntry[]): PendingCh
     if (action.case === "deletePost") isDeleted = true;
   }
 
-  const counts = new Map(post.reactions.map(({ emoji, count }) => [emoji, count]));
-  if (post.ownReaction) counts.set(post.ownReaction, (counts.get(post.ownReaction) ?? 1) - 1);
-  if (ownReaction) counts.set(ownReaction, (counts.get(ownReaction) ?? 0) + 1);
+  const counts = new Map<string, number>();
+  function add(emoji: string, change: number): void {
+    const spelling = [...counts.keys()].find((known) => isSameEmoji(known, emoji)) ?? emoji;
+    // The node lists only the most frequent reactions, so the user's own may be missing.
+    counts.set(spelling, Math.max(0, (counts.get(spelling) ?? 0) + change));
+  }
+  for (const { emoji, count } of post.reactions) add(emoji, count);
+  if (post.ownReaction) add(post.ownReaction, -1);
+  if (ownReaction) add(ownReaction, 1);
   const reactions = [...counts].map(([emoji, count]) => ({ emoji, count })).filter(({ count }) => count > 0);
   return { ownReaction, reactions, edit, isDeleted };
 }

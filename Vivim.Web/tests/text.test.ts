@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isLater } from "../src/node/cursor.ts";
+import { getSearchHref, hasSearchTerms } from "../src/search/query.ts";
 import { formatAge } from "../src/text/format.ts";
 import {
   decodeMentions,
@@ -65,6 +66,27 @@ test("a look-alike host is shown in Punycode", () => {
   ]);
 });
 
+test("hashtags are found in every script, but not in links, numbers or words", () => {
+  const listHashtags = (text: string) => splitText(text).flatMap((one) => (one.kind === "hashtag" ? [one.text] : []));
+  for (const tag of ["#Việt", "#cafe\u0301", "#2026_plans", "#हिन्दी", "#می\u200cروم", "＃ラーメン", "#ไทย", "#Київ"]) {
+    for (const text of [tag, `(${tag}).`, `見て${tag}、次`]) assert.deepEqual(listHashtags(text), [tag], text);
+  }
+  assert.deepEqual(listHashtags("C#sharp, #1, # a, #\ufe0f\u20e3 https://example.org/?a=#top"), []);
+});
+
+test("a query reaches its address unchanged", () => {
+  for (const query of ["#a b", "100% &q=c++", "%41", "https://example.org/?a=1&b#c", "🎉", "ệ".repeat(2_000)]) {
+    assert.equal(new URL(getSearchHref(query), "http://localhost").searchParams.get("q"), query);
+  }
+  const paths = ["Ada", "#ada", "https://example.org", "🎉"].map((query) => getSearchHref(query).split("?")[0]);
+  assert.deepEqual(paths, ["/search", "/search/posts", "/search/posts", "/search/posts"]);
+});
+
+test("an emoji is enough for a search, and punctuation is not", () => {
+  assert.ok(["🎉", "❤", "🇳🇴", "#\ufe0f\u20e3", "#a"].every(hasSearchTerms));
+  assert.ok(!["", "#", "?!"].some(hasSearchTerms));
+});
+
 test("a link to a profile mentions nobody", () => {
   assert.deepEqual(listMentions(`https://example.org/profile/${ADA} @${OTHER} ${OTHER}`), [OTHER]);
 });
@@ -82,6 +104,7 @@ test("a name is one visible line", () => {
 test("an excerpt cuts between whole characters", () => {
   assert.equal(excerpt("🇳🇴🇵🇹🇬🇭", 2), "🇳🇴🇵🇹…");
   assert.equal(excerpt("ab", 2), "ab");
+  assert.equal(excerpt("👩🏽‍❤️‍💋‍👨🏿", 1), "👩🏽‍❤️‍💋‍👨🏿");
 });
 
 test("the picker opens for the word at the caret, but not for an email address", () => {

@@ -6,10 +6,7 @@ import { connection } from "../node/chain.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
-import { isPostId } from "../posts/queries.ts";
-import { ThreadPage } from "../posts/ThreadPage.tsx";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
-import { NotFoundPage } from "./NotFoundPage.tsx";
 import { OtherChainScreen } from "./OtherChainScreen.tsx";
 import { Shell } from "./Shell.tsx";
 
@@ -61,7 +58,6 @@ function SocialRoutes(): ReactNode {
     <Switch>
       <Route path="/">{getViewer() ? <HomePage /> : <PublicPage />}</Route>
       <Route path="/public" component={PublicPage} />
-      <Route path="/post/:id">{({ id }) => (isPostId(id) ? <ThreadPage key={id} id={id} /> : <NotFoundPage />)}</Route>
       <Route path="/outbox" component={OutboxPage} />
       <Route component={SecondaryRoutes} />
     </Switch>

@@ -6,7 +6,9 @@ import { NotificationsPage } from "../notifications/NotificationsPage.tsx";
 import { FollowsPage } from "../people/FollowsPage.tsx";
 import { FriendsPage } from "../people/FriendsPage.tsx";
 import { ProfilePage } from "../people/ProfilePage.tsx";
-import { isDid } from "../protocol/did.ts";
+import { ThreadPage } from "../posts/ThreadPage.tsx";
+import { parseDid } from "../protocol/did.ts";
+import { parsePostId } from "../protocol/pasted.ts";
 import { SearchPage } from "../search/SearchPage.tsx";
 import { EmptyState } from "../ui/list.tsx";
 import { NotFoundPage } from "./NotFoundPage.tsx";
@@ -20,6 +22,7 @@ export default function SecondaryRoutes(): ReactNode {
   const requireAccount = (page: ReactNode) => (viewer ? page : <AccountNeededPage />);
   return (
     <Switch>
+      <Route path="/post/:id">{({ id }) => renderThread(id)}</Route>
       <Route path="/search/:tab?">{({ tab }) => <SearchPage tab={tab === "posts" ? "posts" : "people"} />}</Route>
       <Route path="/profile/:did/:list?">{({ did, list }) => renderProfile(did, list)}</Route>
       <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
@@ -31,10 +34,15 @@ export default function SecondaryRoutes(): ReactNode {
   );
 }
 
+function renderThread(segment: string): ReactNode {
+  const id = parsePostId(segment);
+  return id ? <ThreadPage key={id} id={id} /> : <NotFoundPage />;
+}
+
 function renderProfile(segment: string, list: string | undefined): ReactNode {
   // Some programs escape the colons of a shared link.
-  const did = segment.replace(/%3a/gi, ":");
-  if (!isDid(did)) return <NotFoundPage />;
+  const did = parseDid(segment.replace(/%3a/gi, ":"));
+  if (!did) return <NotFoundPage />;
   if (list === "followers" || list === "following") return <FollowsPage did={did} list={list} />;
   return list ? <NotFoundPage /> : <ProfilePage key={did} did={did} />;
 }

@@ -2,10 +2,11 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { batchCalls } from "../node/batch.ts";
-import { identities, people } from "../node/clients.ts";
+import { people } from "../node/clients.ts";
+import { throwLoadError } from "../node/errors.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
-import { isDid, parseShortDid } from "../protocol/did.ts";
+import { isDid, parseDid, parseShortDid } from "../protocol/did.ts";
 import { ensure, toHex } from "../protocol/encoding.ts";
 
 /** Enough to name somebody. */
@@ -57,9 +58,10 @@ async function searchPeople(query: string, limit: number, signal: AbortSignal): 
   const minHeight = getMinHeight();
   const prefix = parseShortDid(query);
   if (prefix) {
+    const { identities } = await import("../node/identities.ts").catch(throwLoadError);
     const { did } = await identities.completeDid({ prefix: toHex(prefix), minHeight }, { signal });
     // A long name can look like a short DID, so the search goes on if nobody has it.
     if (did) return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles;
   }
-  return (await people.searchPeople({ query, limit, minHeight }, { signal })).profiles;
+  return (await people.searchPeople({ query: parseDid(query) ?? query, limit, minHeight }, { signal })).profiles;
 }

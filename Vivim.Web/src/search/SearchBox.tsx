@@ -4,12 +4,6 @@ import { Input } from "../ui/input.tsx";
 
 type Props = { value: string; onChange: (value: string) => void; onSubmit?: () => void };
 
-/** The address of a search. */
-export function getSearchHref(query: string, tab: "people" | "posts" = "people"): string {
-  const path = tab === "posts" ? "/search/posts" : "/search";
-  return query ? `${path}?${new URLSearchParams({ q: query }).toString()}` : path;
-}
-
 /** The text box of a search. */
 export function SearchBox({ value, onChange, onSubmit }: Props): ReactNode {
   function handleSubmit(event: SubmitEvent): void {

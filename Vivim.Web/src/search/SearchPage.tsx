@@ -7,16 +7,19 @@ import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { PersonList } from "../people/PersonList.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
 import { Feed } from "../posts/Feed.tsx";
+import { QuotedPost } from "../posts/QuotedPost.tsx";
+import { parsePostId } from "../protocol/pasted.ts";
 import { Button } from "../ui/button.tsx";
 import { useDebounced } from "../ui/hooks.ts";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import { getSearchHref, SearchBox } from "./SearchBox.tsx";
+import { getSearchHref, hasSearchTerms, type SearchTab } from "./query.ts";
+import { SearchBox } from "./SearchBox.tsx";
 
 const DEBOUNCE_MS = 200;
 
-/** Finds people by name and posts by their words, as the user types. The address holds the query. */
-export function SearchPage({ tab }: { tab: "people" | "posts" }): ReactNode {
+/** Finds people by name and posts by their words or id, as the user types. The address holds the query. */
+export function SearchPage({ tab }: { tab: SearchTab }): ReactNode {
   const typed = new URLSearchParams(useSearch()).get("q") ?? "";
   const query = useDebounced(typed.trim(), DEBOUNCE_MS);
   const tabs = [
@@ -29,8 +32,18 @@ export function SearchPage({ tab }: { tab: "people" | "posts" }): ReactNode {
         <SearchBox value={typed} onChange={(text) => navigate(getSearchHref(text, tab), { replace: true })} />
       </div>
       <Tabs label="Results" tabs={tabs} current={getSearchHref(typed, tab)} />
-      {tab === "people" ? <People query={query} /> : <Posts query={query} />}
+      <Results tab={tab} query={query} />
     </Page>
+  );
+}
+
+function Results({ tab, query }: { tab: SearchTab; query: string }): ReactNode {
+  const id = parsePostId(query);
+  if (!id) return tab === "people" ? <People query={query} /> : <Posts query={query} />;
+  return (
+    <div className="p-4">
+      <QuotedPost key={id} id={id} />
+    </div>
   );
 }
 
@@ -53,10 +66,10 @@ function People({ query }: { query: string }): ReactNode {
 }
 
 function Posts({ query }: { query: string }): ReactNode {
-  if (!/[\p{L}\p{N}]/u.test(query))
+  if (!hasSearchTerms(query))
     return (
       <EmptyState icon={Search} title="Search posts">
-        Type up to eight words.
+        Type words, a hashtag, a link or an emoji.
       </EmptyState>
     );
   const empty = (

@@ -1,11 +1,13 @@
 import { type ReactNode, useLayoutEffect, useMemo, useRef, useState } from "react";
+import { Link } from "wouter";
 import { Mention } from "../people/Name.tsx";
+import { getSearchHref } from "../search/query.ts";
 import { cn } from "../ui/cn.ts";
 import { type Segment, splitText } from "./segments.ts";
 
 type Props = { text: string; language?: string; className?: string };
 
-/** A stranger's text with its links and mentions. A long one is folded, so that it cannot bury a feed. */
+/** A stranger's text with its links, mentions and hashtags. A long one is folded, so that it cannot bury a feed. */
 export function RichText({ text, language, className }: Props): ReactNode {
   const segments = useMemo(() => splitText(text), [text]);
   const paragraph = useRef<HTMLParagraphElement>(null);
@@ -45,6 +47,12 @@ function renderSegment(segment: Segment, index: number): ReactNode {
       return segment.text;
     case "mention":
       return <Mention key={index} did={segment.did} />;
+    case "hashtag":
+      return (
+        <Link key={index} href={getSearchHref(segment.text, "posts")} className="link">
+          {segment.text}
+        </Link>
+      );
     case "link":
       return (
         <a key={index} href={segment.href} dir="ltr" target="_blank" rel="noreferrer nofollow" className="link">

@@ -38,6 +38,8 @@ object? report = args switch
         await FeedBenchmark.Run(graph, count, CancellationToken.None),
     ["rings", var graph] => RingBenchmark.Run(graph, RingBenchmark.ReportedSeed),
     ["rings", var graph, var seed] when int.TryParse(seed, out var first) => RingBenchmark.Run(graph, first),
+    ["graph-file", var graph] => await GraphFileBenchmark.Run(graph),
+    ["graph-file-once", var graph] => GraphFileBenchmark.CheckOnce(graph),
     ["web-streams"] => await WebStreamsBenchmark.Run(),
     ["upgrade", var release, var graph] => await UpgradeBenchmark.Run(release, graph, CancellationToken.None),
     ["transport"] => await TransportBenchmark.Run(),
@@ -54,7 +56,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|mcp|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|"
+        + "agents|mcp|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

@@ -4,4 +4,5 @@ using Vivim.Cli.Output;
 
 Console.SetOut(new StandardWriter(Console.Out, isError: false));
 Console.SetError(new StandardWriter(Console.Error, isError: true));
-return await new VivimCommand(KeyStore.OfUser(), Console.Out, Console.Error, OutputReader.Watch()).RunAsync(args);
+var vivim = new VivimCommand(KeyStore.OfUser(), Console.Out, Console.Error, OutputReader.Watch()) { Input = UserInput.Standard };
+return await vivim.RunAsync(args);

@@ -5,6 +5,7 @@ using Vivim.Cli.Commands;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Cli.Usage;
 
 namespace Vivim.Cli;
 
@@ -25,11 +26,16 @@ public sealed class VivimCommand
         this.error = error;
         var runner = new CommandRunner(keys, TerminalOf, readerGone);
         root = new RootCommand("VIVIM: a social network's transport layer with its own chain.");
-        foreach (var command in BuildCommands(runner)) root.Add(command);
+        var groups = BuildCommands(runner);
+        foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
+        root.Options.OfType<HelpOption>().Single().Action = new GroupedHelp(groups);
         root.Options.Add(GlobalOptions.Json);
         root.Options.Add(GlobalOptions.Node);
         root.Options.Add(GlobalOptions.Key);
     }
+
+    /// <summary>What commands read as their standard input.</summary>
+    public UserInput Input { get; init; } = UserInput.None;
 
     /// <summary>Makes another command line, for the demo.</summary>
     internal static OpenCommandLine Open => static (keys, output, error) => new VivimCommand(keys, output, error).RunAsync;
@@ -45,6 +51,12 @@ public sealed class VivimCommand
             return await GatewayCommands.RunAsync(gatewayArguments, new Terminal(json: false, output, error));
 
         var parsed = root.Parse(arguments, NoResponseFiles);
+        if (PathArguments.ExpandHome(parsed, arguments) is var expanded && expanded != arguments)
+        {
+            arguments = expanded;
+            parsed = root.Parse(arguments, NoResponseFiles);
+        }
+
         var configuration = new InvocationConfiguration
         {
             Output = PrintableWriter.Of(output),
@@ -54,7 +66,12 @@ public sealed class VivimCommand
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0
             && !parsed.CommandResult.Children.OfType<ArgumentResult>().Any(argument => argument.Tokens.Count > 0);
         if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);
-        if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction) return Misused(parsed);
+        if (UsageErrors.Find(parsed, arguments) is { } mistake)
+        {
+            TerminalOf(parsed).Fail("USAGE", mistake);
+            return ExitCodes.Usage;
+        }
+
         try
         {
             return await parsed.InvokeAsync(configuration, cancellationToken);
@@ -67,76 +84,95 @@ public sealed class VivimCommand
         }
     }
 
-    private static Command[] BuildCommands(CommandRunner runner) =>
+    private static CommandGroup[] BuildCommands(CommandRunner runner) =>
     [
-        .. GatewayCommands.Build(),
-        KeyCommands.Build(runner),
-        IdentityCommands.Build(runner),
-        DeviceCommands.Build(runner),
-        TokenCommand.Build(runner),
-        GraphCommands.Follow(runner),
-        GraphCommands.Unfollow(runner),
-        GraphCommands.Followers(runner),
-        PostCommands.Post(runner),
-        PostCommands.Edit(runner),
-        PostCommands.Delete(runner),
-        PostCommands.React(runner),
-        FeedCommands.Feed(runner),
-        FeedCommands.Thread(runner),
-        FeedCommands.Search(runner),
-        PeopleCommand.Build(runner),
-        FeedCommands.Notifications(runner),
-        FeedCommands.Why(runner),
-        PersonCommands.Profile(runner),
-        PersonCommands.Friend(runner),
-        PreferenceCommands.Mute(runner),
-        PreferenceCommands.Build(runner),
-        ModerationCommands.Report(runner),
-        ModerationCommands.Label(runner),
-        ModerationCommands.Appeal(runner),
-        AnchorCommand.Build(runner),
-        ContentCommands.Build(runner),
-        ChainCommands.Status(runner),
-        EventsCommand.Build(runner),
-        ChainCommands.Transaction(runner),
-        PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
-        ValidatorCommands.Build(runner),
-        ClusterCommands.Build(runner),
-        NodeCommands.Build(runner),
-        OperatorCommands.Build(runner),
-        SupervisionCommands.Build(runner),
-        LogCommands.Build(runner),
-        ActorCommands.Actor(runner),
-        ActorCommands.ClusterSharding(runner),
-        WorkerCommands.Build(runner),
-        ApiKeyCommands.Build(runner),
-        AiCommands.Build(runner),
-        AgentCommands.Build(runner),
-        McpCommands.Build(runner),
-        AuditCommand.Build(runner),
-        PoolCommands.Build(runner),
-        ReputationCommands.Build(runner),
-        PeerCommands.Build(runner),
-        BackupCommands.Build(runner),
-        ProofCommands.Build(runner),
-        ChainVerifyCommand.Build(runner),
-        GenesisCommand.Build(runner),
-        LoadCommand.Build(runner),
-        DemoCommand.Build(runner, Open),
-        CompletionCommand.Build(runner),
+        new("Get started",
+        [
+            .. GatewayCommands.Build(),
+            KeyCommands.Build(runner),
+            IdentityCommands.Build(runner),
+            PersonCommands.Profile(runner),
+            DemoCommand.Build(runner, Open),
+        ]),
+        new("Publish",
+        [
+            PostCommands.Post(runner),
+            PostCommands.Edit(runner),
+            PostCommands.Delete(runner),
+            PostCommands.React(runner),
+            ContentCommands.Build(runner),
+            AnchorCommand.Build(runner),
+        ]),
+        new("Read",
+        [
+            FeedCommands.Feed(runner),
+            FeedCommands.Thread(runner),
+            FeedCommands.Search(runner),
+            FeedCommands.Notifications(runner),
+            FeedCommands.Why(runner),
+        ]),
+        new("Find and follow people",
+        [
+            PeopleCommand.Build(runner),
+            GraphCommands.Follow(runner),
+            GraphCommands.Unfollow(runner),
+            GraphCommands.Followers(runner),
+            GraphCommands.Following(runner),
+            PersonCommands.Friend(runner),
+        ]),
+        new("Choose what you see",
+        [
+            PreferenceCommands.Mute(runner),
+            PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
+            PreferenceCommands.Build(runner),
+            ModerationCommands.Report(runner),
+            ModerationCommands.Label(runner),
+            ModerationCommands.Appeal(runner),
+        ]),
+        new("Let devices and programs act for you",
+        [
+            DeviceCommands.Build(runner),
+            McpCommands.Build(runner),
+            TokenCommand.Build(runner),
+        ]),
+        new("Inspect and verify the chain",
+        [
+            ChainCommands.Status(runner),
+            EventsCommand.Build(runner),
+            ChainCommands.Transaction(runner),
+            ProofCommands.Build(runner),
+            ChainVerifyCommand.Build(runner),
+            GenesisCommand.Build(runner),
+            ValidatorCommands.Build(runner),
+        ]),
+        new("Use AI and oversee agents",
+        [
+            AiCommands.Build(runner),
+            ApiKeyCommands.Build(runner),
+            AgentCommands.Build(runner),
+            AuditCommand.Build(runner),
+            ReputationCommands.Build(runner),
+        ]),
+        new("Operate a cluster",
+        [
+            ClusterCommands.Build(runner),
+            NodeCommands.Build(runner),
+            OperatorCommands.Build(runner),
+            PeerCommands.Build(runner),
+            PoolCommands.Build(runner),
+            BackupCommands.Build(runner),
+            WorkerCommands.Build(runner),
+            SupervisionCommands.Build(runner),
+            LogCommands.Build(runner),
+            ActorCommands.Actor(runner),
+            ActorCommands.ClusterSharding(runner),
+        ]),
+        new("Tools", [LoadCommand.Build(runner), CompletionCommand.Build(runner)]),
     ];
 
-    private Terminal TerminalOf(ParseResult parsed) => new(parsed.GetValue(GlobalOptions.Json), output, error);
-
-    private int Misused(ParseResult parsed)
+    private Terminal TerminalOf(ParseResult parsed) => new(parsed.GetValue(GlobalOptions.Json), output, error)
     {
-        var names = new List<string>();
-        for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult)
-            names.Insert(0, result.Command.Name);
-        names[0] = "vivim";
-        TerminalOf(parsed).Fail("USAGE", (names.Count, parsed.UnmatchedTokens) is (1, ["init", ..])
-            ? "that command belongs to the node; see: vivim node init --help"
-            : $"{parsed.Errors[0].Message.TrimEnd('.')}; see: {string.Join(' ', names)} --help");
-        return ExitCodes.Usage;
-    }
+        Input = Input,
+        FileNames = [.. PathArguments.List(parsed)],
+    };
 }

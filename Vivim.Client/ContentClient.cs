@@ -47,16 +47,23 @@ public sealed class ContentClient
     /// <param name="key">Names the upload, in at most 64 bytes, so that a later call can resume it.</param>
     /// <param name="resume">Whether to continue the upload of this key. Otherwise that upload begins anew.</param>
     /// <param name="reason">A note on why the file is kept.</param>
-    public async Task<Uploaded> PutAsync(
+    public Task<Uploaded> PutAsync(
         Stream file,
         string key = "",
         bool resume = false,
         string reason = "",
         TransferProgress? progress = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        PutViewAsync(file, file, key, resume, reason, progress, cancellationToken);
+
+    /// <summary>As <see cref="PutAsync"/>, for a view that reads from another stream. That original must not change.</summary>
+    internal async Task<Uploaded> PutViewAsync(
+        Stream file, Stream original, string key, bool resume, string reason, TransferProgress? progress,
+        CancellationToken cancellationToken)
     {
-        var before = VersionOf(file);
-        var create = new V1.CreateUploadSessionRequest { Size = (ulong)before.Length, Key = key, Reason = reason };
+        var before = VersionOf(original);
+        var size = file.Length;
+        var create = new V1.CreateUploadSessionRequest { Size = (ulong)size, Key = key, Reason = reason };
         var session = await calls.CallAsync(o => content.CreateUploadSessionAsync(create, o), cancellationToken)
             .ConfigureAwait(false);
         if (!resume && (session.Cid.Length > 0 || session.Parts.Any(bits => bits != 0)))
@@ -71,10 +78,10 @@ public sealed class ContentClient
         var begun = await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken)
             .ConfigureAwait(false);
         // A file may also have more bytes than its length says, as in /proc.
-        var outcome = await SendAsync(file, before.Length, session, progress, cancellationToken).ConfigureAwait(false);
+        var outcome = await SendAsync(file, size, session, progress, cancellationToken).ConfigureAwait(false);
         if (outcome is not var (tree, sent)
             || await file.ReadAsync(new byte[1], cancellationToken).ConfigureAwait(false) > 0
-            || VersionOf(file) != before)
+            || VersionOf(original) != before)
         {
             await AbortUploadAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
             throw new VivimException(FileChanged, "the file has changed during its upload, so nothing is stored: upload a copy of it");

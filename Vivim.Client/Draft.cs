@@ -1,22 +1,51 @@
 using System.Security.Cryptography;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Media;
 
 namespace Vivim.Client;
 
 /// <summary>A file that is stored already, with its caption.</summary>
-public sealed record Attachment(Cid Cid, Caption Caption);
+public sealed record Attachment(Cid Cid, Caption Caption)
+{
+    /// <summary>What the upload has done with the file's metadata. Warn the user of <see cref="MetadataState.MayRemain"/>.</summary>
+    public MetadataState Metadata { get; init; }
+}
+
+/// <summary>How to upload a file for a post or a profile.</summary>
+public sealed record AttachOptions
+{
+    /// <summary>Describes the file for people who cannot see it.</summary>
+    public string Alt { get; init; } = "";
+
+    /// <summary>A profile's file stays pinned until its owner unpins it.</summary>
+    public bool IsForProfile { get; init; }
+
+    /// <summary>Whether to upload the file unchanged, with where and when it was taken.</summary>
+    public bool KeepMetadata { get; init; }
+}
 
 /// <summary>What a post, an edit or a profile is to say. <see cref="Document"/> has the limits.</summary>
 /// <param name="Language">A BCP 47 tag, or empty.</param>
 public sealed record Draft(string Text, string Language = "")
 {
-    /// <summary>At most 4. <see cref="Person.AttachAsync"/> makes them.</summary>
+    /// <summary>At most 4. <see cref="Person.AttachAsync(Stream, AttachOptions, CancellationToken)"/> makes them.</summary>
     public IReadOnlyList<Attachment> Attachments { get; init; } = [];
 
-    /// <summary>The document of this draft for one transaction, with a fresh salt.</summary>
+    /// <summary>Whether the draft has neither a visible character nor a file.</summary>
+    public bool IsEmpty => Attachments.Count == 0 && PastedText.IsBlank(Text);
+
+    /// <summary>The draft that says what a revision says.</summary>
+    /// <param name="files">The revision's files, which the document describes.</param>
+    public static Draft Of(Document document, PostFiles files) => new(document.Text, document.Language)
+    {
+        Attachments = [.. files.Attachments.Zip(document.Captions, (cid, caption) => new Attachment(cid, caption))],
+    };
+
+    /// <summary>The document of this draft for one transaction, with a fresh salt. Every line break becomes a line feed.</summary>
     public Document ToDocument(Did author, ulong nonce) => new(
-        author, nonce, new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)), Text, Language,
-        [.. Attachments.Select(one => one.Caption)]);
+        author, nonce, new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)), PastedText.NormalizeLines(Text), Language,
+        [.. Attachments.Select(one => one.Caption with { Alt = PastedText.NormalizeLines(one.Caption.Alt) })]);
 }

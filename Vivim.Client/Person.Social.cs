@@ -1,8 +1,12 @@
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Media;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
@@ -16,25 +20,36 @@ public sealed partial class Person
     private static readonly HashSet<string> NeverPublished =
         ["MALFORMED", "EXPIRED", "SIGNER_NOT_AUTHORIZED", .. Enum.GetNames<ReceiptCode>().Select(UpperSnakeCase.Of)];
 
-    /// <summary>Uploads a file for a post. The node unpins it when the last post that uses it is deleted.</summary>
-    /// <param name="file">Must be seekable.</param>
+    /// <inheritdoc cref="AttachAsync(Stream, AttachOptions, CancellationToken)"/>
     /// <param name="alt">Describes the file for people who cannot see it.</param>
     /// <param name="isForProfile">A profile's file stays pinned until its owner unpins it.</param>
-    public async Task<Attachment> AttachAsync(
-        Stream file, string alt = "", bool isForProfile = false, CancellationToken cancellationToken = default)
+    public Task<Attachment> AttachAsync(
+        Stream file, string alt = "", bool isForProfile = false, CancellationToken cancellationToken = default) =>
+        AttachAsync(file, new AttachOptions { Alt = alt, IsForProfile = isForProfile }, cancellationToken);
+
+    /// <summary>
+    /// Uploads a file for a post, by default without metadata such as a GPS position.
+    /// The node unpins it when the last post that uses it is deleted.
+    /// </summary>
+    /// <param name="file">Must be seekable.</param>
+    public async Task<Attachment> AttachAsync(Stream file, AttachOptions options, CancellationToken cancellationToken = default)
     {
-        var reason = isForProfile ? "profile" : PostFiles.PinReason;
-        var stored = (await client.Content(key).PutAsync(file, reason: reason, cancellationToken: cancellationToken)
-            .ConfigureAwait(false)).File;
-        return new Attachment(stored.Cid, new Caption(stored.MediaType, alt));
+        var reason = options.IsForProfile ? "profile" : PostFiles.PinReason;
+        var (bytes, metadata) = options.KeepMetadata ? new CleanedFile(file, MetadataState.Kept) : MetadataRemover.Clean(file);
+        var uploaded = await client.Content(key).PutViewAsync(bytes, file, "", resume: false, reason, null, cancellationToken)
+            .ConfigureAwait(false);
+        return new Attachment(uploaded.File.Cid, new Caption(uploaded.File.MediaType, options.Alt)) { Metadata = metadata };
     }
 
     /// <summary>Uploads a document and publishes it. The receipt's transaction id is the post's id.</summary>
-    /// <exception cref="Protocol.Encoding.MalformedException">The draft breaks a limit of <see cref="Document"/>.</exception>
+    /// <exception cref="MalformedException">
+    /// The draft breaks a limit of <see cref="Document"/>, or is empty and quotes nothing.
+    /// </exception>
     public Task<V1.TransactionReceipt> PostAsync(
         Draft draft, IEnumerable<Did>? mentions = null, Hash256? replyTo = null, Hash256? quote = null,
         CancellationToken cancellationToken = default)
     {
+        if (draft.IsEmpty && quote is null) return RefuseEmpty();
         var post = new V1.Post
         {
             Mentions = { (mentions ?? []).Distinct().Select(did => $"{did}") },
@@ -44,9 +59,29 @@ public sealed partial class Person
         return PublishAsync(draft, files => new() { Post = new(post) { Files = files } }, cancellationToken);
     }
 
-    /// <summary>Replaces the text and the attachments of an own post. Its earlier revisions stay provable.</summary>
+    /// <summary>
+    /// Reads what a post says now. An edit of the result keeps the language, the attachments and their alt texts.
+    /// </summary>
+    /// <returns>Null if the post is unknown or deleted, or the cluster lacks its text.</returns>
+    public async Task<Draft?> ReadDraftAsync(Hash256 post, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        await client.AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
+        var facts = await client.ProveFactsAsync([SocialKey.Post(post)], genesis, cancellationToken).ConfigureAwait(false);
+        if (facts.PostOf(post) is not { IsDeleted: false } record) return null;
+        var document = await client.Content(key).ReadDocumentAsync(record.Latest, record.Author, cancellationToken)
+            .ConfigureAwait(false);
+        return document is null ? null : Draft.Of(document, record.Latest.Files);
+    }
+
+    /// <summary>
+    /// Replaces all that an own post says: start from <see cref="ReadDraftAsync"/> to keep some of it.
+    /// Its earlier revisions stay provable.
+    /// </summary>
+    /// <exception cref="MalformedException">The draft is empty, or breaks a limit of <see cref="Document"/>.</exception>
     public Task<V1.TransactionReceipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
-        PublishAsync(draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
+        draft.IsEmpty
+            ? RefuseEmpty()
+            : PublishAsync(draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
 
     /// <summary>Replaces the profile. The first line of the text is the display name.</summary>
     public Task<V1.TransactionReceipt> SetProfileAsync(Draft draft, CancellationToken cancellationToken = default) =>
@@ -56,7 +91,7 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { DeletePost = new() { Post = BytesOf(post) } }, cancellationToken);
 
-    /// <summary>Reacts to a post with an emoji of 1 to 32 bytes. A person has one reaction to each post.</summary>
+    /// <summary>Reacts to a post with an emoji of up to 64 bytes, or 32 under rules-version 2. A person has one reaction to it.</summary>
     public Task<V1.TransactionReceipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { React = new() { Post = BytesOf(post), Emoji = emoji } }, cancellationToken);
 
@@ -113,6 +148,9 @@ public sealed partial class Person
         return ExecuteNextAsync(Did, new() { Appeal = appeal }, cancellationToken);
     }
 
+    private static Task<V1.TransactionReceipt> RefuseEmpty() =>
+        Task.FromException<V1.TransactionReceipt>(new MalformedException("a post needs a text or a file"));
+
     private static ByteString BytesOf(Hash256? hash) => hash is { } present ? ByteString.CopyFrom(present.Bytes) : ByteString.Empty;
 
     private async Task<V1.TransactionReceipt> PublishAsync(
@@ -134,7 +172,7 @@ public sealed partial class Person
         async Task<V1.TransactionBody> UploadAsync(ulong nonce)
         {
             using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
-            var cid = (await AttachAsync(bytes, cancellationToken: cancellationToken).ConfigureAwait(false)).Cid;
+            var cid = (await AttachAsync(bytes, new AttachOptions { KeepMetadata = true }, cancellationToken).ConfigureAwait(false)).Cid;
             document = cid;
             return bodyOf(new PostFiles(cid, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
         }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -105,6 +106,19 @@ public sealed partial class VivimClient
         Did did, EventCursor from = default, uint pageSize = 0, CancellationToken cancellationToken = default) => CallAsync(
         o => chain.ListHistoryAsync(new() { Did = $"{did}", From = $"{from}", PageSize = pageSize, MinHeight = MinHeight }, o),
         cancellationToken);
+
+    /// <summary>Lists at most 5 ids that begin with 6 or more hexadecimal digits. The list is the node's claim.</summary>
+    public async Task<IReadOnlyList<Hash256>> CompleteIdAsync(
+        V1.IdKind kind, string prefix, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.CompleteIdRequest { Kind = kind, Prefix = prefix, MinHeight = MinHeight };
+        var answer = await CallAsync(o => chain.CompleteIdAsync(request, o), cancellationToken).ConfigureAwait(false);
+        return [.. answer.Ids.Where(IsCompletion).Select(id => Hash256.FromHex(id))];
+
+        bool IsCompletion(string id) => id.Length == Hash256.Size * 2
+            && id.All(char.IsAsciiHexDigit)
+            && id.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
+    }
 
     private static IEnumerable<string> TextsOf(IEnumerable<Did>? dids) => (dids ?? []).Select(did => did.ToString());
 

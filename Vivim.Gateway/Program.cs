@@ -9,6 +9,7 @@ using Vivim.Gateway.Health;
 using Vivim.Gateway.Init;
 using Vivim.Gateway.Logging;
 using Vivim.Gateway.Node;
+using Vivim.Protocol.Input;
 
 var parts = Wing.All.Select(wing => wing.Part).ToList();
 var data = new Option<string?>("--data") { Description = "folder of everything the node keeps", Recursive = true };
@@ -114,7 +115,9 @@ async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
         var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => $"{variable.Key}", variable => $"{variable.Value}", StringComparer.Ordinal);
-        var reader = new SettingsReader(reference, arguments.GetValue(config), environment, overrides, defaults);
+        var file = arguments.GetValue(config);
+        if (file is not null && !File.Exists(file)) file = HomePath.Expand(file, environment.GetValueOrDefault("HOME"));
+        var reader = new SettingsReader(reference, file, environment, overrides, defaults);
         return await run(NodeSettings.From(reader, parts));
     }
     catch (SettingsException e)

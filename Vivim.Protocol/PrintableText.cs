@@ -10,8 +10,9 @@ namespace Vivim.Protocol;
 /// <remarks>
 /// Escapes controls (C0 including line breaks and tabs, DEL, C1), format characters (bidi, zero-width, tags), and line and paragraph
 /// separators. Also escapes private-use and unassigned code points, lone surrogates, and invisible letters and marks. Zero-width joiners
-/// and variation selectors stay where scripts and emoji need them: once, after a visible character that is not an ASCII letter. The literal
-/// text <c>\u{1B}</c> looks like an escape but is harmless. Read the JSON form if you need to distinguish the two.
+/// and variation selectors stay where scripts and emoji need them: once, after a visible character that is not an ASCII letter.
+/// The tags of a region's flag stay too. The literal text <c>\u{1B}</c> looks like an escape but is harmless.
+/// Read the JSON form if you need to distinguish the two.
 /// </remarks>
 public static class PrintableText
 {
@@ -19,6 +20,10 @@ public static class PrintableText
     public const int MaxFieldLength = 4_096;
 
     private const char Ellipsis = '…';
+
+    /// <summary>The flags of England, Scotland and Wales. Other runs of tags could hide a text.</summary>
+    private static readonly string[] RegionFlags = [.. ((string[])["gbeng", "gbsct", "gbwls"]).Select(static region =>
+        $"🏴{string.Concat(region.Select(static letter => char.ConvertFromUtf32(0xE0000 + letter)))}\U000E007F")];
 
     private enum Kind
     {
@@ -42,8 +47,14 @@ public static class PrintableText
     public static string Of(string text, int maxLength = int.MaxValue)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxLength, 1);
-        return Escape(text, maxLength, static codePoint => $"\\u{{{codePoint:X}}}");
+        return Escape(text, maxLength, Spell);
     }
+
+    /// <summary>
+    /// As <see cref="Of"/>, for somebody's words on a row of their own. It also keeps tabs, and the invisible characters
+    /// that ordinary writing has: those that allow or forbid a break, shape a letter or mark its direction.
+    /// </summary>
+    public static string OfProse(string text) => Escape(text, int.MaxValue, Spell, isProse: true);
 
     /// <summary>
     /// Escapes the unsafe characters in a JSON text with JSON escapes, which preserves its value.
@@ -52,9 +63,11 @@ public static class PrintableText
     public static string OfJson(string json) => string.Join('\n', json.Split('\n').Select(static line =>
         Escape(line, int.MaxValue, static codePoint => string.Concat(UnitsOf(codePoint).Select(static unit => $"\\u{(int)unit:X4}")))));
 
+    private static string Spell(int codePoint) => $"\\u{{{codePoint:X}}}";
+
     private static string UnitsOf(int codePoint) => Rune.IsValid(codePoint) ? new Rune(codePoint).ToString() : ((char)codePoint).ToString();
 
-    private static string Escape(string text, int maxLength, Func<int, string> spell)
+    private static string Escape(string text, int maxLength, Func<int, string> spell, bool isProse = false)
     {
         if (text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~')) return text;
         var printable = new StringBuilder();
@@ -63,6 +76,8 @@ public static class PrintableText
         {
             var isWhole = Rune.DecodeFromUtf16(rest, out var rune, out var length) == System.Buffers.OperationStatus.Done;
             previous = isWhole ? KindOf(rune, previous) : Kind.Escaped;
+            if (isProse && previous == Kind.Escaped && IsHarmless(rune)) previous = Kind.Plain;
+            if (rune.Value == 0x1F3F4) length = Math.Max(length, MeasureRegionFlag(rest));
             if (previous == Kind.Escaped) printable.Append(spell(isWhole ? rune.Value : rest[0]));
             else printable.Append(rest[..length]);
             if (printable.Length > maxLength) return printable.Append(Ellipsis).Remove(cut, printable.Length - 1 - cut).ToString();
@@ -73,10 +88,28 @@ public static class PrintableText
         return printable.ToString();
     }
 
+    private static int MeasureRegionFlag(ReadOnlySpan<char> text)
+    {
+        foreach (var flag in RegionFlags)
+        {
+            if (text.StartsWith(flag)) return flag.Length;
+        }
+
+        return 0;
+    }
+
+    /// <summary>Embeddings, overrides and isolates are not among these: they reverse whole runs of letters.</summary>
+    private static bool IsHarmless(Rune rune) => rune.Value
+        is '\t' or 0x00AD or 0x034F or (>= 0x200B and <= 0x200F) or 0x2060 or 0xFEFF
+        or (>= 0x0600 and <= 0x0605) or 0x061C or 0x06DD or 0x070F or 0x08E2 or (>= 0x180B and <= 0x180F)
+        or (>= 0xFE00 and <= 0xFE0F) or (>= 0xE0100 and <= 0xE01EF)
+        // The blocks that new emoji go into, before the runtime knows them.
+        or (>= 0x1F000 and <= 0x1FAFF);
+
     /// <param name="previous">The kind of the preceding character, to which an invisible character attaches.</param>
     private static Kind KindOf(Rune rune, Kind previous) => rune.Value switch
     {
-        >= '0' and <= '9' => Kind.Visible,
+        (>= '0' and <= '9') or '#' or '*' => Kind.Visible,
         >= ' ' and <= '~' => Kind.Plain,
         0x200C or 0x200D => previous is Kind.Visible or Kind.VariationSelector ? Kind.Joiner : Kind.Escaped,
         >= 0xFE00 and <= 0xFE0F => previous == Kind.Visible ? Kind.VariationSelector : Kind.Escaped,

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Protocol;
 
@@ -32,21 +33,21 @@ public static partial class RegularFile
         return Read(file, path, maxBytes);
     }
 
-    /// <summary>Reads text as UTF-8, unless a byte order mark names another encoding.</summary>
-    /// <exception cref="IOException"><see cref="Read(string, int)"/> failed.</exception>
-    public static string ReadText(string path, int maxBytes) => TextOf(Read(path, maxBytes));
+    /// <summary>Reads a text file with <see cref="TextDecoder"/>.</summary>
+    /// <exception cref="IOException"><see cref="Read(string, int)"/> failed, or some bytes are no text.</exception>
+    public static string ReadText(string path, int maxBytes) => Decode(path, Read(path, maxBytes));
 
     /// <summary>
     /// Reads a secret as text. Like ssh, refuses a file that this user owns and other users can read. If another user owns the file, as
     /// when a container engine mounts it, that user is responsible for protecting it.
     /// </summary>
     /// <exception cref="IOException">
-    /// Other users can read the file, or an error listed for <see cref="Read(string, int)"/> occurred.
+    /// Other users can read the file, or an error listed for <see cref="ReadText"/> occurred.
     /// </exception>
     public static string ReadSecret(string path)
     {
         using var file = Open(path, isSecret: true);
-        return TextOf(Read(file, path, MaxSecretBytes));
+        return Decode(path, Read(file, path, MaxSecretBytes));
     }
 
     /// <summary>
@@ -59,10 +60,16 @@ public static partial class RegularFile
             && FileStatus.Of(file.Name, followsLinks: false)?.Identity == status.Identity
         : file.CanSeek;
 
-    private static string TextOf(byte[] bytes)
+    private static string Decode(string path, byte[] bytes)
     {
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        return reader.ReadToEnd();
+        try
+        {
+            return TextDecoder.Decode(bytes);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new IOException($"{path}: {e.Message}", e);
+        }
     }
 
     private static byte[] Read(FileStream file, string path, int maxBytes)

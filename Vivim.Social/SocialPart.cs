@@ -77,19 +77,20 @@ public sealed class SocialPart : INodePart
         node.WorkerTypes.Add(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
         node.WorkerTypes.Add(new WorkerType(settings.Pins, Partitions: 1, _ => new PinWorker(stores)));
         node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
-        StartFeeds(node, stores, content.Posts, labelers);
+        StartFeeds(node, stores, content, labelers);
     }
 
-    private static void StartFeeds(PartContext node, ContentStores stores, IPostContent content, FollowedLabelers labelers)
+    private static void StartFeeds(PartContext node, ContentStores stores, NodeContent content, FollowedLabelers labelers)
     {
         var (settings, chain, clock) = (FeedSettings.From(node.Settings), node.Offers.Require<IChain>(), node.Clock);
         var (path, log) = (node.Folder.PathOf(SocialData.Feeds), node.Loggers.CreateLogger<FeedDatabase>());
         var store = node.Own(new FeedStore(new FeedDatabase(
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
+        content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
         var facts = new ChainFacts(chain, "feeds");
-        var posts = new PostProjection(facts, store, content, clock) { Attributions = new AttributionIndex(chain, store) };
+        var posts = new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };
         var notifications = new NotificationProjection(facts, store, clock);
-        var texts = new TextIndex(store, content, clock);
+        var texts = new TextIndex(store, content.Posts, clock);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries));
         var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));

@@ -1,5 +1,6 @@
 using Vivim.Actors.Parts;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;
@@ -19,7 +20,8 @@ internal sealed class PeerFolder(string network, string data)
         return Explained(file, () =>
         {
             var own = (Directory.Exists(keys) ? Directory.GetFiles(keys, "peer*.key") : []).Select(IdIn).ToHashSet();
-            return PeerFile.Parse(RegularFile.ReadText(file, PeerFile.MaxSize)).Where(address => !own.Contains(address.Peer)).ToList();
+            var text = TextDecoder.DecodeMarkingInvalid(RegularFile.Read(file, PeerFile.MaxSize));
+            return PeerFile.Parse(text).Where(address => !own.Contains(address.Peer)).ToList();
         });
 
         static PeerId? IdIn(string keyFile)

@@ -1,62 +1,120 @@
-using Akka.Configuration;
-using Akka.Configuration.Hocon;
+using System.Text;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Actors.Settings;
 
+/// <summary>A value of a settings file.</summary>
+/// <param name="Key">Without the leading <c>vivim.</c>.</param>
+/// <param name="Value">The items of a list have commas between them.</param>
+internal sealed record FileSetting(string Key, string Value, int Line, bool IsList);
+
 /// <summary>Reads the section <c>vivim {}</c> of a HOCON file as a flat list of keys and values.</summary>
-internal static class SettingsFile
+internal sealed class SettingsFile
 {
     public const string Root = "vivim";
 
-    /// <summary>The section in which the operator names subsections, and may write lists in brackets.</summary>
+    /// <summary>The section in which the operator names subsections.</summary>
     public const string Agents = "agents";
 
     private const int MaxBytes = 1 << 20;
+    private const int MaxReferenceDepth = 100;
 
-    /// <summary>
-    /// Akka.NET's parser closes open sections at the end of the text, and stops at a surplus brace.
-    /// So this key is appended to the text. It arrives at the top level only if the braces match.
-    /// </summary>
-    private const string End = "end-of-the-settings";
+    private readonly ILookup<string, HoconAssignment> assignments;
+    private readonly IReadOnlyDictionary<string, string> environment;
+    private readonly Dictionary<string, FileSetting?> resolved = [];
+    private readonly HashSet<string> resolving = [];
 
+    private SettingsFile(HoconParser parsed, IReadOnlyDictionary<string, string> environment)
+    {
+        assignments = parsed.Assignments.ToLookup(assignment => assignment.Key);
+        this.environment = environment;
+    }
+
+    /// <param name="environment">Supplies each <c>${NAME}</c> that is no key of the file.</param>
     /// <exception cref="SettingsException">The file cannot be read, is incomplete, or has settings outside the section.</exception>
-    public static List<KeyValuePair<string, string>> Read(string file) => Parse(file, () => RegularFile.ReadText(file, MaxBytes));
-
-    /// <param name="source">What messages call the text.</param>
-    /// <exception cref="SettingsException">The text is incomplete, or has settings outside the section.</exception>
-    public static List<KeyValuePair<string, string>> Parse(string source, string text) => Parse(source, () => text);
-
-    private static List<KeyValuePair<string, string>> Parse(string source, Func<string> read)
+    public static List<FileSetting> Read(string file, IReadOnlyDictionary<string, string> environment)
     {
         try
         {
-            var top = ConfigurationFactory.ParseString($"{read()}\n{End} = true\n", RefuseInclude).Root.GetObject().Items;
-            if (!top.ContainsKey(End))
-                throw new SettingsException($"{source} is cut short, or its braces or quotes do not match: complete the file");
-            if (top.GetValueOrDefault(Root)?.GetObject() is not { } section)
-                throw new SettingsException($"{source}: there is no section {Root} {{ }}");
-            if (top.Keys.Except([Root, End]).FirstOrDefault() is { } stray)
-                throw new SettingsException($"{source}: {stray} stands outside the section {Root} {{ }}, where the node reads nothing");
-            return [.. Flatten(source, "", section)];
+            return Parse(file, TextDecoder.DecodeMarkingInvalid(RegularFile.Read(file, MaxBytes)), environment);
         }
-        catch (Exception e) when (e is not SettingsException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new SettingsException($"{source} cannot be read as HOCON: {e.Message.ReplaceLineEndings(" ")}");
+            throw new SettingsException($"{file} cannot be read as HOCON: {e.Message}");
         }
-
-        HoconRoot RefuseInclude(string file) =>
-            throw new SettingsException($"{source} includes {file}, but the node reads one file only: copy those settings into it");
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> Flatten(
-        string source, string prefix, HoconObject node) => node.Items.SelectMany(item =>
-        item.Value.IsObject() ? Flatten(source, $"{prefix}{item.Key}.", item.Value.GetObject())
-        : item.Value.IsArray() ? [JoinList(source, prefix + item.Key, item.Value)]
-        : [new KeyValuePair<string, string>(prefix + item.Key, item.Value.GetString() ?? "")]);
+    /// <param name="source">What messages call the text.</param>
+    /// <exception cref="SettingsException">The text is incomplete, or has settings outside the section.</exception>
+    public static List<FileSetting> Parse(string source, string text, IReadOnlyDictionary<string, string> environment)
+    {
+        try
+        {
+            var parsed = HoconParser.Parse(text);
+            if (!parsed.Sections.Contains(Root) && !parsed.Assignments.Any(IsInSection))
+            {
+                throw new SettingsException($"{source}: there is no section {Root} {{ }}");
+            }
 
-    private static KeyValuePair<string, string> JoinList(string source, string key, HoconValue list) =>
-        key.StartsWith($"{Agents}.", StringComparison.Ordinal) && list.GetArray().All(item => item.IsString())
-            ? new(key, string.Join(", ", list.GetStringList()))
-            : throw new SettingsException($"{source}: {Root}.{key} is a list; allowed: one value");
+            if (parsed.Assignments.FirstOrDefault(one => !IsInSection(one)) is { } stray)
+            {
+                throw new SettingsException(
+                    $"{source}, line {stray.Line}: {stray.Key} stands outside the section {Root} {{ }}, where the node reads nothing");
+            }
+
+            var file = new SettingsFile(parsed, environment);
+            return [.. file.assignments.Select(group => file.Resolve(group.Key)).OfType<FileSetting>()];
+        }
+        catch (FormatException e)
+        {
+            throw new SettingsException($"{source} cannot be read as HOCON: {e.Message}");
+        }
+    }
+
+    private static bool IsInSection(HoconAssignment assignment) => assignment.Key.StartsWith($"{Root}.", StringComparison.Ordinal);
+
+    /// <summary>The last assignment counts, unless it is only an optional reference to nothing.</summary>
+    private FileSetting? Resolve(string key)
+    {
+        if (resolved.TryGetValue(key, out var known) || !assignments.Contains(key)) return known;
+        if (!resolving.Add(key) || resolving.Count > MaxReferenceDepth)
+        {
+            throw new FormatException($"line {assignments[key].Last().Line} has a value that refers to itself");
+        }
+
+        FileSetting? setting = null;
+        foreach (var assignment in assignments[key])
+        {
+            if (Join(assignment) is not { } value) continue;
+            if (assignment.IsAppend && setting is { Value.Length: > 0 }) value = $"{setting.Value}, {value}";
+            if (value.Length > MaxBytes) throw CreateTooLong(assignment);
+            setting = new FileSetting(key[(Root.Length + 1)..], value, assignment.Line, assignment.IsList);
+        }
+
+        resolving.Remove(key);
+        resolved[key] = setting;
+        return setting;
+    }
+
+    private string? Join(HoconAssignment assignment)
+    {
+        var value = new StringBuilder();
+        foreach (var part in assignment.Parts)
+        {
+            var text = part.IsReference ? Resolve(part.Text)?.Value ?? environment.GetValueOrDefault(part.Text) : part.Text;
+            if (text is null && !part.IsOptional)
+            {
+                throw new FormatException($"line {assignment.Line} refers to {part.Text}, which is no setting and no variable");
+            }
+
+            if (text is null && assignment is { Parts.Count: 1, IsList: false }) return null;
+            if (value.Append(text).Length > MaxBytes) throw CreateTooLong(assignment);
+        }
+
+        return value.ToString();
+    }
+
+    private static FormatException CreateTooLong(HoconAssignment assignment) =>
+        new($"line {assignment.Line} has a value of more than {MaxBytes} characters");
 }

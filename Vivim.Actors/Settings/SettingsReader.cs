@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Actors.Settings;
 
@@ -33,6 +35,11 @@ public sealed class SettingsReader
 
     private readonly Dictionary<string, string> values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> sources = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> lines = new(StringComparer.Ordinal);
+
+    /// <summary>The keys that were given in brackets, and that nobody has read as a list yet.</summary>
+    private readonly ConcurrentDictionary<string, bool> unreadLists = new(StringComparer.Ordinal);
+
     private readonly List<string> warnings = [];
     private readonly IReadOnlyDictionary<string, string> environment;
     private readonly string referenceFile;
@@ -54,8 +61,12 @@ public sealed class SettingsReader
     {
         this.environment = environment;
         this.referenceFile = referenceFile;
-        foreach (var (key, value) in SettingsFile.Read(referenceFile)) Set(key, value, referenceFile);
-        foreach (var (key, value) in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text))) Set(key, value, PartSource);
+        foreach (var setting in SettingsFile.Read(referenceFile, environment)) Set(setting.Key, setting.Value, referenceFile);
+        foreach (var setting in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text, environment)))
+        {
+            Set(setting.Key, setting.Value, PartSource);
+        }
+
         foreach (var key in WorkerSection.InheritedKeys(values.Keys)) values.TryAdd(key, "");
         if (operatorFile is not null) ReadOperatorFile(operatorFile);
         DeclareAgents(values.Keys);
@@ -63,7 +74,7 @@ public sealed class SettingsReader
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
 
-    /// <summary>One sentence for each setting that was given by a former name.</summary>
+    /// <summary>One sentence for each setting that was given by a former name, or in a former sense.</summary>
     public IReadOnlyList<string> Warnings => warnings;
 
     /// <summary>Every setting that has a value, ordered by key. A secret appears only if it is given, and without its value.</summary>
@@ -78,11 +89,19 @@ public sealed class SettingsReader
         values.Keys.Where(key => key.EndsWith(SecretFile, StringComparison.Ordinal)).Select(key => key[..^SecretFile.Length]);
 
     /// <summary>Returns the raw value.</summary>
-    public string Text(string key) => values[key];
+    /// <exception cref="SettingsException">The value is a list.</exception>
+    public string Text(string key) => unreadLists.ContainsKey(key) ? throw Wrong(key, values[key], "one value, not a list") : values[key];
 
-    /// <summary>Returns the items of a comma-separated value.</summary>
+    /// <summary>Returns a list as one text, with commas between its items.</summary>
+    public string ListText(string key)
+    {
+        unreadLists.TryRemove(key, out _);
+        return values[key];
+    }
+
+    /// <summary>Returns the items of a list, or of a comma-separated value.</summary>
     public IReadOnlyList<string> List(string key) =>
-        values[key].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        ListText(key).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>
     /// Reads a secret from the file that <paramref name="key"/><c>-file</c> names, or from the environment, but never from HOCON.
@@ -94,7 +113,7 @@ public sealed class SettingsReader
         if (file.Length == 0) return environment.GetValueOrDefault(Variable(key), "");
         try
         {
-            return RegularFile.ReadSecret(file).Trim();
+            return PastedText.Trim(RegularFile.ReadSecret(file));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -103,45 +122,36 @@ public sealed class SettingsReader
     }
 
     /// <exception cref="SettingsException">The value is neither true nor false.</exception>
-    public bool Flag(string key) => values[key] switch
+    public bool Flag(string key) => Text(key).ToLowerInvariant() switch
     {
-        "true" or "on" => true,
-        "false" or "off" => false,
-        var other => throw Wrong(key, other, "true or false"),
+        "true" or "on" or "yes" => true,
+        "false" or "off" or "no" => false,
+        _ => throw Wrong(key, values[key], "true or false"),
     };
 
     /// <exception cref="SettingsException">The value is none of the allowed words.</exception>
     public string OneOf(string key, params string[] allowed) =>
-        allowed.Contains(values[key]) ? values[key] : throw Wrong(key, values[key], string.Join(", ", allowed));
+        Array.Find(allowed, word => word.Equals(values[key], StringComparison.OrdinalIgnoreCase))
+        ?? throw Wrong(key, values[key], string.Join(", ", allowed));
 
     /// <exception cref="SettingsException">The value is not a whole number within the bounds.</exception>
     public long Number(string key, long min, long max) =>
-        long.TryParse(values[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
+        long.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
             : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
 
-    /// <exception cref="SettingsException">The value is not a duration in ms, s, m, h or d within the bounds.</exception>
-    public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
-    {
-        var text = values[key];
-        var allowed = $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s, e.g. 500ms or 2s";
-        var digits = text.TrimEnd('m', 's', 'h', 'd');
-        var factor = text[digits.Length..] switch
-        {
-            "ms" => 1,
-            "s" => TimeSpan.MillisecondsPerSecond,
-            "m" => TimeSpan.MillisecondsPerMinute,
-            "h" => TimeSpan.MillisecondsPerHour,
-            "d" => TimeSpan.MillisecondsPerDay,
-            _ => 0,
-        };
-        if (factor == 0 || !double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
-            throw Wrong(key, text, allowed);
-        var milliseconds = amount * factor;
-        return milliseconds >= min.TotalMilliseconds && milliseconds <= max.TotalMilliseconds
-            ? TimeSpan.FromMilliseconds(milliseconds)
-            : throw Wrong(key, text, allowed);
-    }
+    /// <exception cref="SettingsException">The value is not a size within the bounds.</exception>
+    public long Bytes(string key, long min, long max) =>
+        Quantity.ParseBytes(Text(key)) is { } bytes && bytes >= min && bytes <= max
+            ? bytes
+            : throw Wrong(key, values[key], $"a whole number from {min} to {max}, of bytes or with a unit, e.g. 512MiB or 2GB");
+
+    /// <exception cref="SettingsException">The value is not a duration within the bounds.</exception>
+    public TimeSpan Duration(string key, TimeSpan min, TimeSpan max) =>
+        Quantity.ParseDuration(Text(key)) is { } duration && duration >= min && duration <= max
+            ? duration
+            : throw Wrong(
+                key, values[key], $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s with its unit, e.g. 500ms or 2s");
 
     /// <summary>Checks two settings whose values may be valid separately but conflict with each other.</summary>
     /// <param name="otherwise">What would happen, and what to change.</param>
@@ -165,7 +175,9 @@ public sealed class SettingsReader
 
     /// <summary>Creates the exception for an invalid value.</summary>
     public SettingsException Wrong(string key, string value, string allowed) =>
-        new($"{sources[key]}: {Root}.{key} = \"{value}\" is not possible; allowed: {allowed}");
+        new($"{sources[key]}: {Root}.{key} = \"{value}\" is not possible; allowed: {allowed}{AtLine(lines.GetValueOrDefault(key))}");
+
+    private static string AtLine(int line) => line > 0 ? $" (line {line})" : "";
 
     private static string Variable(string key) => $"{Root}.{key}".ToUpperInvariant().Replace('.', '_').Replace('-', '_');
 
@@ -214,17 +226,19 @@ public sealed class SettingsReader
 
     private void ReadOperatorFile(string file)
     {
-        var given = SettingsFile.Read(file);
+        var given = SettingsFile.Read(file, environment);
         DeclareAgents(given.Select(setting => setting.Key));
-        foreach (var (key, value) in given)
+        foreach (var (key, value, line, isList) in given)
         {
             if (values.ContainsKey(key))
             {
                 Set(key, value, file);
+                lines[key] = line;
+                if (isList && !key.StartsWith($"{SettingsFile.Agents}.", StringComparison.Ordinal)) unreadLists[key] = true;
                 continue;
             }
 
-            var current = FindRenamed(former => former == key) ?? throw Unknown(key, file);
+            var current = FindRenamed(former => former == key) ?? throw Unknown(key, file, line);
             var isOverridden = given.Exists(other => other.Key == current);
             WarnOfRename($"{file}: the key {Root}.{key}", $"{Root}.{current}", isOverridden);
             if (!isOverridden) Set(current, value, $"{file}, as {Root}.{key}");
@@ -249,12 +263,23 @@ public sealed class SettingsReader
 
     private void Set(string key, string value, string source)
     {
-        values[key] = value;
+        values[key] = ExpandHome(key, value);
         sources[key] = source;
+        lines.Remove(key);
+        unreadLists.TryRemove(key, out _);
     }
 
-    private SettingsException Unknown(string key, string file) =>
-        new($"{file}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}");
+    /// <summary>Earlier releases took the tilde for a folder's name. A node that has its data there must not start empty.</summary>
+    private string ExpandHome(string key, string value)
+    {
+        var expanded = HomePath.Expand(value, environment.GetValueOrDefault("HOME") ?? environment.GetValueOrDefault("USERPROFILE"));
+        if (expanded == value || !Path.Exists(value)) return expanded;
+        warnings.Add($"{Root}.{key} names {Path.GetFullPath(value)}, because that exists: move it to {expanded}");
+        return value;
+    }
+
+    private SettingsException Unknown(string key, string file, int line) =>
+        new($"{file}: the key {Root}.{key} is unknown; allowed here: {string.Join(", ", Siblings(key))}{AtLine(line)}");
 
     private List<string> Siblings(string key)
     {

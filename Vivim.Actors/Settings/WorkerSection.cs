@@ -18,7 +18,7 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         WorkerId = new WorkerId(type, 0).ToString(),
         WorkerType = type,
         Priority = (int)reader.Number(Key("priority"), 1, WorkerConfig.MaxPriority),
-        MaxMemoryBytes = reader.Number(Key("max-memory-bytes"), WorkerConfig.MinMemoryBytes, 1L << 40),
+        MaxMemoryBytes = reader.Bytes(Key("max-memory-bytes"), WorkerConfig.MinMemoryBytes, 1L << 40),
         MaxCpuPercent = (int)reader.Number(Key("max-cpu-percent"), 1, 100),
         Timeout = reader.Duration(Key("timeout"), Shortest, Longest),
         RetryPolicy = ReadRetry(),

@@ -11,6 +11,8 @@ using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Input;
+using Vivim.Protocol.Media;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
@@ -78,7 +80,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
     {
         var attachments = arguments.GetObjects("attachments");
         var document = CreateDocument(arguments, attachments.ConvertAll(file => new Caption("", ReadText(file, "alt"))));
-        if (string.IsNullOrWhiteSpace(document.Text) && attachments.Count == 0)
+        if (PastedText.IsBlank(document.Text) && attachments.Count == 0)
         {
             throw Reject("text", "given, or an attachment");
         }
@@ -113,7 +115,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
 
     /// <summary>A document allows no carriage return.</summary>
     private static string ReadText(ToolArguments arguments, string name) =>
-        arguments.GetText(name).ReplaceLineEndings("\n");
+        PastedText.NormalizeLines(arguments.GetText(name));
 
     private static Cid ReadCid(ToolArguments attachment) =>
         Cid.TryParse(attachment.GetText("cid"), out var cid)
@@ -191,8 +193,18 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
 
     private async Task<object> CreateContent(SocialCall call, CancellationToken cancellation)
     {
-        var bytes = ReadContent(call.Arguments);
+        using var given = new MemoryStream(ReadContent(call.Arguments));
+        var cleaned = MetadataRemover.Clean(given);
+        var bytes = new byte[cleaned.Bytes.Length];
+        cleaned.Bytes.Position = 0;
+        await cleaned.Bytes.ReadExactlyAsync(bytes, cancellation);
         var cid = await files.Store(call.Reader.Person, bytes, cancellation);
-        return new { Cid = $"{cid}", MediaType = MediaType.Of(bytes), Bytes = bytes.Length };
+        return new
+        {
+            Cid = $"{cid}",
+            MediaType = MediaType.Of(bytes),
+            Bytes = bytes.Length,
+            Metadata = KebabCase.Of($"{cleaned.State}"),
+        };
     }
 }

@@ -93,7 +93,7 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
 
     private static ProgramTool Parse(string file)
     {
-        var tool = JsonSerializer.Deserialize<ProgramTool>(RegularFile.Read(file, MaxFileBytes), Strict);
+        var tool = JsonSerializer.Deserialize<ProgramTool>(RegularFile.ReadText(file, MaxFileBytes), Strict);
         if (tool is not { Command.Length: > 0, TimeoutMs: > 0 and <= 300_000, MaxMemoryBytes: > 0, MaxProcesses: > 0 and <= 1_000 })
             throw new InvalidDataException("it needs a command, a timeoutMs up to 300000, and maxProcesses up to 1000");
         if (tool is not ({ Effect: ToolEffect.None or ToolEffect.Compensable or ToolEffect.Irreversible }

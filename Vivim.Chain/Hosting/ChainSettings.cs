@@ -60,7 +60,7 @@ internal sealed record ChainSettings
             Network = reader.Text("network") is { Length: > 0 } network ? network : reader.Text("data"),
             PartitionLimits = new PoolLimits(
                 (int)(reader.Number("pool.max-transactions", PoolPartitions.Count, 10_000_000) / PoolPartitions.Count),
-                reader.Number("pool.max-bytes", 1 << 20, 8L << 30) / PoolPartitions.Count),
+                reader.Bytes("pool.max-bytes", 1 << 20, 8L << 30) / PoolPartitions.Count),
             BatchDelay = reader.Duration("pool.batch-delay", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(1)),
             ReapDeadline = reader.Duration("block-maker.reap-deadline", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
             Timeouts = new ConsensusTimeouts(
@@ -70,7 +70,7 @@ internal sealed record ChainSettings
             StallLimit = reader.Duration("consensus.stall-limit", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
             SignerCheckHeights = (uint)reader.Number("consensus.signer-check-heights", 0, 100),
             DelegationSequence = (ulong)reader.Number("consensus.delegation-sequence", 0, long.MaxValue),
-            HistoryBytes = reader.Number("ledger.history-bytes", 0, 8L << 30),
+            HistoryBytes = reader.Bytes("ledger.history-bytes", 0, 8L << 30),
             KeepBlocks = (ulong)reader.Number("ledger.keep-blocks", 0, long.MaxValue),
             Gc = GcSettings.From(reader),
             ChainWorkers = ChainWorkerSettings.From(reader),

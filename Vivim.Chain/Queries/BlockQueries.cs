@@ -55,6 +55,14 @@ public sealed class BlockQueries(
         return chain.FindReceipt(id);
     }
 
+    /// <inheritdoc cref="IChainReader.ListTransactionIds"/>
+    public async Task<IReadOnlyList<Hash256>> ListTransactionIds(
+        string caller, Hash256 lowest, int limit, CancellationToken cancellation)
+    {
+        using var turn = await reads.Next(caller, cancellation);
+        return chain.ListTransactionIds(lowest, limit);
+    }
+
     /// <summary>Makes sure that later reads see a height. Waits a few seconds if another node may have it.</summary>
     /// <exception cref="CallRefusedException">NODE_BEHIND.</exception>
     public async Task Require(ulong height, CancellationToken cancellation)

@@ -19,6 +19,6 @@ internal sealed record GcSettings(WorkerConfig Config, Schedule Schedule, Schedu
             section.ReadConfig(),
             section.ReadSchedule(GcWorker.FreeSpace),
             section.ReadSchedule(GcWorker.Scrub, "scrub-schedule"),
-            reader.Number("workers.gc.scrub-bytes", PageScrub.PageSize, 1L << 40));
+            reader.Bytes("workers.gc.scrub-bytes", PageScrub.PageSize, 1L << 40));
     }
 }

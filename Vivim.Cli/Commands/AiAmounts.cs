@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -48,11 +49,9 @@ internal static class AiAmounts
     {
         Description = $"{description}, such as 90s, 10m, 12h or 30d",
         HelpName = "TIME",
-        CustomParser = result =>
-            result.Tokens[0].Value is [.. var digits, var unit] && "smhd".IndexOf(unit, StringComparison.Ordinal) is var place and >= 0
-            && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? TimeSpan.FromSeconds(number * ((long[])[1, 60, 3_600, 86_400])[place])
-                : Refuse<TimeSpan?>(result, $"{name} is a number with s, m, h or d"),
+        CustomParser = result => Quantity.ParseDuration(result.Tokens[0].Value) is { Milliseconds: 0, Days: <= ushort.MaxValue } time
+            ? time
+            : Refuse<TimeSpan?>(result, $"{name} is a number with s, m, h or d"),
     };
 
     private static bool IsMoney(string unit) => unit.StartsWith("usd", StringComparison.Ordinal);

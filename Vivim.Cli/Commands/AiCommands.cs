@@ -48,7 +48,7 @@ internal static class AiCommands
 
     private static Command Ask(CommandRunner vivim)
     {
-        var question = new Argument<string>("QUESTION");
+        var question = new Argument<string>("QUESTION") { Description = $"The question; {TextArgument.Hint}" };
         var tools = new Option<string[]>("--tool") { Description = "A tool that the assistant may use, such as chain_status" };
         var maxInput = new Option<uint>("--max-input-tokens") { Description = "The prompt's budget; by default the node's" };
         var command = new Command("ask", "Ask the assistant") { question, Model, tools, Agent, maxInput, MaxOutput };
@@ -58,7 +58,7 @@ internal static class AiCommands
             var request = new V1.AskRequest
             {
                 Id = $"{Guid.NewGuid():n}",
-                Question = given.GetRequiredValue(question),
+                Question = await context.ReadTextAsync(given.GetRequiredValue(question), token),
                 Model = given.GetValue(Model) ?? "",
                 Tools = { given.GetValue(tools) ?? [] },
                 Agent = given.GetValue(Agent) ?? "",
@@ -114,10 +114,11 @@ internal static class AiCommands
 
     private static Command Remember(CommandRunner vivim)
     {
-        var text = new Argument<string>("TEXT");
+        var text = new Argument<string>("TEXT") { Description = $"The note; {TextArgument.Hint}" };
         return Use(vivim, new("remember", "Keep a note for the assistant") { text, Agent }, async (ai, context, token) =>
         {
-            var note = await ai.RememberAsync(new() { Text = context.Arguments.GetRequiredValue(text), Agent = AgentOf(context) }, token);
+            var words = await context.ReadTextAsync(context.Arguments.GetRequiredValue(text), token);
+            var note = await ai.RememberAsync(new() { Text = words, Agent = AgentOf(context) }, token);
             context.ShowAnswer(note, page => page.Line($"The note {note.Id} is kept."));
         });
     }
@@ -155,7 +156,7 @@ internal static class AiCommands
             var given = context.Arguments;
             var request = new V1.SubmitBatchRequest { Model = given.GetValue(Model) ?? "", MaxOutputTokens = given.GetValue(MaxOutput) };
             request.Prompts.Add(RegularFile.ReadText(given.GetRequiredValue(file), MaxBatchBytes)
-                .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+                .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
             var batch = await ai.SubmitBatchAsync(request, token);
             context.ShowAnswer(batch, page => page.Line($"Submitted. For the answers, run: vivim ai batch show {batch.Id}"));
         });

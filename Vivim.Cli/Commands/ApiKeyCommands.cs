@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -154,8 +155,9 @@ internal static class ApiKeyCommands
     };
 
     /// <summary>No option takes the secret itself, since other users can read a command line. No message quotes a mistaken one.</summary>
-    private static string SecretOf(ParseResult given) => given.GetValue(FromFile) is { } file ? RegularFile.ReadSecret(file).Trim()
+    private static string SecretOf(ParseResult given) =>
+        given.GetValue(FromFile) is { } file ? PastedText.Trim(RegularFile.ReadSecret(file))
         : given.GetValue(FromEnvironment) is not { } variable ? ""
-        : Environment.GetEnvironmentVariable(variable)?.Trim() is { Length: > 0 } secret ? secret
+        : PastedText.Trim(Environment.GetEnvironmentVariable(variable) ?? "") is { Length: > 0 } secret ? secret
         : throw new CommandFailedException("SECRET_NOT_FOUND", "that environment variable is empty: give its name, and export it");
 }

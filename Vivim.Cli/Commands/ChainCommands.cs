@@ -80,10 +80,10 @@ internal static class ChainCommands
 
     public static Command Transaction(CommandRunner vivim)
     {
-        var id = IdArgument.Of("ID", "The transaction's id: 64 hexadecimal digits");
+        var id = IdArgument.Of(V1.IdKind.Transaction, "ID");
         var show = vivim.Run(new Command("show", "Show what became of a transaction") { id }, async (context, cancellationToken) =>
         {
-            var wanted = context.Arguments.GetValue(id);
+            var wanted = await context.ResolveIdAsync(id, cancellationToken);
             var answer = await context.Client.GetTransactionAsync(wanted, cancellationToken);
             if (answer.State == V1.TransactionState.Unknown)
                 throw new CommandFailedException(

@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using System.Security.Cryptography;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Cli.Usage;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -51,8 +53,7 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
-    public SigningKey OpenKey() =>
-        KeyName.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
+    public SigningKey OpenKey() => KeyStore.IsPath(KeyName) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
 
     /// <summary>Reads what anybody may read. The key is null if the user has named none, and has no registered default one.</summary>
     public async Task<T> ReadPublicAsync<T>(Func<SigningKey?, Task<T>> read)
@@ -78,7 +79,11 @@ internal sealed class CommandContext : IDisposable
     public SigningKey OpenOperatorKey()
     {
         if (Arguments.GetResult(GlobalOptions.Key) is { Implicit: false }) return OpenKey();
-        if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file) return KeyStore.OpenFile(file);
+        if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file)
+        {
+            return KeyStore.OpenFile(PathArguments.ExpandHome(file));
+        }
+
         if (GlobalOptions.KeyOfEnvironment is not null) return OpenKey();
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
         var own = File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
@@ -88,8 +93,11 @@ internal sealed class CommandContext : IDisposable
         var remedy = own is null
             ? "repeat the command in the folder in which you started the node"
             : $"call this folder's node at http://{own}";
+        var hint = Arguments.CommandResult.Parent is CommandResult { Command.Name: "keys" }
+            ? ". These are API keys; for your signing keys, see: vivim key --help"
+            : "";
         throw new CommandFailedException(
-            "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key");
+            "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key{hint}");
     }
 
     /// <summary>
@@ -102,9 +110,45 @@ internal sealed class CommandContext : IDisposable
         return VivimClient.Connect(Node, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
     }
 
-    /// <summary>The did:vivim of whom the user named.</summary>
+    /// <summary>The did:vivim of whom the user named, for a command that signs or encrypts. It asks before it trusts a name.</summary>
+    /// <exception cref="CommandFailedException">Nobody is found, or the user does not confirm.</exception>
+    public async Task<Did> ResolveAsync(string who, CancellationToken cancellationToken)
+    {
+        var found = await People.FindAsync(who, Client, cancellationToken);
+        if (!found.IsGuess) return await People.ResolveAsync(found.Did, Client, cancellationToken);
+
+        var risk = found.Name.Length > 0 ? "anybody can take any name" : "so few letters of a DID can be forged";
+        if (!Terminal.Input.IsInteractive)
+        {
+            throw new CommandFailedException(
+                "NOT_CONFIRMED", $"'{who}' finds {Describe(found)}, but {risk}: if you mean this person, give that DID instead");
+        }
+
+        return await Terminal.ConfirmAsync($"'{who}' finds {Describe(found)}, but {risk}. Do you mean this person?", cancellationToken)
+            ? found.Did
+            : throw new CommandFailedException("NOT_CONFIRMED", "nothing is done");
+    }
+
+    /// <summary>The did:vivim of whom the user named, for a command that only reads.</summary>
     /// <exception cref="CommandFailedException">Nobody is found.</exception>
-    public Task<Did> ResolveAsync(string who, CancellationToken cancellationToken) => People.ResolveAsync(who, Client, cancellationToken);
+    public async Task<Did> ResolveForReadingAsync(string who, CancellationToken cancellationToken) =>
+        await People.ResolveAsync(await FindForReadingAsync(who, cancellationToken), Client, cancellationToken);
+
+    /// <summary>As <see cref="ResolveForReadingAsync"/>, but without a name it means the owner of the user's key.</summary>
+    public async Task<Did> ResolveOrSelfAsync(string? who, CancellationToken cancellationToken)
+    {
+        if (who is not null) return await ResolveForReadingAsync(who, cancellationToken);
+        using var key = OpenKey();
+        return await People.ResolveAsync(Did.OfKey(key.PublicKey), Client, cancellationToken);
+    }
+
+    /// <summary>As <see cref="ResolveForReadingAsync"/>, but a key stays a did:key.</summary>
+    public async Task<Did> FindForReadingAsync(string who, CancellationToken cancellationToken)
+    {
+        var found = await People.FindAsync(who, Client, cancellationToken);
+        if (found.Name.Length > 0) Terminal.Remark($"'{who}' finds {Describe(found)}.");
+        return found.Did;
+    }
 
     /// <summary>Acts for the identity that a key signs for.</summary>
     /// <exception cref="CommandFailedException">Nobody registered the key.</exception>
@@ -149,4 +193,6 @@ internal sealed class CommandContext : IDisposable
     {
         if (client.IsValueCreated) client.Value.Dispose();
     }
+
+    private static string Describe(FoundPerson person) => person.Name.Length > 0 ? $"{person.Did} ({person.Name})" : $"{person.Did}";
 }

@@ -4,6 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -169,7 +170,7 @@ internal static class ContentCommands
         Description = "The file's CID, as 'vivim content put' prints it",
         CustomParser = result =>
         {
-            if (!Cid.TryParse(result.Tokens[0].Value, out var cid)) result.AddError(Cid.Form);
+            if (!Cid.TryParse(PastedText.CleanCode(result.Tokens[0].Value), out var cid)) result.AddError(Cid.Form);
             return cid;
         },
     };

@@ -71,7 +71,7 @@ internal static class DecisionOutput
 
         // A line would cut the value, and nobody should approve a call whose end is hidden.
         page.Line($"  {name}");
-        page.Quote(value);
+        page.QuoteExactly(value);
     }
 
     public static string DescribeState(V1.Decision decision) => decision.State switch

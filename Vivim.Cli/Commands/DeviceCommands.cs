@@ -4,6 +4,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Identities;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -15,20 +16,18 @@ internal static class DeviceCommands
     /// <summary>A request is the device's key and its consent, in base64url. The prefix keeps it from looking like an option.</summary>
     private const string RequestPrefix = "device:";
 
+    private static readonly int RequestLength = RequestPrefix.Length + Base64Url.GetEncodedLength(PublicKey.Size + Signature.Size);
+
     public static Command Build(CommandRunner vivim) =>
         new("device",
             "Keys that act for you, but cannot change your keys") { Add(vivim), Approve(vivim), List(vivim, "list"), Remove(vivim) };
 
     public static Command List(CommandRunner vivim, string name)
     {
-        var who = new Argument<string?>("WHO") { Description = "Without it, the owner of --key", Arity = ArgumentArity.ZeroOrOne };
+        var who = IdentityCommands.WhoOrSelf();
         return vivim.Run(new Command(name, "List somebody's devices") { who }, async (context, cancellationToken) =>
         {
-            using var own = context.Arguments.GetValue(who) is null ? context.OpenKey() : null;
-            var named = own is null
-                ? await context.People.FindAsync(context.Arguments.GetValue(who)!, context.Client, cancellationToken)
-                : Did.OfKey(own.PublicKey);
-            var did = await context.People.ResolveAsync(named, context.Client, cancellationToken);
+            var did = await context.ResolveOrSelfAsync(context.Arguments.GetValue(who), cancellationToken);
             var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
             if (!identity.Found) throw People.NotRegistered(did);
             var devices =
@@ -103,7 +102,10 @@ internal static class DeviceCommands
 
     private static (PublicKey Key, Signature Consent) ParseRequest(string text)
     {
-        var encoded = text.StartsWith(RequestPrefix, StringComparison.Ordinal) ? text[RequestPrefix.Length..] : "";
+        var code = PastedText.CleanCode(text);
+        // An editor may have joined two hyphens into one long dash.
+        if (code.Length < RequestLength) code = PastedText.CleanCode(text.Replace("—", "--").Replace("–", "--"));
+        var encoded = code.StartsWith(RequestPrefix, StringComparison.OrdinalIgnoreCase) ? code[RequestPrefix.Length..] : "";
         if (!Base64Url.IsValid(encoded, out var size) || size != PublicKey.Size + Signature.Size)
             throw new CommandFailedException("BAD_REQUEST", "that is not a request; copy the whole line that 'vivim device add' printed");
         var bytes = Base64Url.DecodeFromChars(encoded);

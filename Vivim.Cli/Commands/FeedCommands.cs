@@ -32,7 +32,7 @@ internal static class FeedCommands
         return vivim.Read(command, IsPublic, async (feeds, context, cancellationToken) =>
         {
             var (kind, subject) = context.Arguments.GetValue(author) is { } who
-                ? (V1.FeedKind.Profile, $"{await context.ResolveAsync(who, cancellationToken)}")
+                ? (V1.FeedKind.Profile, $"{await context.ResolveForReadingAsync(who, cancellationToken)}")
                 : (context.Arguments.GetValue(everybody) ? V1.FeedKind.Public : V1.FeedKind.Home, "");
             if (context.Arguments.GetValue(watch))
             {
@@ -54,13 +54,20 @@ internal static class FeedCommands
     {
         var post = IdArgument.Post();
         var command = new Command("thread", "List the conversation that a post belongs to, oldest first") { post, Limit, Token };
-        return vivim.Read(command, isPublic: _ => true, (feeds, context, cancellationToken) =>
-            ListAsync(feeds, context, V1.FeedKind.Thread, $"{context.Arguments.GetValue(post)}", cancellationToken));
+        return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
+        {
+            var id = await context.ResolveIdAsync(post, cancellationToken);
+            await ListAsync(feeds, context, V1.FeedKind.Thread, $"{id}", cancellationToken);
+        });
     }
 
     public static Command Search(CommandRunner vivim)
     {
-        var words = new Argument<string[]>("WORD") { Description = "Up to 8 words, in any script", Arity = ArgumentArity.OneOrMore };
+        var words = new Argument<string[]>("WORD")
+        {
+            Description = "Words in any script, links, hashtags or emoji",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var command = new Command("search", "Find people by name, and the posts that have all of some words") { words, Limit, Token };
         return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
         {
@@ -109,7 +116,7 @@ internal static class FeedCommands
         var post = IdArgument.Post();
         return vivim.Read(new Command("why", "Say why you do or do not see a post") { post }, async (feeds, context, cancellationToken) =>
         {
-            var answer = await feeds.ExplainAsync(context.Arguments.GetValue(post), cancellationToken);
+            var answer = await feeds.ExplainAsync(await context.ResolveIdAsync(post, cancellationToken), cancellationToken);
             context.Terminal.Show(answer, page =>
             {
                 page.Line($"This node {(answer.IsShown ? "shows" : "does not show")} you the post.");

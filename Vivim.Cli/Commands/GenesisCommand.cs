@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Cli.Commands;
 
@@ -52,11 +54,29 @@ internal static class GenesisCommand
     {
         try
         {
-            return GenesisFile.FromJson(RegularFile.Read(file.FullName, GenesisFile.MaxSize));
+            return GenesisFile.FromJson(Unwrap(RegularFile.Read(file.FullName, 2 * GenesisFile.MaxSize)));
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
         {
             throw new CommandFailedException("BAD_GENESIS", $"{file} cannot be used as a genesis: {e.Message}", e);
+        }
+    }
+
+    /// <summary><c>GET /v1/genesis</c> wraps the genesis as base64, and <c>genesis show --json</c> as an object.</summary>
+    private static byte[] Unwrap(byte[] saved)
+    {
+        try
+        {
+            var json = JsonElement.Parse(TextDecoder.Decode(saved));
+            if (json.ValueKind != JsonValueKind.Object || !json.TryGetProperty("genesis", out var inner)) return saved;
+            return inner.ValueKind == JsonValueKind.String && inner.TryGetBytesFromBase64(out var bytes)
+                ? bytes
+                : System.Text.Encoding.UTF8.GetBytes(inner.GetRawText());
+        }
+        catch (JsonException)
+        {
+            // The parser of the genesis says what is wrong.
+            return saved;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Vivim.Cli.Usage;
 using Vivim.Client;
 
 namespace Vivim.Cli.Commands;
@@ -33,7 +34,8 @@ internal static class GlobalOptions
     };
 
     /// <summary>What VIVIM_KEY names; null where it is not set.</summary>
-    public static string? KeyOfEnvironment => Environment.GetEnvironmentVariable("VIVIM_KEY") is { Length: > 0 } name ? name : null;
+    public static string? KeyOfEnvironment =>
+        Environment.GetEnvironmentVariable("VIVIM_KEY") is { Length: > 0 } name ? PathArguments.ExpandHome(name) : null;
 
     /// <summary>Reads a node's address, or adds an error to the result.</summary>
     public static Uri? ParseNode(ArgumentResult result) => ParseNode(result.Tokens[0].Value, result);

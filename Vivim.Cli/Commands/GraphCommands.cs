@@ -5,32 +5,51 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim follow|unfollow|followers</c>.</summary>
+/// <summary><c>vivim follow|unfollow|followers|following</c>.</summary>
 internal static class GraphCommands
 {
     private const int LargestPage = 1_000;
+
+    private delegate Task ShowPage(CommandContext context, Did did, uint limit, string token, CancellationToken cancellationToken);
 
     public static Command Follow(CommandRunner vivim) => Change(vivim, "follow", "Follow somebody", follow: true);
 
     public static Command Unfollow(CommandRunner vivim) => Change(vivim, "unfollow", "No longer follow somebody", follow: false);
 
-    public static Command Followers(CommandRunner vivim)
-    {
-        var who = IdentityCommands.Who();
-        var limit = LimitOption.Of($"Followers a page, 1 to {LargestPage}", usual: 100, LargestPage);
-        var page = new Option<string>("--page")
+    public static Command Followers(CommandRunner vivim) =>
+        List(vivim, new("followers", "List who follows somebody"), async (context, did, limit, token, cancellationToken) =>
         {
-            Description = "The next page, as the last one named it",
-            HelpName = "TOKEN",
-            DefaultValueFactory = static _ => "",
-        };
-        var command = new Command("followers", "List who follows somebody") { who, limit, page };
+            var page = await context.Client.ListFollowersAsync(did, limit, token, cancellationToken);
+            var followers = page.Followers.Select(one => new { one.Did, one.Since });
+            var nextPage = NextOf(page.NextPageToken);
+            context.Terminal.Show(
+                new { did = $"{did}", page.Total, page.Height, followers, nextPage },
+                text => Write(text, "follower", page.Followers, page.Total, nextPage));
+        });
+
+    public static Command Following(CommandRunner vivim) =>
+        List(vivim, new("following", "List whom somebody follows"), async (context, did, limit, token, cancellationToken) =>
+        {
+            var page = await context.Client.ListFollowingAsync(did, limit, token, cancellationToken);
+            var following = page.Following.Select(one => new { one.Did, one.Since });
+            var nextPage = NextOf(page.NextPageToken);
+            context.Terminal.Show(
+                new { did = $"{did}", page.Total, page.Height, following, nextPage },
+                text => Write(text, "follows", page.Following, page.Total, nextPage));
+        });
+
+    private static Command List(CommandRunner vivim, Command command, ShowPage show)
+    {
+        var who = IdentityCommands.WhoOrSelf();
+        var limit = LimitOption.Of($"People a page, 1 to {LargestPage}", usual: 100, LargestPage);
+        var page = LimitOption.Page();
+        command.Add(who);
+        command.Add(limit);
+        command.Add(page);
         return vivim.Run(command, async (context, cancellationToken) =>
         {
-            var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var answer = await context.Client.ListFollowersAsync(
-                did, (uint)context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
-            ShowFollowers(context.Terminal, did, answer);
+            var did = await context.ResolveOrSelfAsync(context.Arguments.GetValue(who), cancellationToken);
+            await show(context, did, (uint)context.Arguments.GetValue(limit), context.Arguments.GetValue(page)!, cancellationToken);
             return ExitCodes.Success;
         });
     }
@@ -59,22 +78,12 @@ internal static class GraphCommands
         });
     }
 
-    private static void ShowFollowers(Terminal terminal, Did did, V1.ListFollowersResponse page)
+    private static string? NextOf(string token) => token.Length > 0 ? token : null;
+
+    private static void Write(Page text, string title, IReadOnlyList<V1.Neighbor> people, uint total, string? nextPage)
     {
-        var view = new
-        {
-            did = did.ToString(),
-            total = page.Total,
-            height = page.Height,
-            followers = page.Followers.Select(f => new { did = f.Did, since = f.Since }).ToList(),
-            nextPage = page.NextPageToken.Length > 0 ? page.NextPageToken : null,
-        };
-        terminal.Show(view, text =>
-        {
-            if (page.Followers.Count > 0)
-                text.Table(["follower", "since"], page.Followers.Select(follower => (string[])[follower.Did, follower.Since]));
-            text.Line($"{page.Total} in all");
-            if (view.nextPage is not null) text.Line($"more: --page {view.nextPage}");
-        });
+        if (people.Count > 0) text.Table([title, "since"], people.Select(person => (string[])[person.Did, person.Since]));
+        text.Line($"{total} in all");
+        if (nextPage is not null) text.Line($"more: --page {nextPage}");
     }
 }

@@ -10,6 +10,8 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim id</c>: identities on the chain.</summary>
 internal static class IdentityCommands
 {
+    private const string WhoDescription = "A key's name, a DID or its start, or a profile's name";
+
     public static Command Build(CommandRunner vivim)
     {
         var who = Who();
@@ -23,7 +25,11 @@ internal static class IdentityCommands
     }
 
     /// <summary>The argument that names a person.</summary>
-    public static Argument<string> Who(string name = "WHO") => new(name) { Description = "A key's name, a did:key or a did:vivim" };
+    public static Argument<string> Who(string name = "WHO") => new(name) { Description = WhoDescription };
+
+    /// <summary>The argument that names a person, and may be left out for the user.</summary>
+    public static Argument<string?> WhoOrSelf() =>
+        new("WHO") { Description = $"{WhoDescription}. Without it, the owner of --key", Arity = ArgumentArity.ZeroOrOne };
 
     private static Command Invite(CommandRunner vivim)
     {
@@ -110,7 +116,7 @@ internal static class IdentityCommands
 
     private static async Task<int> ShowAsync(CommandContext context, string who, CancellationToken cancellationToken)
     {
-        var did = await context.ResolveAsync(who, cancellationToken);
+        var did = await context.ResolveForReadingAsync(who, cancellationToken);
         var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
         if (!identity.Found) throw People.NotRegistered(did);
         var account = await context.Client.GetAccountAsync(did, cancellationToken);

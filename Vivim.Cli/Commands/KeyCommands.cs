@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 
@@ -23,7 +24,7 @@ internal static class KeyCommands
 
         var shownName = new Argument<string?>("NAME")
         {
-            Description = "The key's name; without it, the one --key names",
+            Description = "The key's name or file; without it, the one --key names",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var show = new Command("show", "Show a key's DIDs") { shownName };
@@ -39,14 +40,14 @@ internal static class KeyCommands
             List(context);
             return Task.FromResult(ExitCodes.Success);
         });
-        return new Command("key", "Keys on this machine") { create, show, list };
+        return new Command("key", "Your signing keys on this machine") { create, show, list };
     }
 
     private static void Show(CommandContext context, string name)
     {
         var view = View(context, name);
-        context.Terminal.Show(
-            view, ("name", view.Name), ("did", view.Did), ("key", view.KeyDid), ("file", Path.Combine(context.Keys.Folder, name)));
+        var file = KeyStore.IsPath(name) ? Path.GetFullPath(name) : Path.Combine(context.Keys.Folder, name);
+        context.Terminal.Show(view, ("name", view.Name), ("did", view.Did), ("key", view.KeyDid), ("file", file));
     }
 
     private static void List(CommandContext context)
@@ -73,7 +74,7 @@ internal static class KeyCommands
 
     private static KeyView View(CommandContext context, string name)
     {
-        using var key = context.Keys.Open(name);
+        using var key = KeyStore.IsPath(name) ? KeyStore.OpenFile(name) : context.Keys.Open(name);
         return new KeyView(name, context.Keys.IdentityOf(key.PublicKey)?.ToString(), Did.OfKey(key.PublicKey).ToString());
     }
 }

@@ -18,7 +18,7 @@ internal static class KeyHistoryCommand
         var command = new Command("history", "List somebody's key operations") { who, prove, trusted };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
-            var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
+            var did = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var file = context.Arguments.GetValue(trusted);
             var genesis = context.Arguments.GetValue(prove) || file is not null
                 ? await GenesisCommand.TrustedOrNodesAsync(context, file, cancellationToken)

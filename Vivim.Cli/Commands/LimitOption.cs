@@ -19,4 +19,12 @@ internal static class LimitOption
             return limit;
         },
     };
+
+    /// <summary>The option that continues a list.</summary>
+    public static Option<string> Page() => new("--page")
+    {
+        Description = "The next page, as the last one named it",
+        HelpName = "TOKEN",
+        DefaultValueFactory = static _ => "",
+    };
 }

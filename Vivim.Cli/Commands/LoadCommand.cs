@@ -9,13 +9,11 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim load graph</c>: puts a social graph on the chain.</summary>
 internal static class LoadCommand
 {
-    private const int ReadAheadBytes = 1 << 16;
-
     public static Command Build(CommandRunner vivim)
     {
         var file = new Argument<FileInfo?>("FILE")
         {
-            Description = "An edge list: each line 'a b' is one follow, a follows b",
+            Description = "An edge list, in which 'a b' means that a follows b. Also CSV, GEXF or GraphML, and gzipped",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var generate = new Option<SmallWorldGraph?>("--generate")
@@ -35,13 +33,15 @@ internal static class LoadCommand
                 }
             },
         };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only check the graph, and say how it is read. Needs no node" };
         var graph = new Command(
             "graph",
             "Load a graph; run it again to go on after an interruption. "
             + "The people's keys are derived from the graph, so they are for trying things out only.")
         {
-            file, generate,
+            file, generate, dryRun,
         };
+        GraphFileArguments.AddTo(graph, excluded: generate);
         graph.Validators.Add(result =>
         {
             if (result.GetResult(file)?.Tokens.Count > 0 == (result.GetResult(generate) is not null))
@@ -49,18 +49,35 @@ internal static class LoadCommand
         });
         vivim.Run(graph, async (context, cancellationToken) =>
         {
-            var source = context.Arguments.GetValue(generate)?.Generate() ?? Read(context.Arguments.GetValue(file)!);
-            return await RunAsync(context, source, cancellationToken);
+            var parsed = context.Arguments.GetValue(generate) is { } numbers
+                ? new ParsedGraph(numbers.Generate(), "generated", [])
+                : Read(context.Arguments.GetValue(file)!, GraphFileArguments.Read(context.Arguments));
+            foreach (var note in parsed.Notes) context.Terminal.Remark($"{note}");
+            if (!context.Arguments.GetValue(dryRun)) return await RunAsync(context, parsed, cancellationToken);
+            ShowSummary(context.Terminal, parsed);
+            return ExitCodes.Success;
         });
         return new Command("load", "Load data for trying things out") { graph };
     }
 
-    private static FollowGraph Read(FileInfo file)
+    private static void ShowSummary(Terminal terminal, ParsedGraph parsed)
+    {
+        var graph = parsed.Graph;
+        var first = graph.Follows is [[var followee, ..], ..] ? new[] { graph.People[0], graph.People[followee] } : null;
+        terminal.Show(
+            new { people = graph.People.Count, follows = graph.EdgeCount, parsed.Format, first, parsed.Notes },
+            ("people", graph.People.Count),
+            ("follows", graph.EdgeCount),
+            ("read as", parsed.Format),
+            ("first", first is null ? null : string.Join(" follows ", first)));
+    }
+
+    private static ParsedGraph Read(FileInfo file, GraphFileOptions options)
     {
         try
         {
-            using var text = new StreamReader(RegularFile.Open(file.FullName), bufferSize: ReadAheadBytes);
-            return GraphFile.Parse(text);
+            using var bytes = RegularFile.Open(file.FullName);
+            return GraphFile.Read(bytes, options);
         }
         catch (FileNotFoundException e)
         {
@@ -73,14 +90,14 @@ internal static class LoadCommand
         }
     }
 
-    private static async Task<int> RunAsync(CommandContext context, FollowGraph graph, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(CommandContext context, ParsedGraph parsed, CancellationToken cancellationToken)
     {
         await context.Client.GetStatusAsync(cancellationToken);
         using var patient = VivimClient.Connect(context.Node, Backoff.DefaultLimit);
-        var load = new GraphLoad(patient, graph, TimeProvider.System);
+        var load = new GraphLoad(patient, parsed.Graph, TimeProvider.System);
         var result = await ProgressBars.RunAsync(context.Terminal, report => load.RunAsync(report, cancellationToken));
         context.Terminal.Show(
-            result,
+            result with { Notes = parsed.Notes.Count > 0 ? parsed.Notes : null },
             ("identities", result.Identities),
             ("submitted", result.Submitted),
             ("committed", result.Committed),

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using Spectre.Console;
 using Vivim.Cli.Output;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -12,8 +13,8 @@ internal static class LogCommands
 {
     private const uint DefaultCount = 50;
 
-    /// <summary>Characters of the longest time, and units of the longest ago, that --since takes.</summary>
-    private const int MaxTimeLength = 40, MaxAgo = 1_000_000;
+    /// <summary>Characters of the longest time that --since takes.</summary>
+    private const int MaxTimeLength = 40;
 
     private static readonly string[] LevelNames = ["debug", "info", "warning", "error"];
 
@@ -89,17 +90,8 @@ internal static class LogCommands
 
     private static DateTimeOffset? TimeOf(string text)
     {
-        TimeSpan? unit = text[^1..] switch
-        {
-            "s" =>
-            TimeSpan.FromSeconds(1),
-            "m" => TimeSpan.FromMinutes(1),
-            "h" => TimeSpan.FromHours(1),
-            _ => null
-        };
-        if (unit is { } one && uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && number <= MaxAgo)
-            return TimeProvider.System.GetUtcNow() - (number * one);
+        var now = TimeProvider.System.GetUtcNow();
+        if (Quantity.ParseDuration(text) is { } age) return age <= now - DateTimeOffset.UnixEpoch ? now - age : null;
         var isTime = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
         return isTime && time >= DateTimeOffset.UnixEpoch ? time : null;
     }

@@ -86,7 +86,7 @@ internal static class McpDecisionCommands
             foreach (var argument in arguments.EnumerateObject())
             {
                 page.Line($"  {argument.Name}");
-                page.Quote(argument.Value.ValueKind == JsonValueKind.True ? "true" : $"{argument.Value}");
+                page.QuoteExactly(argument.Value.ValueKind == JsonValueKind.True ? "true" : $"{argument.Value}");
             }
         }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -22,7 +23,7 @@ internal static class ModerationCommands
         {
             var arguments = context.Arguments;
             var (id, word) = (await context.TargetAsync(target, cancellationToken), arguments.GetRequiredValue(value));
-            Cid? file = arguments.GetValue(evidence) is { } cid ? Cid.Parse(cid) : null;
+            Cid? file = arguments.GetValue(evidence) is { } cid ? Cid.Parse(PastedText.CleanCode(cid)) : null;
             context.Terminal.ShowReceipt(arguments.GetValue(undo)
                 ? await person.UnlabelAsync(id, word, cancellationToken)
                 : await person.LabelAsync(id, word, arguments.GetValue(reason) ?? "", file, arguments.GetValue(policy), cancellationToken));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Vivim.Client;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using V1 = Vivim.Protocol.V1;
 
@@ -143,6 +144,7 @@ internal static class PeerCommands
 
     private static Target ReadTarget(string text)
     {
+        text = PastedText.CleanCode(text);
         if (PeerId.TryParse(text, out var peer)) return new Target(peer, null);
         return text.StartsWith('/') && Multiaddr.Parse(text) is { Peer: { } named } address
             ? new Target(named, address.Parts.Count > 1 ? address : null)

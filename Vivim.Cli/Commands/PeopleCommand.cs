@@ -63,6 +63,7 @@ internal static class PeopleCommand
         CommandContext context, string query, int limit, CancellationToken cancellationToken)
     {
         var client = context.Client;
+        query = People.CleanDid(query) ?? query;
         if (ShortDid.Parse(query) is { } prefix && await client.CompleteDidAsync(prefix, cancellationToken) is { } did)
             query = did.ToString();
         return await context.ReadPublicAsync(key => client.People(key).SearchAsync(query, (uint)limit, cancellationToken));

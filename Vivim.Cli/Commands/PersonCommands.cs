@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -21,27 +22,30 @@ internal static class PersonCommands
         Step(vivim, V1.FriendshipStep.Decline, "Decline somebody's request"),
         Step(vivim, V1.FriendshipStep.End, "End a friendship, or withdraw your request"),
         ShowFriendship(vivim),
+        ListFriends(vivim),
     };
 
     private static Command SetProfile(CommandRunner vivim)
     {
         var name = new Argument<string>("NAME") { Description = "Your display name" };
-        var about = new Option<string>("--about") { Description = "A text about you", HelpName = "TEXT" };
+        var about = new Option<string>("--about") { Description = $"A text about you; {TextArgument.Hint}", HelpName = "TEXT" };
         var picture = new Option<FileInfo?>("--picture") { Description = "Your picture", HelpName = "FILE" };
-        return vivim.Act(new Command("set", "Replace your profile") { name, about, picture }, async (person, context, cancellationToken) =>
+        var command = new Command("set", "Replace your profile. What you leave out is removed")
         {
-            var draft = new Draft($"{context.Arguments.GetRequiredValue(name)}\n{context.Arguments.GetValue(about)}".TrimEnd());
+            name, about, picture, AttachmentUpload.KeepMetadata,
+        };
+        return vivim.Act(command, async (person, context, cancellationToken) =>
+        {
+            var text = await context.ReadTextAsync(context.Arguments.GetValue(about) ?? "", cancellationToken);
+            var draft = new Draft($"{context.Arguments.GetRequiredValue(name)}\n{text}".TrimEnd());
+            var upload = new AttachmentUpload(context, person);
             if (context.Arguments.GetValue(picture) is { } file)
             {
-                await using var bytes = RegularFile.Open(file.FullName);
-                draft = draft with
-                {
-                    Attachments =
-                    [await person.AttachAsync(bytes, isForProfile: true, cancellationToken: cancellationToken)]
-                };
+                var options = new AttachOptions { IsForProfile = true };
+                draft = draft with { Attachments = [await upload.UploadAsync(file, options, cancellationToken)] };
             }
 
-            context.Terminal.ShowReceipt(await person.SetProfileAsync(draft, cancellationToken));
+            upload.ShowReceipt(await person.SetProfileAsync(draft, cancellationToken));
         });
     }
 
@@ -50,7 +54,7 @@ internal static class PersonCommands
         var who = IdentityCommands.Who();
         return vivim.Run(new Command("show", "Show somebody's profile") { who }, async (context, cancellationToken) =>
         {
-            var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
+            var did = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var facts = await ProofCommands.LatestFactAsync(context, SocialKey.Profile(did), cancellationToken);
             var revision = facts.ValueOf(SocialKey.Profile(did)) is { } value
                 ? Revision.FromBytes(value.Span)
@@ -84,13 +88,46 @@ internal static class PersonCommands
         });
     }
 
+    private static Command ListFriends(CommandRunner vivim)
+    {
+        const int LargestPage = 50;
+        var who = IdentityCommands.WhoOrSelf();
+        var incoming = new Option<bool>("--incoming") { Description = "List who has asked, and waits for an answer" };
+        var outgoing = new Option<bool>("--outgoing") { Description = "List who was asked, and has not answered" };
+        var limit = LimitOption.Of($"People a page, 1 to {LargestPage}", usual: LargestPage, LargestPage);
+        var page = LimitOption.Page();
+        var command = new Command("list", "List somebody's friends, or open requests") { who, incoming, outgoing, limit, page };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(incoming) && result.GetValue(outgoing)) result.AddError("give --incoming or --outgoing, not both");
+        });
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var arguments = context.Arguments;
+            var did = await context.ResolveOrSelfAsync(arguments.GetValue(who), cancellationToken);
+            var state = arguments.GetValue(incoming) ? V1.FriendState.Incoming
+                : arguments.GetValue(outgoing) ? V1.FriendState.Outgoing
+                : V1.FriendState.Friends;
+            var answer = await context.Client.People().ListFriendsAsync(
+                did, state, arguments.GetValue(page)!, (uint)arguments.GetValue(limit), cancellationToken);
+            var nextPage = answer.NextPageToken.Length > 0 ? answer.NextPageToken : null;
+            context.Terminal.Show(new { did = $"{did}", people = answer.Profiles, nextPage }, text =>
+            {
+                foreach (var friend in answer.Profiles) text.Line($"{ShortDid.Label(friend.Did, friend.Name)}");
+                if (nextPage is not null) text.Line($"more: --page {nextPage}");
+                else if (answer.Profiles.Count == 0) text.Line($"Nobody.");
+            });
+            return ExitCodes.Success;
+        });
+    }
+
     private static Command ShowFriendship(CommandRunner vivim)
     {
         var who = IdentityCommands.Who();
         return vivim.Act(new Command("show", "Show where you stand with somebody") { who }, async (person, context, cancellationToken) =>
         {
-            var key =
-                SocialKey.Friendship(person.Did, await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken));
+            var other = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
+            var key = SocialKey.Friendship(person.Did, other);
             var value = (await ProofCommands.LatestFactAsync(context, key, cancellationToken)).ValueOf(key);
             var state = (value is { } bytes ? FriendshipRecord.FromBytes(bytes.Span) : null) switch
             {

@@ -5,13 +5,15 @@ using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Cli.Commands;
 
 /// <summary><c>vivim post|edit|delete|react</c>.</summary>
 internal static class PostCommands
 {
-    private static readonly Argument<string> Text = new("TEXT") { Description = $"At most {Document.MaxTextBytes} bytes" };
+    private static readonly string TextDescription = $"At most {Document.MaxTextBytes} bytes; {TextArgument.Hint}";
+
     private static readonly Option<string> Language =
         new("--language") { Description = "The text's language, such as ja", HelpName = "TAG" };
     private static readonly Option<FileInfo[]> Files = new("--attach") { Description = "A file; up to 4 times", HelpName = "FILE" };
@@ -19,34 +21,56 @@ internal static class PostCommands
 
     public static Command Post(CommandRunner vivim)
     {
+        var text = new Argument<string?>("TEXT") { Description = TextDescription, Arity = ArgumentArity.ZeroOrOne };
         var mentions = new Option<string[]>("--mention") { Description = "A person to notify; up to 16 times", HelpName = "WHO" };
         var replyTo = IdArgument.PostOption("--reply-to", "The post that this one answers");
         var quote = IdArgument.PostOption("--quote", "The post that this one quotes");
-        var command = new Command("post", "Publish a post") { Text, Files, Alts, Language, mentions, replyTo, quote };
+        var command = new Command("post", "Publish a post")
+        {
+            text, Files, Alts, AttachmentUpload.KeepMetadata, Language, mentions, replyTo, quote,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(text) is not { Tokens.Count: > 0 } && result.GetResult(Files) is null && result.GetResult(quote) is null)
+            {
+                result.AddError("give a TEXT, or - to read it from standard input, or --attach FILE");
+            }
+        });
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
-            var (arguments, mentioned) = (context.Arguments, new List<Did>());
-            foreach (var who in arguments.GetValue(mentions) ?? []) mentioned.Add(await context.ResolveAsync(who, cancellationToken));
-            var draft = await DraftAsync(person, context, cancellationToken);
-            var receipt =
-                await person.PostAsync(draft, mentioned, arguments.GetValue(replyTo), arguments.GetValue(quote), cancellationToken);
-            context.Terminal.ShowReceipt(receipt, "post");
+            var mentioned = new List<Did>();
+            foreach (var who in context.Arguments.GetValue(mentions) ?? [])
+            {
+                mentioned.Add(await context.ResolveAsync(who, cancellationToken));
+            }
+
+            var parent = await context.ResolveIdAsync(replyTo, cancellationToken);
+            var quoted = await context.ResolveIdAsync(quote, cancellationToken);
+            var upload = new AttachmentUpload(context, person);
+            var draft = await DraftAsync(context, context.Arguments.GetValue(text) ?? "", upload, cancellationToken);
+            upload.ShowReceipt(await person.PostAsync(draft, mentioned, parent, quoted, cancellationToken), "post");
         });
     }
 
     public static Command Edit(CommandRunner vivim)
     {
         var post = IdArgument.Post();
+        var text = new Argument<string>("TEXT") { Description = TextDescription };
         var detach =
             new Option<bool>("--detach") { Description = "Remove the post's attachments. To keep them, repeat --attach" };
-        var command = new Command(
-            "edit", "Replace the text of your post. The earlier text stays provable") { post, Text, Files, Alts, Language, detach };
+        var command = new Command("edit", "Replace the text of your post. The earlier text stays provable")
+        {
+            post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, detach,
+        };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
-            var (id, draft) = (context.Arguments.GetValue(post), await DraftAsync(person, context, cancellationToken));
-            if (draft.Attachments.Count == 0 && !context.Arguments.GetValue(detach))
-                await RequireNoFilesAsync(id, context, cancellationToken);
-            context.Terminal.ShowReceipt(await person.EditAsync(id, draft, cancellationToken));
+            var id = await context.ResolveIdAsync(post, cancellationToken);
+            var dropsFilesUnasked = context.Arguments.GetValue(Files) is null or [] && !context.Arguments.GetValue(detach);
+            var upload = new AttachmentUpload(context, person);
+            var earlier = await ReadEarlierAsync(context, id, dropsFilesUnasked, upload, cancellationToken);
+            var draft = await DraftAsync(context, context.Arguments.GetRequiredValue(text), upload, cancellationToken);
+            if (earlier is not null) draft = KeepUnchanged(context, draft, earlier, upload);
+            upload.ShowReceipt(await person.EditAsync(id, draft, cancellationToken));
         });
     }
 
@@ -55,47 +79,101 @@ internal static class PostCommands
         var post = IdArgument.Post();
         var command = new Command("delete", "Delete your post. Nodes drop its text and files, but copies elsewhere may stay") { post };
         return vivim.Act(command, async (person, context, cancellationToken) =>
-            context.Terminal.ShowReceipt(await person.DeleteAsync(context.Arguments.GetValue(post), cancellationToken)));
+        {
+            var id = await context.ResolveIdAsync(post, cancellationToken);
+            context.Terminal.ShowReceipt(await person.DeleteAsync(id, cancellationToken));
+        });
     }
 
     public static Command React(CommandRunner vivim)
     {
         var (post, undo) = (IdArgument.Post(), SocialArguments.Undo("Take your reaction back"));
-        var emoji = new Argument<string>("EMOJI") { Description = "At most 32 bytes", DefaultValueFactory = static _ => "👍" };
+        var emoji = new Argument<string>("EMOJI")
+        {
+            Description = $"At most {ReactAction.MaxBytes} bytes",
+            DefaultValueFactory = static _ => "👍",
+        };
         return vivim.Act(new Command("react", "React to a post") { post, emoji, undo }, async (person, context, cancellationToken) =>
         {
-            var id = context.Arguments.GetValue(post);
+            var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(context.Arguments.GetValue(undo)
                 ? await person.UnreactAsync(id, cancellationToken)
-                : await person.ReactAsync(id, context.Arguments.GetValue(emoji)!, cancellationToken));
+                : await person.ReactAsync(id, context.Arguments.GetValue(emoji)!.Trim(), cancellationToken));
         });
     }
 
     /// <summary>Checks the limits before it uploads anything.</summary>
-    private static async Task<Draft> DraftAsync(Person person, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<Draft> DraftAsync(
+        CommandContext context, string text, AttachmentUpload upload, CancellationToken cancellationToken)
     {
-        var (files, alts) = (context.Arguments.GetValue(Files) ?? [], context.Arguments.GetValue(Alts) ?? []);
+        var files = context.Arguments.GetValue(Files) ?? [];
+        var alts = context.Arguments.GetValue(Alts) ?? [];
         if (alts.Length > files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
-        var draft = new Draft(context.Arguments.GetRequiredValue(Text), context.Arguments.GetValue(Language) ?? "")
+        var draft = new Draft(await context.ReadTextAsync(text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
         {
             Attachments = [.. files.Select((_, i) => new Attachment(default, new Caption("", alts.ElementAtOrDefault(i) ?? "")))],
         };
-        draft.ToDocument(person.Did, nonce: 0).Check();
+        draft.ToDocument(author: default, nonce: 0).Check();
         var attachments = new List<Attachment>();
         foreach (var (file, planned) in files.Zip(draft.Attachments))
         {
-            await using var bytes = RegularFile.Open(file.FullName);
-            attachments.Add(await person.AttachAsync(bytes, planned.Caption.Alt, cancellationToken: cancellationToken));
+            attachments.Add(await upload.UploadAsync(file, new AttachOptions { Alt = planned.Caption.Alt }, cancellationToken));
         }
 
         return draft with { Attachments = attachments };
     }
 
     /// <summary>An edit does not copy the attachments from the node's answer, or a lying node could put its own into the post.</summary>
-    private static async Task RequireNoFilesAsync(Hash256 id, CommandContext context, CancellationToken cancellationToken)
+    /// <returns>Null if the chain will refuse the edit, or the cluster lacks the text.</returns>
+    private static async Task<Draft?> ReadEarlierAsync(
+        CommandContext context, Hash256 id, bool dropsFilesUnasked, AttachmentUpload upload, CancellationToken cancellationToken)
     {
         var facts = await ProofCommands.LatestFactAsync(context, SocialKey.Post(id), cancellationToken);
-        if (facts.PostOf(id) is { IsDeleted: false, Latest.Files.Attachments.Count: > 0 })
+        if (facts.PostOf(id) is not { IsDeleted: false } post) return null;
+        if (dropsFilesUnasked && post.Latest.Files.Attachments.Count > 0)
+        {
             throw new CommandFailedException("HAS_ATTACHMENTS", "the post has attachments: repeat --attach to keep them, or add --detach");
+        }
+
+        using var key = context.OpenKey();
+        if (await context.Client.Content(key).ReadDocumentAsync(post.Latest, post.Author, cancellationToken) is { } document)
+        {
+            return Draft.Of(document, post.Latest.Files);
+        }
+
+        upload.Warn("this cluster lacks the earlier text, so its language and alt texts cannot be kept");
+        return null;
+    }
+
+    /// <summary>Keeps the language, and the alt text of each file that stays, unless the user gives another.</summary>
+    private static Draft KeepUnchanged(CommandContext context, Draft draft, Draft earlier, AttachmentUpload upload)
+    {
+        var attachments = draft.Attachments.ToList();
+        for (var i = context.Arguments.GetValue(Alts)?.Length ?? 0; i < attachments.Count; i++)
+        {
+            var file = attachments[i];
+            var same = earlier.Attachments.FirstOrDefault(one => one.Cid == file.Cid)
+                ?? FindUncleaned(context.Arguments.GetRequiredValue(Files)[i], earlier);
+            if (same is { Caption.Alt: { Length: > 0 } alt })
+            {
+                // The words come from the node, so the user sees what will be signed.
+                context.Terminal.Remark($"File {i + 1} keeps its alt text: {alt}");
+                attachments[i] = file with { Caption = file.Caption with { Alt = alt } };
+            }
+            else if (same is null && earlier.Attachments.ElementAtOrDefault(i) is { Caption.Alt.Length: > 0 })
+            {
+                upload.Warn($"file {i + 1} differs from the earlier one, so it has no alt text: give one with --alt");
+            }
+        }
+
+        return draft with { Attachments = attachments, Language = context.Arguments.GetValue(Language) ?? earlier.Language };
+    }
+
+    /// <summary>The post may have the file with its metadata, and so under another CID.</summary>
+    private static Attachment? FindUncleaned(FileInfo file, Draft earlier)
+    {
+        using var bytes = RegularFile.Open(file.FullName);
+        var cid = FileTree.Of(bytes).Cid;
+        return earlier.Attachments.FirstOrDefault(one => one.Cid == cid);
     }
 }

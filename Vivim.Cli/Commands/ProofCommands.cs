@@ -4,6 +4,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Proofs;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
@@ -28,8 +29,8 @@ internal static class ProofCommands
         var command = new Command("follow", "Prove that somebody follows somebody, or does not") { follower, followee };
         return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
         {
-            var a = await context.ResolveAsync(context.Arguments.GetRequiredValue(follower), cancellationToken);
-            var b = await context.ResolveAsync(context.Arguments.GetRequiredValue(followee), cancellationToken);
+            var a = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(follower), cancellationToken);
+            var b = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(followee), cancellationToken);
             return ProofFile.FromBytes((await context.Client.ProveEdgeAsync(a, b, genesis, cancellationToken)).Proof.Span).Verify(genesis);
         });
     }
@@ -41,22 +42,23 @@ internal static class ProofCommands
         return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
         {
             using var key = context.OpenKey();
-            return await context.Client.ProvePostAsync(
-                context.Arguments.GetValue(post), genesis, context.Client.Content(key), cancellationToken);
+            var id = await context.ResolveIdAsync(post, cancellationToken);
+            return await context.Client.ProvePostAsync(id, genesis, context.Client.Content(key), cancellationToken);
         });
     }
 
     private static Command Anchor(CommandRunner vivim)
     {
-        var (anchor, batch) = (IdArgument.Of("ANCHOR", "The anchor's id"), AnchorCommand.Batch());
+        var (anchor, batch) = (IdArgument.Of(V1.IdKind.Anchor, "ANCHOR"), AnchorCommand.Batch());
         var item = new Option<FileInfo>("--item") { Description = "The file to prove", HelpName = "FILE", Required = true };
         var command =
             new Command("anchor", "Prove that a file is in an anchored batch") { anchor, batch, item };
-        return Fetch(vivim, command, (context, genesis, cancellationToken) =>
+        return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
         {
+            var id = await context.ResolveIdAsync(anchor, cancellationToken);
             var items = Array.ConvertAll(context.Arguments.GetRequiredValue(batch), AnchorCommand.HashOf);
             return Array.IndexOf(items, AnchorCommand.HashOf(context.Arguments.GetRequiredValue(item))) is >= 0 and var index
-                ? context.Client.ProveAnchoredAsync(context.Arguments.GetValue(anchor), items, index, genesis, cancellationToken)
+                ? await context.Client.ProveAnchoredAsync(id, items, index, genesis, cancellationToken)
                 : throw new CommandFailedException("NOT_IN_BATCH", "the item is not one of the files");
         });
     }

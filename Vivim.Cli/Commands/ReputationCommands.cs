@@ -24,7 +24,7 @@ internal static class ReputationCommands
         var who = IdentityCommands.Who("WHO");
         return Operate(vivim, new("show", "Show a person's score") { who }, async (reputation, context, cancellationToken) =>
         {
-            var person = context.People.Find(context.Arguments.GetRequiredValue(who));
+            var person = await context.FindForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var score = await reputation.GetAsync(person, maxSources: 0, cancellationToken);
             context.Terminal.Show(score, page => PrintScore(page, score));
             WarnWithoutSeeds(context.Terminal, score.Seeds);
@@ -38,7 +38,7 @@ internal static class ReputationCommands
         var command = new Command("explain", "Show the follows from which a person's score is computed") { who, limit };
         return Operate(vivim, command, async (reputation, context, cancellationToken) =>
         {
-            var person = context.People.Find(context.Arguments.GetRequiredValue(who));
+            var person = await context.FindForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var sources = (uint)Math.Min(context.Arguments.GetValue(limit), MaxSources);
             var score = await reputation.GetAsync(person, sources, cancellationToken);
             context.Terminal.Show(score, page => PrintExplanation(page, score));

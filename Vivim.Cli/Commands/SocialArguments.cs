@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -9,12 +10,18 @@ namespace Vivim.Cli.Commands;
 internal static class SocialArguments
 {
     /// <summary>The argument that names a post or a person.</summary>
-    public static Argument<string> Target() => new("TARGET") { Description = "A post's id, or a person: a key's name or a DID" };
+    public static Argument<string> Target() => new("TARGET") { Description = "A post's id or its start, or a person" };
 
     public static async Task<Hash256> TargetAsync(this CommandContext context, Argument<string> target, CancellationToken cancellationToken)
     {
         var text = context.Arguments.GetRequiredValue(target);
-        return IdArgument.IsId(text) ? Hash256.FromHex(text) : (await context.ResolveAsync(text, cancellationToken)).Identifier;
+        var digits = PastedText.CleanCode(text).TrimEnd('…');
+        if (IdArgument.IsId(digits) || (IdArgument.IsPrefix(digits) && !context.Keys.Contains(text)))
+        {
+            return await new TypedId(V1.IdKind.Post, digits).ResolveAsync(context, cancellationToken);
+        }
+
+        return (await context.ResolveAsync(text, cancellationToken)).Identifier;
     }
 
     public static Option<bool> Undo(string description) => new("--undo") { Description = description };

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Keys;
@@ -67,7 +68,7 @@ internal static class ValidatorCommands
             Description = "The did:key of the authority that has proposed",
             CustomParser = static result => ParseKey(result.Tokens[0].Value, result),
         };
-        var proposal = IdArgument.Of("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
+        var proposal = IdArgument.Whole("PROPOSAL_ID", "The proposal's id: 64 hexadecimal digits");
         var command = new Command("approve", "Approve, with a validator's key, what another one has proposed") { proposer, proposal };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
@@ -161,7 +162,7 @@ internal static class ValidatorCommands
     /// <summary>Reads an argument that must be a did:key.</summary>
     public static Did ParseKey(string text, System.CommandLine.Parsing.ArgumentResult result)
     {
-        if (Did.TryParse(text, out var did) && did.Method == DidMethod.Key) return did;
+        if (Did.TryParse(People.CleanDid(text) ?? text, out var did) && did.Method == DidMethod.Key) return did;
         result.AddError($"'{text}' is not a did:key (Ed25519)");
         return default;
     }

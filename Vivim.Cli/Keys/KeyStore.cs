@@ -32,6 +32,9 @@ public sealed class KeyStore(string folder)
     public static bool IsName(string name) =>
         ChosenName.IsValid(name, MaxNameLength) && name[0] != '.';
 
+    /// <summary>Whether the text names a key file, and no key of the store.</summary>
+    public static bool IsPath(string name) => name.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar);
+
     /// <summary>Makes a new key.</summary>
     /// <exception cref="CommandFailedException">The name is taken or not a name, or the file cannot be written.</exception>
     public SigningKey Create(string name)

@@ -1,91 +1,110 @@
+using System.IO.Compression;
 using System.Text;
+using System.Text.RegularExpressions;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Cli.Load;
 
+/// <summary>What the user says of a graph file. Whatever is null is detected.</summary>
+public sealed record GraphFileOptions
+{
+    /// <summary>What stands between two columns. A space means any run of spaces and tabs.</summary>
+    public char? Separator { get; init; }
+
+    /// <summary>The follower's column and the followee's, each by its title or its number from 1.</summary>
+    public (string Follower, string Followee)? Columns { get; init; }
+
+    /// <summary>Whether the first row holds the columns' titles.</summary>
+    public bool? HasHeader { get; init; }
+
+    /// <summary>The encoding of a file that is not Unicode.</summary>
+    public Encoding? Encoding { get; init; }
+
+    /// <summary>Whether each edge is two follows, one in each direction.</summary>
+    public bool IsMutual { get; init; }
+}
+
+/// <summary>A graph, and how its file was understood.</summary>
+/// <param name="Format">Describes the file's layout, for people.</param>
+/// <param name="Notes">One sentence for each thing that was left out or assumed.</param>
+public sealed record ParsedGraph(FollowGraph Graph, string Format, IReadOnlyList<string> Notes);
+
 /// <summary>
-/// Reads an edge list in the format of the SNAP collection: the line <c>a b</c> means that a follows b. Spaces or tabs separate the fields.
-/// Empty lines and lines starting with '#' are skipped. A line may have at most <see cref="MaxLineLength"/> characters, and a graph at most
-/// <see cref="MaxEdges"/> edges. An endless file is therefore refused within bounded memory.
+/// Reads an edge list, GEXF or GraphML, plain or gzipped (docs/reference/cli.md#loading-a-graph).
+/// Names, records and edges all have limits, so an endless file is refused within bounded memory.
 /// </summary>
-public static class GraphFile
+public static partial class GraphFile
 {
     /// <summary>No name is longer, in characters.</summary>
-    public const int MaxNameLength = 64;
-
-    /// <summary>No line is longer, in characters.</summary>
-    public const int MaxLineLength = 1_024;
+    public const int MaxNameLength = 256;
 
     /// <summary>No graph has more edges: about 1 GB of memory with as many people.</summary>
     public const int MaxEdges = 10_000_000;
 
-    /// <summary>No file has more lines, comments and empty ones included.</summary>
-    private const int MaxLines = 2 * MaxEdges;
+    private const string Remedy = "export its edges as CSV";
 
-    private static readonly char[] Separators = [' ', '\t', '\r'];
+    [GeneratedRegex(
+        @"\A\s*(?:(?<Pajek>\*(?:vertices|network)\b)|(?<GML>(?:Creator ""[^\n]*\s+)?graph\s*\[)|(?<GDF>nodedef>)"
+        + @"|(?<DOT>(?:strict )?(?:di)?graph\b[^\n{]*\{\s*\n)|(?<JSON>[{\[]\s*[{\[""])|(?<MatrixMarket>%%MatrixMarket))",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1_000)]
+    private static partial Regex OtherFormat { get; }
 
-    /// <exception cref="InvalidDataException">A line is not an edge, or there is none; the message names the line.</exception>
-    public static FollowGraph Parse(TextReader text)
+    /// <summary>Reads and checks a whole file.</summary>
+    /// <param name="file">Must be seekable.</param>
+    /// <exception cref="InvalidDataException">The file is no graph, or is ambiguous. The message names the line and the cause.</exception>
+    public static ParsedGraph Read(Stream file, GraphFileOptions options)
     {
-        var numbers = new Dictionary<string, int>(StringComparer.Ordinal);
-        var people = new List<string>();
-        var follows = new List<List<int>>();
-        var lines = new LineReader(text);
-        var edges = 0;
-        while (lines.Next() is { } line)
+        var start = new byte[6];
+        file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        file.Position = 0;
+        RefuseArchive(start);
+        using var unzipped = start is [0x1F, 0x8B, ..] ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true) : null;
+        using var text = TextDecoder.Open(unzipped ?? file, options.Encoding);
+        return Read(text, options);
+    }
+
+    /// <inheritdoc cref="Read(Stream, GraphFileOptions)" path="/exception"/>
+    public static FollowGraph Parse(TextReader text) => Read(text, new GraphFileOptions()).Graph;
+
+    private static ParsedGraph Read(TextReader text, GraphFileOptions options)
+    {
+        using var bounded = new BoundedReader(text);
+        RefuseOtherFormat(bounded.Sample);
+        var builder = new GraphBuilder(options.IsMutual);
+        var format = XmlGraph.IsXml(bounded.Sample) ? XmlGraph.Read(bounded, builder) : EdgeList.Read(bounded, options, builder);
+        return builder.Build(format);
+    }
+
+    private static void RefuseArchive(ReadOnlySpan<byte> start)
+    {
+        if (start.StartsWith("PK\u0003\u0004"u8) || start is [0xD0, 0xCF, 0x11, 0xE0, ..])
         {
-            var lineNumber = lines.Number;
-            var fields = line.Split(Separators, StringSplitOptions.RemoveEmptyEntries);
-            if (fields.Length == 0 || fields[0][0] == '#') continue;
-            if (fields.Length != 2) throw new InvalidDataException($"line {lineNumber}: an edge is two names, 'a b', not {fields.Length}");
-            if (fields[0].Length > MaxNameLength || fields[1].Length > MaxNameLength)
-                throw new InvalidDataException($"line {lineNumber}: a name has at most {MaxNameLength} characters");
-            if (fields[0] == fields[1])
-                throw new InvalidDataException($"line {lineNumber}: {fields[0]} follows themselves; remove the line");
-            if (++edges > MaxEdges)
-                throw new InvalidDataException($"line {lineNumber}: there are more than {MaxEdges} edges; load them in parts");
-            var follower = NumberOf(fields[0]);
-            var followee = NumberOf(fields[1]);
-            follows[follower].Add(followee);
+            throw new InvalidDataException("it is a workbook or a zip archive: save the sheet as CSV, or unpack the archive");
         }
 
-        return people.Count > 0
-            ? new FollowGraph(people, follows)
-            : throw new InvalidDataException("there is no edge in it: each line is 'a b', a follows b");
-
-        int NumberOf(string name)
+        if (start is [(byte)'B', (byte)'Z', (byte)'h', _, (byte)'1', (byte)'A'] or [0xFD, (byte)'7', (byte)'z', ..])
         {
-            if (numbers.TryGetValue(name, out var number)) return number;
-            number = people.Count;
-            numbers.Add(name, number);
-            people.Add(name);
-            follows.Add([]);
-            return number;
+            throw new InvalidDataException("it is compressed with bzip2 or xz: unpack it. KONECT's edges are in the file out.NAME");
         }
     }
 
-    /// <summary>Reads lines, and never keeps more than the longest that is allowed.</summary>
-    private sealed class LineReader(TextReader text)
+    private static void RefuseOtherFormat(string sample)
     {
-        private readonly StringBuilder line = new(MaxLineLength);
-
-        /// <summary>Of the line that was read last, from 1.</summary>
-        public int Number { get; private set; }
-
-        /// <returns>Null at the end.</returns>
-        /// <exception cref="InvalidDataException">A line is too long, or there are too many.</exception>
-        public string? Next()
+        if (sample.Contains($"{TextDecoder.Invalid}ustar", StringComparison.Ordinal))
         {
-            if (text.Peek() < 0) return null;
-            if (++Number > MaxLines) throw new InvalidDataException($"it has more than {MaxLines} lines");
-            line.Clear();
-            for (int c; (c = text.Read()) >= 0 && c != '\n';)
-            {
-                if (line.Length == MaxLineLength)
-                    throw new InvalidDataException($"line {Number}: a line has at most {MaxLineLength} characters");
-                line.Append((char)c);
-            }
+            throw new InvalidDataException("it is a tar archive: unpack it, and name the file with the edges");
+        }
 
-            return line.ToString();
+        if (sample.Count(c => c == TextDecoder.Invalid || (char.IsControl(c) && !char.IsWhiteSpace(c))) > sample.Length / 4
+            && sample.Any(c => c is > '\0' and < '\t'))
+        {
+            throw new InvalidDataException($"it is no text file: {Remedy}");
+        }
+
+        if (OtherFormat.Match(sample).Groups.Values.Skip(1).FirstOrDefault(group => group.Success) is { } format)
+        {
+            throw new InvalidDataException($"it is in the format {format.Name}: {Remedy}");
         }
     }
 }

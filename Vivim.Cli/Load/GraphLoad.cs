@@ -30,7 +30,12 @@ public sealed record LoadResult(
     double TxPerSecond,
     ulong Height,
     string StateRoot,
-    [property: JsonIgnore] bool IsComplete);
+    [property: JsonIgnore] bool IsComplete)
+{
+    /// <summary>What was left out or assumed when the file was read; null when nothing was.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Notes { get; init; }
+}
 
 /// <summary>
 /// Puts a graph on the chain: registers everybody who is not registered, then makes the follows of each person in their order. A person's

@@ -1,4 +1,3 @@
-using System.Text;
 using Spectre.Console;
 using Vivim.Protocol;
 
@@ -7,6 +6,8 @@ namespace Vivim.Cli.Output;
 /// <summary>What a command shows to people: lines, tables and fields. Each value is made printable first, and colours come after.</summary>
 public sealed class Page
 {
+    private const int MinQuoteWidth = 8;
+
     private static readonly Style Faint = new(Color.Grey);
 
     private readonly TextWriter lines;
@@ -37,26 +38,10 @@ public sealed class Page
     /// Somebody's own words, whole. Every row begins with a bar, and no row is left to the terminal to break.
     /// So no padding lets the words pass for output of this program.
     /// </summary>
-    public void Quote(string text)
-    {
-        foreach (var line in text.Split('\n'))
-        {
-            var (row, cells) = (new StringBuilder(), 0);
-            foreach (var rune in PrintableText.Of(line).EnumerateRunes())
-            {
-                // Terminals differ on the width of many characters, and none is wider than two cells.
-                if ((cells += rune.IsAscii ? 1 : 2) > console.Profile.Width - 4)
-                {
-                    Line($"| {row}");
-                    (row, cells) = (new StringBuilder(), 2);
-                }
+    public void Quote(string text) => Quote(text, PrintableText.OfProse);
 
-                row.Append(rune.ToString());
-            }
-
-            Line($"| {row}");
-        }
-    }
+    /// <summary>As <see cref="Quote(string)"/>, but it shows every invisible character, for a text that is to be approved.</summary>
+    public void QuoteExactly(string text) => Quote(text, line => PrintableText.Of(line));
 
     /// <summary>Rows under columns. A cell is a value, or several texts below each other.</summary>
     public void Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<object?>> rows)
@@ -73,6 +58,12 @@ public sealed class Page
         var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadRight(3)).AddColumn();
         foreach (var (name, value) in fields.Where(field => field.Value is not null)) grid.AddRow(TextOf(name, Faint), TextOf(value));
         console.Write(grid);
+    }
+
+    private void Quote(string text, Func<string, string> escape)
+    {
+        var width = Math.Max(MinQuoteWidth, console.Profile.Width - 4);
+        foreach (var row in text.Split('\n').SelectMany(line => WordWrap.Split(escape(line), width))) lines.WriteLine($"| {row}");
     }
 
     /// <summary>As text: markup would take what is in brackets for styles, and the <c>:key:</c> of a DID for an emoji.</summary>

@@ -4,7 +4,7 @@ using Vivim.Protocol;
 namespace Vivim.Cli.Output;
 
 /// <summary>
-/// Passes on what is printable, and line breaks; every other character is shown by its number. The last guard before the terminal.
+/// Passes on what ordinary text has, and line breaks; every other character is shown by its number. The last guard before the terminal.
 /// </summary>
 internal sealed class PrintableWriter(TextWriter inner) : TextWriter
 {
@@ -18,7 +18,7 @@ internal sealed class PrintableWriter(TextWriter inner) : TextWriter
     public override void Write(char[] buffer, int index, int count) => Write(new string(buffer, index, count));
 
     public override void Write(string? value) =>
-        inner.Write(string.Join('\n', (value ?? "").Split('\n').Select(static line => PrintableText.Of(line))));
+        inner.Write(string.Join('\n', (value ?? "").Split('\n').Select(static line => PrintableText.OfProse(line))));
 
     public override void WriteLine(string? value) => Write(value + "\n");
 

@@ -42,6 +42,12 @@ public sealed class Terminal
 
     public bool IsJson { get; }
 
+    /// <summary>Standard input.</summary>
+    public UserInput Input { get; init; } = UserInput.None;
+
+    /// <summary>The files that the command line names. A message that begins with one of them keeps its case.</summary>
+    public IReadOnlyCollection<string> FileNames { get; init; } = [];
+
     /// <summary>True when a progress bar has somebody to watch it, or a log to be read.</summary>
     public bool ShowsProgress => !IsJson || isErrorWatched;
 
@@ -83,16 +89,25 @@ public sealed class Terminal
         if (!IsJson) error.WriteLine(sentence.ToString());
     }
 
+    /// <summary>Asks on standard error, even with <c>--json</c>. Only a yes is true.</summary>
+    public async Task<bool> ConfirmAsync(PrintableLine question, CancellationToken cancellationToken)
+    {
+        await error.WriteAsync($"{question} [y/N] ");
+        await error.FlushAsync(cancellationToken);
+        return (await Input.ReadLineAsync(cancellationToken)).ToLowerInvariant() is "y" or "yes";
+    }
+
     public void Fail(string reason, string message) =>
         error.WriteLine(
             IsJson ? JsonOf(new { error = new { reason, message } }) : Sentence(PrintableText.Of(message, PrintableText.MaxFieldLength)));
 
     private static string JsonOf<T>(T value) => PrintableText.OfJson(JsonSerializer.Serialize(value, Json));
 
-    private static string Sentence(string message)
+    private string Sentence(string message)
     {
         var firstWord = message.AsSpan(0, Math.Max(message.IndexOf(' ', StringComparison.Ordinal), 0));
-        var isName = firstWord.ContainsAnyExcept(LowerCase);
+        var isName = firstWord.ContainsAnyExcept(LowerCase)
+            || FileNames.Any(name => message.StartsWith($"{name} ", StringComparison.Ordinal));
         var end = message.Length > 0 && message[^1] is '.' or '?' ? "" : ".";
         return isName || firstWord.IsEmpty ? message + end : char.ToUpperInvariant(message[0]) + message[1..] + end;
     }

@@ -16,6 +16,7 @@ internal static class PublicMethods
         "/vivim.v1.Chain/Simulate",
         "/vivim.v1.Chain/GetNonce",
         "/vivim.v1.Chain/GetTransaction",
+        "/vivim.v1.Chain/CompleteId",
         "/vivim.v1.Chain/GetBlock",
         "/vivim.v1.Chain/StreamBlocks",
         "/vivim.v1.Chain/ListValidators",

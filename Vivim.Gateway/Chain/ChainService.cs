@@ -92,6 +92,14 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         return Committed(receipt, proof);
     }
 
+    public override async Task<CompleteIdResponse> CompleteId(CompleteIdRequest request, ServerCallContext context)
+    {
+        var prefix = new IdPrefix(request.Prefix);
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        var ids = await prefix.Complete(chain.Value, request.Kind, context.Caller().Origin, context.CancellationToken);
+        return new CompleteIdResponse { Ids = { ids.Select(id => id.ToString()) } };
+    }
+
     public override async Task<GetBlockResponse> GetBlock(GetBlockRequest request, ServerCallContext context)
     {
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);

@@ -4,6 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Remoting;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Gateway.Clustering;
 
@@ -41,8 +42,14 @@ internal static class RemotingTls
     }
 
     /// <summary>Reads a certificate in PEM.</summary>
-    public static X509Certificate2 ReadCertificate(string file) =>
-        X509CertificateLoader.LoadCertificate(RegularFile.Read(file, MaxPemBytes));
+    public static X509Certificate2 ReadCertificate(string file)
+    {
+        var bytes = RegularFile.Read(file, MaxPemBytes);
+        var text = TextDecoder.DecodeMarkingInvalid(bytes);
+        return text.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal)
+            ? X509Certificate2.CreateFromPem(text)
+            : X509CertificateLoader.LoadCertificate(bytes);
+    }
 
     /// <summary>Reads a certificate in PEM and its private key, which nobody else may be able to read.</summary>
     /// <exception cref="CryptographicException">The key is damaged, or belongs to another certificate.</exception>
@@ -50,7 +57,8 @@ internal static class RemotingTls
     {
         try
         {
-            return X509Certificate2.CreateFromPem(RegularFile.ReadText(certificate, MaxPemBytes), RegularFile.ReadSecret(key));
+            var text = TextDecoder.DecodeMarkingInvalid(RegularFile.Read(certificate, MaxPemBytes));
+            return X509Certificate2.CreateFromPem(text, RegularFile.ReadSecret(key));
         }
         catch (Exception e) when (e is ArgumentException or CryptographicException)
         {

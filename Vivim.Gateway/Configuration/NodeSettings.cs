@@ -81,7 +81,7 @@ internal sealed record NodeSettings
             Pbm = ReadEndpoint(reader, "pbm", insecureBind),
             Limits = LimitSettings.From(reader),
             KeepSupervision = (int)reader.Number("supervision.keep-events", 16, 100_000),
-            Operators = OperatorList.TryParse(reader.Text("operators"), out var operators)
+            Operators = OperatorList.TryParse(reader.ListText("operators"), out var operators)
                 ? operators
                 : throw reader.Wrong("operators", reader.Text("operators"), "did:keys (Ed25519), separated by commas, or nothing"),
             Names = [.. reader.List("names").Select(name => ReadName(reader, name))],

@@ -28,7 +28,9 @@ internal static class FileEndpoint
     private static async Task Serve(ContentCall call, ContentReader reader)
     {
         var (response, size) = (call.Http.Response, reader.Tree.Size);
-        if (RangeOf(call.Http.Request, size) is not var (offset, length))
+        var range = ByteRange.Of(call.Http.Request, size, $"\"{reader.Tree.Cid}\"");
+        var (offset, length) = range ?? new ByteRange(0, size);
+        if (range is { Length: 0 })
         {
             response.Headers.ContentRange = new ContentRangeHeaderValue(size).ToString();
             await call.Refuse(StatusCodes.Status416RangeNotSatisfiable, $"the file has only {size} bytes");
@@ -40,7 +42,7 @@ internal static class FileEndpoint
         if (!MediaType.IsInert(type)) call.Describe(MediaType.Unknown, "attachment", $"{reader.Tree.Cid}");
         else call.Describe(type == MediaType.PlainText ? $"{type}; charset=utf-8" : type, "inline", $"{reader.Tree.Cid}");
         (response.Headers.AcceptRanges, response.ContentLength) = ("bytes", length);
-        if (length < size)
+        if (range is not null)
         {
             response.StatusCode = StatusCodes.Status206PartialContent;
             response.Headers.ContentRange = new ContentRangeHeaderValue(offset, offset + length - 1, size).ToString();
@@ -52,16 +54,5 @@ internal static class FileEndpoint
             await call.Read(reader);
             await response.BodyWriter.WriteAsync(bytes, call.Aborted);
         }
-    }
-
-    /// <summary>One range of bytes (RFC 9110 §14.1.2). A request for several gets the whole file, which the RFC allows.</summary>
-    /// <returns>Null if the range lies beyond the end.</returns>
-    internal static (long Offset, long Length)? RangeOf(HttpRequest request, long size)
-    {
-        if (size == 0 || request.GetTypedHeaders().Range is not { Unit.Value: "bytes", Ranges.Count: 1 } header) return (0, size);
-        var range = header.Ranges.Single();
-        var from = range.From ?? Math.Max(0, size - (range.To ?? 0));
-        var to = range.From is null ? size - 1 : Math.Min(size - 1, range.To ?? size);
-        return from < size ? (from, to - from + 1) : null;
     }
 }

@@ -20,7 +20,7 @@ public sealed class RulesVersionUnknownException(uint version, ulong height, uin
 public sealed record ExecutionRules
 {
     /// <summary>The newest version that this program has. New chains start with it.</summary>
-    public const uint Newest = 2;
+    public const uint Newest = 3;
 
     private static readonly ExecutionRules Version1 = new()
     {
@@ -53,8 +53,14 @@ public sealed record ExecutionRules
         MaxSetsByAuthorities = ValidatorSchedule.MaxEntries - ValidatorSet.MaxValidators,
     };
 
+    private static readonly ExecutionRules Version3 = Version2 with
+    {
+        Version = 3,
+        HasLongReactions = true,
+    };
+
     // Versions 1 and 2 are released, and therefore frozen. New actions go into version 3.
-    private static readonly ExecutionRules[] Table = [Version1, Version2];
+    private static readonly ExecutionRules[] Table = [Version1, Version2, Version3];
 
     private ExecutionRules()
     {
@@ -67,6 +73,9 @@ public sealed record ExecutionRules
     public bool PursuesFormerValidators { get; private init; }
 
     internal bool HasEventDetails { get; private init; }
+
+    /// <summary>Whether a reaction may be as long as the longest emoji.</summary>
+    internal bool HasLongReactions { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }

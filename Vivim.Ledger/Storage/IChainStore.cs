@@ -59,6 +59,9 @@ public interface IChainReader
     /// <summary>Where a transaction was included, or null.</summary>
     TransactionPosition? Find(Hash256 transactionId);
 
+    /// <summary>Some ids of the transactions in the blocks held, ascending from the lowest one, inclusive.</summary>
+    IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit);
+
     /// <summary>
     /// Returns a transaction's receipt, or null if no stored block includes the transaction. A file-based reader reads little else of the
     /// block.

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 
 namespace Vivim.Protocol.Content;
 
@@ -24,7 +23,7 @@ public static class MediaType
         "<BR", "<P", "<!--",
     ];
 
-    /// <summary>The tables of §7.1, §6.1, §6.2 and §6.4.</summary>
+    /// <summary>The tables of §7.1, §6.1, §6.2 and §6.4, and then what phones and cameras also record.</summary>
     private static readonly (string Start, string Type)[] Patterns =
     [
         ("%PDF-", "application/pdf"), ("%!PS-Adobe-", "application/postscript"),
@@ -35,6 +34,8 @@ public static class MediaType
         ("FORM…………AIFF", "audio/aiff"), ("ID3", "audio/mpeg"), ("OggS\0", "application/ogg"), ("MThd\0\0\0\u0006", "audio/midi"),
         ("RIFF…………AVI ", "video/avi"), ("RIFF…………WAVE", "audio/wave"),
         ("\u001F\u008B\b", "application/x-gzip"), ("PK\u0003\u0004", "application/zip"), ("Rar!\u001A\a\0", "application/x-rar-compressed"),
+        ("II*\0", "image/tiff"), ("MM\0*", "image/tiff"), ("fLaC\0", "audio/flac"), ("#!AMR", "audio/amr"),
+        ("\u00FF\u00F1", "audio/aac"), ("\u00FF\u00F9", "audio/aac"),
     ];
 
     private static readonly SearchValues<byte> BinaryBytes =
@@ -52,8 +53,9 @@ public static class MediaType
             if (Matches(header, pattern)) return type;
         }
 
-        return IsMp4(header) ? "video/mp4"
-            : IsWebM(header) ? "video/webm"
+        if (IsoBrands.FindType(header) is { } isoType) return isoType;
+        return HasDocType(header, "webm"u8) ? "video/webm"
+            : HasDocType(header, "matroska"u8) ? "video/x-matroska"
             : IsMp3(header) ? "audio/mpeg"
             : header.ContainsAny(BinaryBytes) ? Unknown
             : PlainText;
@@ -85,30 +87,15 @@ public static class MediaType
         return false;
     }
 
-    /// <summary>§6.2.1: the first box is "ftyp", and one of its brands begins with "mp4".</summary>
-    private static bool IsMp4(ReadOnlySpan<byte> header)
-    {
-        const int brand = 8, minorVersion = 12;
-        if (header.Length < minorVersion || !header[4..].StartsWith("ftyp"u8)) return false;
-        var size = BinaryPrimitives.ReadUInt32BigEndian(header);
-        if (size > header.Length || size % 4 != 0) return false;
-        for (var at = brand; at < size; at += 4)
-        {
-            if (at != minorVersion && header[at..].StartsWith("mp4"u8)) return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>§6.2.2: an EBML header whose DocType is "webm".</summary>
-    private static bool IsWebM(ReadOnlySpan<byte> header)
+    /// <summary>§6.2.2: an EBML header with this DocType.</summary>
+    private static bool HasDocType(ReadOnlySpan<byte> header, ReadOnlySpan<byte> name)
     {
         const int searchedBytes = 38;
         if (header is not [0x1A, 0x45, 0xDF, 0xA3, ..]) return false;
         var docType = header[..Math.Min(header.Length, searchedBytes + 1)].IndexOf((ReadOnlySpan<byte>)[0x42, 0x82]);
         if (docType < 0 || header[(docType + 2)..] is not [var first, ..] sized) return false;
         var sizeBytes = Math.Min(byte.LeadingZeroCount(first) + 1, sized.Length);
-        return sized[sizeBytes..].TrimStart((byte)0).StartsWith("webm"u8);
+        return sized[sizeBytes..].TrimStart((byte)0).StartsWith(name);
     }
 
     /// <summary>§6.2.3: two frames of MPEG audio layer 3 in a row.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Protocol.Genesis;
 
@@ -32,7 +33,8 @@ internal static class StrictJson
         T value;
         try
         {
-            value = JsonSerializer.Deserialize<T>(json, Options) ?? throw new InvalidDataException($"the {noun} is empty");
+            value = JsonSerializer.Deserialize<T>(TextDecoder.Decode(json), Options)
+                ?? throw new InvalidDataException($"the {noun} is empty");
         }
         catch (JsonException e)
         {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using SimpleBase;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Identities;
@@ -47,8 +48,7 @@ public sealed class RecoveryCode
     /// <exception cref="FormatException">The text is no code, or has a typing error. The message does not quote the text.</exception>
     public static RecoveryCode Parse(string text)
     {
-        var letters = string.Concat(text.Where(static c => c != '-' && !char.IsWhiteSpace(c)))
-            .ToUpperInvariant().Replace('O', '0').Replace('I', '1').Replace('L', '1');
+        var letters = PastedText.CleanCrockford(text);
         if (letters.Length != Length || !letters.All(Alphabet.Contains))
             throw new FormatException($"a recovery code has {Length} letters and digits, and no U");
         var bytes = Base32.Crockford.Decode(letters);

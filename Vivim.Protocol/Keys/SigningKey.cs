@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using NSec.Cryptography;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Protocol.Keys;
 
@@ -39,12 +40,12 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     /// </exception>
     public static SigningKey ReadFrom(string path)
     {
-        var lines = RegularFile.ReadSecret(path).Trim().Split('\n', 2);
-        var seed = lines[0].Trim();
+        var lines = PastedText.Trim(PastedText.NormalizeLines(RegularFile.ReadSecret(path))).Split('\n', 2);
+        var seed = PastedText.CleanCode(lines[0]);
         if (seed.Length != SeedSize * 2 || !seed.All(char.IsAsciiHexDigit))
             throw new InvalidDataException($"{path} is not a key file: it must hold {SeedSize * 2} hexadecimal digits");
         var read = new SigningKey(Convert.FromHexString(seed));
-        if (lines.Length == 1 || lines[1] == Did.OfKey(read.PublicKey).ToString()) return read;
+        if (lines.Length == 1 || PastedText.CleanCode(lines[1]) == Did.OfKey(read.PublicKey).ToString()) return read;
         read.Dispose();
         throw new InvalidDataException(
             $"{path} is damaged: its digits are not those of the key that its second line names; put back a copy");

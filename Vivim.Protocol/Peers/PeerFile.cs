@@ -1,8 +1,10 @@
+using Vivim.Protocol.Input;
+
 namespace Vivim.Protocol.Peers;
 
 /// <summary>
 /// The file <c>peers</c> beside a genesis: the nodes to stay connected to. Each line is a multiaddr that ends in a peer id.
-/// Empty lines, and lines that begin with <c>#</c>, are ignored. Addresses change, so the genesis hash does not cover them.
+/// Empty lines, and comments after <c>#</c>, are ignored. Addresses change, so the genesis hash does not cover them.
 /// </summary>
 public static class PeerFile
 {
@@ -18,11 +20,25 @@ public static class PeerFile
 
     /// <summary>Reads the file's text.</summary>
     /// <exception cref="FormatException">A line is not an address with a peer id.</exception>
-    public static IReadOnlyList<Multiaddr> Parse(string text) =>
-    [
-        .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Where(line => line[0] != '#').Select(ParseLine),
-    ];
+    public static IReadOnlyList<Multiaddr> Parse(string text)
+    {
+        var addresses = new List<Multiaddr>();
+        foreach (var (index, line) in PastedText.NormalizeLines(text).Split('\n').Index())
+        {
+            var address = PastedText.Trim(line.Split('#')[0]);
+            try
+            {
+                if (address.Length > 0) addresses.Add(ParseLine(address));
+            }
+            catch (FormatException e)
+            {
+                var isText = !address.Contains(TextDecoder.Invalid, StringComparison.Ordinal);
+                throw new FormatException($"line {index + 1}{(isText ? $": {e.Message}" : $" {TextDecoder.InvalidCause}")}", e);
+            }
+        }
+
+        return addresses;
+    }
 
     /// <summary>Reads an address that ends in a peer id.</summary>
     /// <exception cref="FormatException">The text is no multiaddr, or names no peer.</exception>

@@ -1,5 +1,6 @@
 using SimpleBase;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Tokens;
@@ -28,8 +29,7 @@ public static class AdmissionCode
     /// <exception cref="FormatException">The text is no code, or has a typing error.</exception>
     public static string Normalize(string text)
     {
-        var letters = string.Concat(text.Where(static c => c != '-' && !char.IsWhiteSpace(c)))
-            .ToUpperInvariant().Replace('O', '0').Replace('I', '1').Replace('L', '1');
+        var letters = PastedText.CleanCrockford(text);
         if (letters.Length != Length || !letters.All(Alphabet.Contains))
             throw new FormatException($"a code has {Length} letters and digits: copy it from the page /operate");
         if (Encode(Base32.Crockford.Decode(letters).AsSpan(0, FingerprintSize)) != letters)

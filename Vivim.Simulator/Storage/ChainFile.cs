@@ -33,6 +33,9 @@ internal sealed class ChainFile : IChainStore
 
     public TransactionPosition? Find(Hash256 transactionId) => positions.TryGetValue(transactionId, out var position) ? position : null;
 
+    public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) =>
+        [.. positions.Keys.Where(id => id.CompareTo(lowest) >= 0).Order().Take(limit)];
+
     public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) =>
         [.. setChanges.Where(entry => entry.Height < height).Select(entry => entry.Change)];
 

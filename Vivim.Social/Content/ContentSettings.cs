@@ -44,14 +44,14 @@ internal sealed record ContentSettings
         return new ContentSettings
         {
             Replicas = reader.Text("cluster.name").Length == 0 ? 1 : replicas,
-            Quota = new Quota(reader.Number("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
-            MinFreeBytes = reader.Number("storage.min-free-bytes", 0, mostBytes),
+            Quota = new Quota(reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
+            MinFreeBytes = reader.Bytes("storage.min-free-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),
             Grace = reader.Duration("storage.grace", TimeSpan.Zero, month),
             DataSync = dataSync.ReadConfig(),
             ReplicateSchedule = dataSync.ReadSchedule(DataSyncWorker.Replicate),
             ScrubSchedule = dataSync.ReadSchedule(DataSyncWorker.Scrub, "scrub-schedule"),
-            ScrubBytes = reader.Number("workers.datasync.scrub-bytes", 1, mostBytes),
+            ScrubBytes = reader.Bytes("workers.datasync.scrub-bytes", 1, mostBytes),
             Pins = pins.ReadConfig(),
             ExpireSchedule = pins.ReadSchedule(PinWorker.Expire),
             SweepSchedule = new WorkerSection(reader, "gc").ReadSchedule(ContentSweep.Job, "content-schedule"),

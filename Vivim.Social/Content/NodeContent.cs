@@ -24,7 +24,8 @@ public sealed class NodeContent : IDisposable
     {
         (local, this.peers) = (new LocalSource(name, stores), peers);
         this.stores = stores;
-        sources = new ContentSources(local, peers);
+        Deleted = new DeletedFiles(stores);
+        sources = new ContentSources(local, peers, Deleted);
         Replication = new Replication(stores, sources);
         Pins = new Pins(stores, sources, Replication);
         Uploads = new Uploads(stores, local, Pins);
@@ -45,6 +46,8 @@ public sealed class NodeContent : IDisposable
 
     internal IPostContent Posts { get; }
 
+    internal DeletedFiles Deleted { get; }
+
     internal Replication Replication { get; }
 
     internal ContentScrub Scrub { get; }
@@ -53,9 +56,17 @@ public sealed class NodeContent : IDisposable
 
     /// <summary>Opens a file of this node that contains a block.</summary>
     /// <param name="asksOthers">Whether other nodes may supply the leaves that are damaged here.</param>
-    /// <returns>Null if this node has no such file.</returns>
-    public async Task<ContentReader?> OpenFileWith(Cid block, bool asksOthers, CancellationToken cancellation) =>
-        await local.IndexWith(block, cancellation) is { } own ? new ContentReader(own, local, asksOthers ? peers.Sources : []) : null;
+    /// <returns>Null if this node has no such file, or only that of a deleted post.</returns>
+    public async Task<ContentReader?> OpenFileWith(Cid block, bool asksOthers, CancellationToken cancellation)
+    {
+        await foreach (var own in local.ListIndexesWith(block, cancellation))
+        {
+            var reader = new ContentReader(own, local, asksOthers ? peers.Sources : []);
+            if (!await Deleted.IsWithheld(reader.Tree.Cid, cancellation)) return reader;
+        }
+
+        return null;
+    }
 
     /// <summary>Opens a file at the members that hold it. It asks no outsider, and takes no session and no quota.</summary>
     /// <returns>Null if nobody in this cluster has pinned the file.</returns>

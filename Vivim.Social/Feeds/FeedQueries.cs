@@ -215,6 +215,7 @@ public sealed class FeedQueries
 
         FeedPage<PostView> Query(FeedConnection feeds)
         {
+            if (feed.Kind == FeedKind.Search) TextTables.RequireIndexed(feeds);
             var end = EndOf(feeds, posts);
             var range = rangeOf(firstEnd ??= end);
             return PageOf(new FeedReader(feeds, viewer.Filter).Posts(feed, range), post => post.Record.Created, range);

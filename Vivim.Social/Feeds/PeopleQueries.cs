@@ -73,7 +73,7 @@ public sealed class PeopleQueries
             return profiles.FindAll(profile => profile.Revision is not null);
         }
 
-        // A search runs as the person types, so a lone "@" or an emoji is no error.
+        // A search runs as the person types, so a lone "@" is no error.
         var match = SearchWords.PrefixQueryOf(query);
         if (match is null && query.Length > 0) return [];
 
@@ -84,6 +84,7 @@ public sealed class PeopleQueries
         List<ProfileView> Find(FeedConnection feeds)
         {
             RequireFilled(feeds);
+            if (match is not null) TextTables.RequireIndexed(feeds);
             var reader = new FeedReader(feeds, viewer.Filter);
             var found = match is null ? reader.ListNewestPeople(limit) : reader.FindPeople(match, limit);
             return found.ConvertAll(one => PeopleTables.ReadProfile(feeds, one));

@@ -1,3 +1,4 @@
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
@@ -34,10 +35,15 @@ public sealed class Preferences
     }
 
     /// <summary>Sets a preference, or removes it if its value is empty. A read mark only moves on, whichever device is late.</summary>
-    /// <exception cref="Protocol.Errors.CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>
     public Task Set(Did person, string origin, Preference preference, CancellationToken cancellation)
     {
         Viewer.Require(preference);
+        if (preference is { Kind: PreferenceKind.Mute or PreferenceKind.Block, Value.Length: > 0 } && Did.Parse(preference.Name) == person)
+        {
+            throw ErrorReason.InvalidArgument.Because("you cannot mute or block yourself");
+        }
+
         return turns.Run(origin, () =>
             stores.Preferences(table => table.Change($"{person}", preference.Kind, preference.Name, Choose), cancellation), cancellation);
 

@@ -1,4 +1,6 @@
 using Vivim.Actors.Dispatch;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
 using Vivim.Social.Content;
 using Vivim.Social.Tables;
 
@@ -12,6 +14,9 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     /// <summary>A search can cost much more than a page, so searches wait only for each other.</summary>
     private readonly BlockingThreads searcher = new("feeds searcher", 1);
+
+    /// <summary>Every download looks up one row, and must not wait behind a page.</summary>
+    private readonly BlockingThreads lookups = new("feeds lookup", 1);
 
     private readonly AddressTurns readTurns = new(), searchTurns = new();
     private TaskCompletionSource written = NewSignal(), reset = NewSignal();
@@ -58,8 +63,22 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
         searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
 
+    /// <summary>Whether a deleted post names a file. If the database cannot tell, the file counts as one.</summary>
+    public async Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation)
+    {
+        try
+        {
+            return await lookups.Run(() => database.Read(feeds => PostTables.IsOfDeletedPost(feeds, file)), cancellation);
+        }
+        catch (CallRefusedException)
+        {
+            return true;
+        }
+    }
+
     public void Dispose()
     {
+        lookups.Dispose();
         searcher.Dispose();
         readers.Dispose();
         writer.Dispose();

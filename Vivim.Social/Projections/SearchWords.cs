@@ -1,35 +1,48 @@
 using System.Globalization;
 using System.Text;
-using ICU4N.Text;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Social.Projections;
 
 /// <summary>
-/// Turns texts and queries into the tokens of the index. Both are first normalized by NFKC with case folding (Unicode §3.13).
+/// Turns texts and queries into the tokens of the index. Both are first folded by <see cref="SearchFolding"/>.
 /// Scripts without spaces become overlapping pairs of characters, and the last character of a run is a token too.
-/// So every character begins a token, and a prefix query finds it.
+/// So every character begins a token, and a prefix query finds it. An emoji is a token of its own.
 /// </summary>
 internal static class SearchWords
 {
-    private const int MaxQueryLength = 200, MaxQueryWords = 8, MaxWordLength = 64;
+    private const int MaxQueryLength = 2_000;
+    private const int MaxQueryWords = 64;
+    private const int MaxWordLength = 64;
 
-    /// <summary>Each character of a query is a token of a phrase, and a long phrase is costly to match.</summary>
-    private const int MaxUnspacedLength = 16;
+    /// <summary>Each character of such a script is a token of a phrase, and a long phrase is costly to match.</summary>
+    private const int MaxPhraseLength = 16;
 
-    /// <summary>Normalization can make a text eleven times as long. The rest of such a text is not indexed.</summary>
-    private const int MaxNormalizedLength = 16 << 10;
+    private const int MaxUnspacedLength = 4 * MaxPhraseLength;
 
-    private enum Script
+    /// <summary>Persian writes the parts of a word with this between them, with a space, or with nothing.</summary>
+    private const string NonJoiner = "\u200C";
+
+    /// <summary>Begins the token of an emoji. It is a letter to the index, and folding leaves it in no word.</summary>
+    private const char EmojiMark = 'ª';
+
+    private enum RunKind
     {
         None,
         Spaced,
         Unspaced,
+        Emoji,
     }
 
     /// <summary>The tokens of a text, with spaces between them.</summary>
-    public static string Of(string text) => string.Join(' ', Runs(text).Select(run =>
-        run.Script == Script.Spaced ? Word(run.Text) : string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))));
+    public static string Of(string text)
+    {
+        var runs = Split(text);
+        if (text.Contains(NonJoiner, StringComparison.Ordinal)) runs.AddRange(Split(Separate(text)).Except(runs).ToList());
+        return string.Join(' ', runs.Select(run => run.Kind == RunKind.Unspaced
+            ? string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))
+            : Word(run.Text)));
+    }
 
     /// <summary>
     /// The FTS5 query for posts that have all words of a text. Tokens hold only letters and digits, so no syntax gets through.
@@ -39,48 +52,119 @@ internal static class SearchWords
 
     /// <summary>As <see cref="QueryOf"/>, but each word may be only a beginning. Null if the text has no word.</summary>
     public static string? PrefixQueryOf(string text) =>
-        text.Length <= MaxQueryLength && Runs(text).Count == 0 ? null : BuildQuery(text, wordSuffix: "*");
+        text.Length <= MaxQueryLength && Split(text).Count == 0 ? null : BuildQuery(text, wordSuffix: "*");
 
     private static string BuildQuery(string text, string wordSuffix)
     {
-        if (text.Length > MaxQueryLength || Runs(text) is not { Count: > 0 and <= MaxQueryWords } runs)
-            throw ErrorReason.InvalidArgument.Because($"a search has 1 to {MaxQueryWords} words, and at most {MaxQueryLength} characters");
-        if (runs.Where(run => run.Script == Script.Unspaced).Sum(run => run.Text.EnumerateRunes().Count()) > MaxUnspacedLength)
-            throw ErrorReason.InvalidArgument.Because($"a search has at most {MaxUnspacedLength} characters of scripts without spaces");
-        return string.Join(' ', runs.Select(run =>
-            run.Script == Script.Spaced ? $"\"{Word(run.Text)}\"{wordSuffix}"
-            : Pairs(run.Text).Any() ? $"\"{string.Join(' ', Pairs(run.Text))}\""
-            : $"\"{run.Text}\"*").Distinct());
+        if (text.Length > MaxQueryLength) throw Refuse($"has at most {MaxQueryLength} characters");
+        text = string.Join(' ', text.Split(' ').Select(WithoutScheme));
+        var joined = MatchAll(text, wordSuffix);
+        return text.Contains(NonJoiner, StringComparison.Ordinal)
+            ? $"({joined}) OR ({MatchAll(Separate(text), wordSuffix)})"
+            : joined;
+    }
+
+    private static string MatchAll(string text, string wordSuffix)
+    {
+        var runs = Split(text).Distinct().ToList();
+        if (runs.Count == 0) throw Refuse("needs a letter, a digit or an emoji");
+        if (runs.Count > MaxQueryWords) throw Refuse($"has at most {MaxQueryWords} words");
+        if (runs.Where(run => run.Kind == RunKind.Unspaced).Sum(run => run.Text.EnumerateRunes().Count()) > MaxUnspacedLength)
+        {
+            throw Refuse($"has at most {MaxUnspacedLength} characters of scripts without spaces");
+        }
+
+        return string.Join(' ', runs.SelectMany(run => run.Kind switch
+        {
+            RunKind.Spaced => [$"\"{Word(run.Text)}\"{wordSuffix}"],
+            RunKind.Emoji => [$"\"{run.Text}\""],
+            _ when Pairs(run.Text).Any() =>
+                Pairs(run.Text).Chunk(MaxPhraseLength - 1).Select(pairs => $"\"{string.Join(' ', pairs)}\""),
+            _ => [$"\"{run.Text}\"*"],
+        }).Distinct());
     }
 
     /// <summary>Splits at everything but letters, digits and marks, and where a script without spaces begins or ends.</summary>
-    private static List<(string Text, Script Script)> Runs(string text)
+    private static List<Run> Split(string text)
     {
-        var normal = Ascii.IsValid(text) ? text.ToLowerInvariant() : Normalizer2.NFKCCaseFoldInstance.Normalize(text);
-        var runs = new List<(string, Script)>();
-        var (start, at, script) = (0, 0, Script.None);
+        var folded = SearchFolding.Fold(DecodeLinks(text));
+        var runs = new List<Run>();
+        var kind = RunKind.None;
+        var start = 0;
+        var at = 0;
         // The added space ends the last run.
-        foreach (var rune in string.Concat(normal.AsSpan(0, Math.Min(normal.Length, MaxNormalizedLength)), " ").EnumerateRunes())
+        foreach (var rune in $"{folded} ".EnumerateRunes())
         {
-            var next = !IsInWord(rune) ? Script.None : IsUnspaced(rune) ? Script.Unspaced : Script.Spaced;
-            if (next != script && script != Script.None) runs.Add((normal[start..at], script));
-            if (next != script) (start, script) = (at, next);
+            var next = Classify(rune);
+            // A flag is two regional indicators.
+            var isSecondOfFlag = kind == RunKind.Emoji && at - start == 2 && IsRegional(rune)
+                && IsRegional(Rune.GetRuneAt(folded, start));
+            if (next != kind || (next == RunKind.Emoji && !isSecondOfFlag))
+            {
+                if (kind != RunKind.None) runs.Add(CreateRun(folded[start..at], kind));
+                start = at;
+                kind = next;
+            }
+
             at += rune.Utf16SequenceLength;
         }
 
         return runs;
     }
 
-    private static string Word(string run) => run.Length <= MaxWordLength ? run : string.Concat(run.EnumerateRunes().Take(MaxWordLength));
+    private static Run CreateRun(string text, RunKind kind) => new(
+        kind == RunKind.Emoji ? string.Concat(text.EnumerateRunes().Select(rune => $"{EmojiMark}{rune.Value:x}")) : text,
+        kind);
+
+    /// <summary>A browser shows the letters of a link, and copies their percent codes.</summary>
+    private static string DecodeLinks(string text) => !text.Contains('%', StringComparison.Ordinal)
+        ? text
+        : string.Join(' ', text.Split(' ', '\n').Select(
+            word => word.Contains('/', StringComparison.Ordinal) ? Uri.UnescapeDataString(word) : word));
+
+    /// <summary>People write the same link with and without these parts.</summary>
+    private static string WithoutScheme(string word)
+    {
+        foreach (var start in (string[])["https://", "http://", "www."])
+        {
+            if (word.Length > start.Length && word.StartsWith(start, StringComparison.OrdinalIgnoreCase))
+            {
+                word = word[start.Length..];
+            }
+        }
+
+        return word;
+    }
+
+    private static string Separate(string text) => text.Replace(NonJoiner, " ", StringComparison.Ordinal);
+
+    private static string Word(string run) =>
+        run.Length <= MaxWordLength ? run : string.Concat(run.EnumerateRunes().Take(MaxWordLength));
 
     private static IEnumerable<string> Pairs(string run) =>
         run.EnumerateRunes().Zip(run.EnumerateRunes().Skip(1), (first, second) => $"{first}{second}");
 
-    private static bool IsInWord(Rune rune) => Rune.IsLetterOrDigit(rune)
-        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
+    /// <summary>A skin tone is of no kind, so an emoji is found in all its tones.</summary>
+    private static RunKind Classify(Rune rune) => Rune.GetUnicodeCategory(rune) switch
+    {
+        UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark => ClassifyLetter(rune),
+        _ when Rune.IsLetterOrDigit(rune) => ClassifyLetter(rune),
+        UnicodeCategory.OtherSymbol when rune.Value is > 0x2000 and not 0xFFFD => RunKind.Emoji,
+        UnicodeCategory.OtherNotAssigned when rune.Value is >= 0x1F000 and <= 0x1FAFF => RunKind.Emoji,
+        _ when rune.Value is '©' or '®' or '↔' or '◻' or '◼' or '◽' or '◾' or '⤴' or '⤵' or '〰' or '〽' => RunKind.Emoji,
+        _ => RunKind.None,
+    };
 
     /// <summary>Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul. Korean has spaces, but joins particles to its words.</summary>
-    private static bool IsUnspaced(Rune rune) => rune.Value
+    private static RunKind ClassifyLetter(Rune rune) => rune.Value
         is (>= 0x0E00 and <= 0x109F) or (>= 0x1780 and <= 0x17FF) or (>= 0x3005 and <= 0x9FFF) or (>= 0xAC00 and <= 0xD7AF)
-        or (>= 0xF900 and <= 0xFAFF) or (>= 0x20000 and <= 0x323AF);
+        or (>= 0xF900 and <= 0xFAFF) or (>= 0x20000 and <= 0x323AF)
+        ? RunKind.Unspaced
+        : RunKind.Spaced;
+
+    private static bool IsRegional(Rune rune) => rune.Value is >= 0x1F1E6 and <= 0x1F1FF;
+
+    private static CallRefusedException Refuse(string rule) => ErrorReason.InvalidArgument.Because($"a search {rule}");
+
+    private readonly record struct Run(string Text, RunKind Kind);
 }

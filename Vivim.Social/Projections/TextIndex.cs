@@ -1,4 +1,5 @@
 using Vivim.Actors.Workers;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
@@ -42,6 +43,12 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
 
     public async Task Advance(CancellationToken cancellation)
     {
+        var isIndexed = await store.ReadForWorker(TextTables.IsIndexed, cancellation);
+        if (!isIndexed)
+        {
+            await store.Write(feeds => TextTables.Reindex(feeds, batchSize * BatchesAtOnce, GetWords), cancellation);
+        }
+
         var written = store.NextWrite;
         var (fresh, overdue) = await store.ReadForWorker(Due, cancellation);
         foreach (var missing in overdue)
@@ -52,7 +59,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         }
 
         if (fresh.Count > 0) await FetchFresh(fresh, cancellation);
-        else
+        else if (isIndexed)
         {
             Task news = Task.WhenAny([written, .. retries.Values.Select(retry => retry.Outcome)]);
             await news.WaitAsync(FirstPause, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -72,6 +79,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         var waiting = await store.ReadForWorker(TextTables.Waiting, cancellation);
         return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait");
     }
+
+    private static string GetWords(Document document, bool isProfile) => SearchWords.Of(isProfile
+        ? ProfileView.NameOf(document)
+        : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
 
     private static Reach ReachOf(MissingText missing) => (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
 
@@ -132,10 +143,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
                 return pauses < 0 ? feeds => TextTables.Postpone(feeds, missing, problem, 1 + missing.Attempts) : Retry(problem, pauses);
             }
 
-            var document = missing.Revision.Open(bytes, missing.Author);
-            var words = SearchWords.Of(missing.IsProfile
-                ? ProfileView.NameOf(document)
-                : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
+            var words = GetWords(missing.Revision.Open(bytes, missing.Author), missing.IsProfile);
             return feeds => TextTables.Store(feeds, missing, bytes, words);
         }
         catch (MalformedException e)

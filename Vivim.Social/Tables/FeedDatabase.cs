@@ -28,7 +28,8 @@ internal sealed class FeedDatabase : IDisposable
             {NotificationTable.Schema}
             """),
         new Migration(2, PeopleTables.Schema),
-        new Migration(3, AttributionTables.Schema));
+        new Migration(3, AttributionTables.Schema),
+        new Migration(4, TextTables.ResetIndexes));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;

@@ -21,75 +21,79 @@ internal sealed class FeedReader
     /// </summary>
     private const int NearPostsPerFollowee = 8;
 
-    // The first four parameters of every statement are JSON arrays.
+    // The first four parameters of every statement are JSON arrays, and the fifth is the reader.
     private const string Muted = "(SELECT value FROM json_each($0))", Blocked = "(SELECT value FROM json_each($1))";
     private const string Labelers = "(SELECT value FROM json_each($2))", Passed = "(SELECT value FROM json_each($3))";
+    private const string Reader = "$4";
 
     private static readonly string PostIsSeen =
-        $"{IsSeen("p.author")} AND p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked} AND {HasNoLabel("p.id")}";
+        $"{IsSeen("p.author")} AND {HasNoLabel("p.id")} "
+        + $"AND (p.author = {Reader} OR (p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked}))";
 
     private static readonly string NearHome = $"""
-        (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $5 AND cursor < $6
-          ORDER BY cursor DESC LIMIT (SELECT {NearPostsPerFollowee} * count(*) FROM follow WHERE follower = $4)) p
-        WHERE NOT p.is_deleted AND (p.author = $4 OR EXISTS (SELECT 1 FROM follow WHERE follower = $4 AND followee = p.author))
+        (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $6 AND cursor < $7
+          ORDER BY cursor DESC LIMIT (SELECT {NearPostsPerFollowee} * count(*) FROM follow WHERE follower = $5)) p
+        WHERE NOT p.is_deleted AND (p.author = $5 OR EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.author))
         """;
 
     private static readonly string ViewStatement = $"""
         SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
-          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = $5),
+          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = {Reader}),
           (SELECT device FROM attribution WHERE post = own.id)
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
-        WHERE own.cursor = $4
+        WHERE own.cursor = $5
         """;
 
+    /// <summary>Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.</summary>
     private static readonly string ReactionStatement = $"""
-        SELECT emoji, count(*) FROM (SELECT * FROM reaction WHERE post = $4 LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
-        GROUP BY emoji ORDER BY 2 DESC, 1 LIMIT {MaxReactions}
+        SELECT coalesce(max(emoji) FILTER (WHERE instr(emoji, char(0xFE0F))), min(emoji)), count(*)
+        FROM (SELECT * FROM reaction WHERE post = $5 LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
+        GROUP BY replace(replace(emoji, char(0xFE0F), ''), char(0xFE0E), '') ORDER BY 2 DESC, 1 LIMIT {MaxReactions}
         """;
 
     private readonly FeedConnection feeds;
     private readonly object[] filter;
-    private readonly long readerId;
 
     public FeedReader(FeedConnection feeds, FeedFilter hidden)
     {
         this.feeds = feeds;
-        readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
-        filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), NamesOf(hidden.Labelers), JsonSerializer.Serialize(hidden.Passed)];
+        var readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
+        var passed = JsonSerializer.Serialize(hidden.Passed);
+        filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), NamesOf(hidden.Labelers), passed, readerId];
     }
 
     /// <summary>The posts of a feed that the reader sees.</summary>
     public List<PostView> Posts(Feed feed, FeedRange range) => (feed.Kind switch
     {
         FeedKind.Home => Home(feeds.Find(feed.Subject), range),
-        FeedKind.Profile => Select("post p WHERE p.author = $4 AND NOT p.is_deleted", feeds.Find(feed.Subject), range),
-        FeedKind.Thread => Select("post p WHERE p.thread = $4", feeds.Find(feed.Subject), range),
+        FeedKind.Profile => Select("post p WHERE p.author = $5 AND NOT p.is_deleted", feeds.Find(feed.Subject), range),
+        FeedKind.Thread => Select("post p WHERE p.thread = $5", feeds.Find(feed.Subject), range),
         FeedKind.Search =>
-            Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $4", feed.Match, range, "search.rowid"),
+            Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $5", feed.Match, range, "search.rowid"),
         _ => Select("post p WHERE NOT p.is_deleted", 0, range),
     }).ConvertAll(ViewOf);
 
     /// <summary>Finds a post that the reader sees, or the marker of a deleted one.</summary>
     public PostView? FindPost(Hash256 id) =>
-        Query($"SELECT p.cursor FROM post p WHERE p.id = $4 AND {PostIsSeen}", row => row.GetInt64(0), feeds.Find(id))
+        Query($"SELECT p.cursor FROM post p WHERE p.id = $5 AND {PostIsSeen}", row => row.GetInt64(0), feeds.Find(id))
             .ConvertAll(ViewOf).SingleOrDefault();
 
     /// <summary>Finds persons by an FTS5 query for their names: first those whom the reader follows, then the shortest names.</summary>
     public List<Did> FindPeople(string match, int limit) => Query(
         $"""
         SELECT hash FROM name_search CROSS JOIN profile p ON p.cursor = name_search.rowid CROSS JOIN name ON id = p.person
-        WHERE name_search MATCH $4 AND {IsSeen("p.person")}
-        ORDER BY EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.person) DESC, length(words), p.height, hash
+        WHERE name_search MATCH $5 AND {IsSeen("p.person")}
+        ORDER BY EXISTS (SELECT 1 FROM follow WHERE follower = {Reader} AND followee = p.person) DESC, length(words), p.height, hash
         LIMIT $6
         """,
         row => PersonOf(row[0]),
-        match, readerId, limit);
+        match, limit);
 
     /// <summary>Lists the persons with the newest profiles that the node can show.</summary>
     public List<Did> ListNewestPeople(int limit) => Query(
         $"""
         SELECT hash FROM profile p CROSS JOIN document USING (cursor) CROSS JOIN name ON id = p.person
-        WHERE {IsSeen("p.person")} ORDER BY p.height DESC, hash LIMIT $4
+        WHERE {IsSeen("p.person")} ORDER BY p.height DESC, hash LIMIT $5
         """,
         row => PersonOf(row[0]),
         limit);
@@ -108,9 +112,9 @@ internal sealed class FeedReader
         $"""
         SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor), (SELECT hash FROM name WHERE id = n.post)
         FROM notification n INDEXED BY notification_by_cursor
-        WHERE n.recipient = $4 AND n.cursor < $5 AND n.kind NOT IN (SELECT value FROM json_each($7)) AND {IsSeen("n.actor")}
+        WHERE n.recipient = $5 AND n.cursor < $6 AND n.kind NOT IN (SELECT value FROM json_each($8)) AND {IsSeen("n.actor")}
           AND (n.post = 0 OR EXISTS (SELECT 1 FROM post p WHERE p.id = n.post AND NOT p.is_deleted AND {PostIsSeen}))
-        ORDER BY n.cursor DESC LIMIT $6
+        ORDER BY n.cursor DESC LIMIT $7
         """,
         row => new NotificationView(
             FeedConnection.CursorOf(row.GetInt64(0)), (NotificationKind)row.GetInt32(1), PersonOf(row[2]),
@@ -126,6 +130,11 @@ internal sealed class FeedReader
         $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
         + $"WHERE NOT p.is_deleted AND {PostIsSeen})";
 
+    private static bool IsSameEmoji(string one, string? other) =>
+        other is not null && WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
+
+    private static IEnumerable<char> WithoutSelectors(string emoji) => emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
+
     private static Did PersonOf(object hash) => new(DidMethod.Vivim, new Hash256((byte[])hash));
 
     /// <summary>
@@ -134,16 +143,16 @@ internal sealed class FeedReader
     private List<long> Home(long reader, FeedRange range)
     {
         const string byAuthor =
-            "post p WHERE NOT p.is_deleted AND p.author IN (SELECT followee FROM follow WHERE follower = $4 UNION ALL SELECT $4)";
+            "post p WHERE NOT p.is_deleted AND p.author IN (SELECT followee FROM follow WHERE follower = $5 UNION ALL SELECT $5)";
         if (range.IsOldestFirst) return Select(byAuthor, reader, range);
         var near = Select(NearHome, reader, range);
         return near.Count == range.Limit ? near : Select(byAuthor, reader, range);
     }
 
-    /// <param name="source">Tables and conditions, with the post as <c>p</c> and the subject as <c>$4</c>.</param>
+    /// <param name="source">Tables and conditions, with the post as <c>p</c> and the subject as <c>$5</c>.</param>
     private List<long> Select(string source, object subject, FeedRange range, string cursor = "p.cursor") => Query(
-        $"SELECT p.cursor FROM {source} AND {cursor} >= $5 AND {cursor} < $6 AND {PostIsSeen} "
-        + $"ORDER BY {cursor} {(range.IsOldestFirst ? "ASC" : "DESC")} LIMIT $7",
+        $"SELECT p.cursor FROM {source} AND {cursor} >= $6 AND {cursor} < $7 AND {PostIsSeen} "
+        + $"ORDER BY {cursor} {(range.IsOldestFirst ? "ASC" : "DESC")} LIMIT $8",
         row => row.GetInt64(0),
         subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit);
 
@@ -161,19 +170,21 @@ internal sealed class FeedReader
                 OwnReaction = row[9] as string,
                 Through = row[10] as string,
             }),
-            cursor, readerId)[0];
+            cursor)[0];
+        var reactions = hasReactions && !view.Record.IsDeleted
+            ? Query(ReactionStatement, row => (Emoji: row.GetString(0), Count: row.GetInt32(1)), id)
+            : [];
         return view with
         {
-            Reactions = hasReactions && !view.Record.IsDeleted
-                ? Query(ReactionStatement, row => (row.GetString(0), row.GetInt32(1)), id)
-                : [],
+            Reactions = reactions,
+            OwnReaction = reactions.Find(counted => IsSameEmoji(counted.Emoji, view.OwnReaction)).Emoji ?? view.OwnReaction,
             Labels = filter[2] is "[]" ? [] : Labels(id, author, "IN"),
         };
     }
 
     private List<FoundLabel> Labels(long post, long author, string among) => Query(
-        "SELECT (SELECT hash FROM name WHERE id = labeler), target = $5, record FROM label "
-        + $"WHERE target IN ($4, $5) AND labeler {among} {Labelers} LIMIT {MaxLabels}",
+        "SELECT (SELECT hash FROM name WHERE id = labeler), target = $6, record FROM label "
+        + $"WHERE target IN ($5, $6) AND labeler {among} {Labelers} LIMIT {MaxLabels}",
         row => new FoundLabel(PersonOf(row[0]), row.GetBoolean(1), LabelRecord.FromBytes((byte[])row[2])),
         post, author);
 

@@ -77,12 +77,17 @@ internal static class PostTables
         row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
         feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit);
 
+    /// <summary>Whether a file is a text or an attachment of any revision of a deleted post.</summary>
+    public static bool IsOfDeletedPost(FeedConnection feeds, Cid file) =>
+        feeds.Query("SELECT 1 FROM post_file WHERE cid = $0 AND user = 0 LIMIT 1", _ => 1, file.ToBytes()).Count > 0;
+
     /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
     public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
         "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",
         row => (Id: row.GetInt64(0), Author: row.GetInt64(1), Post: PostRecord.FromBytes((byte[])row[2])),
         limit).ConvertAll(
-            one => new DeletedPost(one.Id, one.Post.Author, [one.Post.Latest.Files.Document, .. Unused(feeds, one.Id, one.Author)]));
+            one => new DeletedPost(
+                one.Id, one.Post.Author, [.. Unused(feeds, one.Id, one.Author).Prepend(one.Post.Latest.Files.Document).Distinct()]));
 
     /// <summary>Records that the files of a deleted post are unpinned.</summary>
     public static void MarkReleased(FeedConnection feeds, DeletedPost post) =>
@@ -109,6 +114,7 @@ internal static class PostTables
         {
             feeds.Execute("UPDATE post_file SET user = 0 WHERE post = $0", name);
             feeds.Execute("INSERT OR IGNORE INTO unreleased VALUES ($0)", name);
+            Use(feeds, id, [post.Latest.Files.Document]);
         }
 
         return Use(feeds, id, post.Latest.Files.Attachments);

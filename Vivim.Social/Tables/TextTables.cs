@@ -1,4 +1,6 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -35,6 +37,17 @@ internal static class TextTables
         INSERT INTO name_search (name_search, rank) VALUES ('secure-delete', 1);
         """;
 
+    /// <summary>
+    /// Empties the indexes, whose tokens an earlier release has made. The documents stay, since only this file may have them.
+    /// </summary>
+    internal const string ResetIndexes = $"""
+        DROP TABLE search;
+        DROP TABLE IF EXISTS name_search;
+        {Schema}
+        CREATE TABLE IF NOT EXISTS unindexed (cursor INTEGER PRIMARY KEY);
+        REPLACE INTO unindexed SELECT cursor FROM document;
+        """;
+
     private const string IsUnchanged =
         "cursor = $0 AND $1 = coalesce((SELECT record FROM post WHERE cursor = $0), (SELECT record FROM profile WHERE cursor = $0))";
 
@@ -60,6 +73,33 @@ internal static class TextTables
         feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
     }
 
+    /// <summary>Indexes some of the documents that <see cref="ResetIndexes"/> has left out.</summary>
+    /// <param name="getWords">Gives the tokens of a document, and is told whether it is a profile's.</param>
+    public static void Reindex(FeedConnection feeds, int limit, Func<Document, bool, string> getWords)
+    {
+        var rows = feeds.Query(
+            "SELECT cursor, bytes FROM unindexed LEFT JOIN document USING (cursor) ORDER BY cursor LIMIT $0",
+            row => (Key: row.GetInt64(0), Bytes: row[1] as byte[]),
+            limit);
+        foreach (var (key, bytes) in rows)
+        {
+            feeds.Execute("DELETE FROM unindexed WHERE cursor = $0", key);
+            if (bytes is null) continue;
+            var words = getWords(Document.FromBytes(bytes), key >= FirstProfileKey);
+            feeds.Execute($"INSERT INTO {IndexOf(key)} (rowid, words) VALUES ($0, $1)", key, words);
+        }
+    }
+
+    /// <summary>Whether every stored document is in its index.</summary>
+    public static bool IsIndexed(FeedConnection feeds) => feeds.Query("SELECT 1 FROM unindexed LIMIT 1", _ => 1).Count == 0;
+
+    /// <summary>Refuses a search that would miss stored documents.</summary>
+    /// <exception cref="CallRefusedException">FEED_BEHIND.</exception>
+    public static void RequireIndexed(FeedConnection feeds)
+    {
+        if (!IsIndexed(feeds)) throw ErrorReason.FeedBehind.Because("this node is rebuilding its search index: try again shortly");
+    }
+
     /// <summary>Records why a document is still missing, and when to look again.</summary>
     /// <param name="problem">Null if readers should go on waiting for the document.</param>
     public static void Postpone(FeedConnection feeds, MissingText text, string? problem, long dueAtMs) => feeds.Execute(
@@ -80,11 +120,12 @@ internal static class TextTables
 
     /// <summary>Whether the node has looked for every document.</summary>
     public static bool IsCurrent(FeedConnection feeds) =>
-        feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 LIMIT 1", _ => 1).Count == 0;
+        IsIndexed(feeds) && feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 LIMIT 1", _ => 1).Count == 0;
 
     /// <summary>Whether the node has looked for the document of every profile.</summary>
     public static bool AreProfilesCurrent(FeedConnection feeds) =>
-        feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 AND cursor >= $0 LIMIT 1", _ => 1, FirstProfileKey).Count == 0;
+        IsIndexed(feeds)
+        && feeds.Query("SELECT 1 FROM missing WHERE due_at_ms = 0 AND cursor >= $0 LIMIT 1", _ => 1, FirstProfileKey).Count == 0;
 
     /// <summary>Whether the document of the post with this cursor is about to come.</summary>
     public static bool IsPending(FeedConnection feeds, EventCursor post) =>
@@ -95,14 +136,18 @@ internal static class TextTables
         // Dropping the index is much faster than erasing each of its entries.
         feeds.Execute("DROP TABLE search");
         feeds.Execute("DROP TABLE name_search");
-        feeds.Connection.Execute($"{Schema} DELETE FROM document; DELETE FROM missing;");
+        feeds.Connection.Execute($"{Schema} DELETE FROM document; DELETE FROM missing; DELETE FROM unindexed;");
     }
 
     /// <summary>Removes a text, and queues its new document if it has one.</summary>
     internal static void Replace(FeedConnection feeds, long cursor, bool isWanted)
     {
         if (feeds.Execute("DELETE FROM document WHERE cursor = $0", cursor) > 0)
+        {
             feeds.Execute($"DELETE FROM {IndexOf(cursor)} WHERE rowid = $0", cursor);
+            feeds.Execute("DELETE FROM unindexed WHERE cursor = $0", cursor);
+        }
+
         feeds.Execute(isWanted ? "REPLACE INTO missing (cursor) VALUES ($0)" : "DELETE FROM missing WHERE cursor = $0", cursor);
     }
 

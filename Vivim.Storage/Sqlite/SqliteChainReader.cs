@@ -148,6 +148,18 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         }
     }
 
+    public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit)
+    {
+        lock (gate)
+        {
+            using var statement = connection.Statement("SELECT id FROM transactions WHERE id >= $0 ORDER BY id LIMIT $1", 2);
+            using var rows = statement.With(lowest.ToArray(), (long)limit).ExecuteReader();
+            var ids = new List<Hash256>();
+            while (rows.Read()) ids.Add(new Hash256((byte[])rows[0]));
+            return ids;
+        }
+    }
+
     public Receipt? FindReceipt(Hash256 transactionId)
     {
         lock (gate)

@@ -76,6 +76,8 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
 
     public TransactionPosition? Find(Hash256 transactionId) => reader.Find(transactionId);
 
+    public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) => reader.ListTransactionIds(lowest, limit);
+
     public Receipt? FindReceipt(Hash256 transactionId) => reader.FindReceipt(transactionId);
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)

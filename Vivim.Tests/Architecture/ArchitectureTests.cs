@@ -191,7 +191,10 @@ public sealed class ArchitectureTests
             "Spectre.Console.AnsiConsoleExtensions", "Spectre.Console.Markup",
         ];
         string[] places =
-            ["Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program"];
+        [
+            "Terminal", "Page", "PrintableWriter", "StandardWriter", "ProgressBars", "VivimCommand", "OpenCommandLine", "Program",
+            "GroupedHelp", "UserInput",
+        ];
         var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.Name)).ToList();
         Assert.Contains(commands, t => t.FullName == "Vivim.Cli.Commands.EventsCommand");
         Assert.Empty(commands.SelectMany(t => UsesOf(t, outputs)));

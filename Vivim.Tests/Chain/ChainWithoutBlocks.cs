@@ -23,5 +23,7 @@ internal sealed class ChainWithoutBlocks(IChainReader chain) : IChainReader
 
     public TransactionPosition? Find(Hash256 transactionId) => chain.Find(transactionId);
 
+    public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) => chain.ListTransactionIds(lowest, limit);
+
     public Receipt? FindReceipt(Hash256 transactionId) => chain.FindReceipt(transactionId);
 }

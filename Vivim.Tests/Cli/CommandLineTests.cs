@@ -67,7 +67,7 @@ public sealed class CommandLineTests : IDisposable
         var (exitCode, output, _) = await RunAsync(group.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         Assert.Equal(0, exitCode);
-        Assert.Contains("Commands:", output, StringComparison.Ordinal);
+        Assert.Contains(group == "" ? "Get started:" : "Commands:", output, StringComparison.Ordinal);
     }
 
     [Fact]

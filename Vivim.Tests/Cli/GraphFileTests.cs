@@ -22,9 +22,7 @@ public sealed class GraphFileTests
     public void A_duplicate_edge_stays_for_the_chain_to_refuse() => Assert.Equal(2, Parse("a b\na b\n").EdgeCount);
 
     [Theory]
-    [InlineData("0 1\n2\n", "line 2: an edge is two names, 'a b', not 1")]
-    [InlineData("0 1 7\n", "line 1: an edge is two names, 'a b', not 3")]
-    [InlineData("# x\n\n5 5\n", "line 3: 5 follows themselves; remove the line")]
+    [InlineData("0 1\n2\n", "line 2 has only 1 column between spaces, but an edge is two names")]
     [InlineData("# nothing\n", "there is no edge in it: each line is 'a b', a follows b")]
     public void A_bad_line_is_named(string text, string message) =>
         Assert.Equal(message, Assert.Throws<InvalidDataException>(() => Parse(text)).Message);
@@ -32,17 +30,16 @@ public sealed class GraphFileTests
     [Fact]
     public void A_name_longer_than_the_limit_is_refused() =>
         Assert.StartsWith(
-            "line 1: a name has at most 64",
-            Assert.Throws<InvalidDataException>(() => Parse($"{new string('x', 65)} 1\n")).Message,
+            "line 1 has a name of more than 256",
+            Assert.Throws<InvalidDataException>(() => Parse($"{new string('x', 257)} 1\n")).Message,
             StringComparison.Ordinal);
 
     [Fact]
     public void A_text_without_an_end_is_refused_before_it_fills_the_memory()
     {
         using var endless = new Endless('x');
-        Assert.Equal(
-            "line 1: a line has at most 1024 characters", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
-        Assert.InRange(endless.Given, 1, 2_000);
+        Assert.StartsWith("line 1 has more than 1048576", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
+        Assert.InRange(endless.Given, 1, 3 << 20);
 
         using var empty = new Endless('\n');
         Assert.Equal("it has more than 20000000 lines", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(empty)).Message);

@@ -54,7 +54,7 @@ public sealed class HostileFileTests : IDisposable
         Assert.Contains(
             kind != "large"
                 ? $"is a {kind}, not a regular file"
-                : command.StartsWith("load", StringComparison.Ordinal) ? "line 1: a line has at most" : "has more than ",
+                : command.StartsWith("load", StringComparison.Ordinal) ? "line 1 has more than " : "has more than ",
             error,
             StringComparison.Ordinal);
     }

@@ -50,6 +50,7 @@ public sealed class HostileNodeTests : IDisposable
         ["device remove"] = ["phone"],
         ["follow"] = [Examples.Bob.Did.ToString()],
         ["unfollow"] = [Examples.Bob.Did.ToString()],
+        ["following"] = ["Bob Marrow"],
         ["followers"] = [Examples.Bob.KeyDid.ToString()],
         ["post"] = ["hello"],
         ["edit"] = [Id, "hello"],
@@ -67,6 +68,7 @@ public sealed class HostileNodeTests : IDisposable
         ["why"] = [Id],
         ["profile set"] = ["Bob"],
         ["profile show"] = [Examples.Bob.Did.ToString()],
+        ["friend list"] = [Examples.Bob.Did.ToString()],
         ["friend request"] = [Examples.Bob.Did.ToString()],
         ["friend accept"] = [Examples.Bob.Did.ToString()],
         ["friend decline"] = [Examples.Bob.Did.ToString()],
@@ -278,8 +280,10 @@ public sealed class HostileNodeTests : IDisposable
     {
         foreach (var line in printed.Split('\n'))
         {
-            Assert.True(
-                !ForbiddenCharacters.In(line).Any(), $"{command} prints {string.Join(", ", ForbiddenCharacters.In(line))} in: {line}");
+            // A quotation keeps the tabs and invisible marks of ordinary writing.
+            var isQuoted = line.StartsWith("| ", StringComparison.Ordinal);
+            var forbidden = ForbiddenCharacters.In(isQuoted ? string.Concat(line.Split('\t', '\u200B', '\u200F', '\uFEFF')) : line);
+            Assert.True(!forbidden.Any(), $"{command} prints {string.Join(", ", forbidden)} in: {line}");
             Assert.False(
                 line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal),
                 $"{command} lets the node begin a line: {printed}");

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Gateway;
@@ -21,7 +22,7 @@ public sealed class FourOperatorsOverLossyLinksTests : FourOperatorsTests
     public async Task A_later_action_stops_nobody_and_at_its_activation_three_go_on_and_an_older_program_ends_by_name()
     {
         await nodes[3].Stop();
-        await nodes[3].Start(("testing.missing-rules-versions", "1"));
+        await nodes[3].Start(("testing.missing-rules-versions", $"{ExecutionRules.Newest - 1}"));
         var authorities = Enumerable.Range(0, 3).Select(i => new Person($"operator {i}")).ToList();
         var invitation = authorities[0].Invite(authorities[0].KeyDid, new Person("newcomer"), nonce: 1);
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes[0].Submit(invitation));

@@ -262,5 +262,7 @@ public sealed class EventScanTests : IDisposable
         public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) => chain.SetChangesBelow(height);
 
         public TransactionPosition? Find(Hash256 transactionId) => chain.Find(transactionId);
+
+        public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) => chain.ListTransactionIds(lowest, limit);
     }
 }

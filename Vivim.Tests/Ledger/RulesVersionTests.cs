@@ -91,6 +91,24 @@ public sealed class RulesVersionTests
         Assert.Equal((0, 4), (block.Events.Count, block.Scheduled.Count));
     }
 
+    [Theory]
+    [InlineData(2, 32, true)]
+    [InlineData(2, 33, false)]
+    [InlineData(3, 64, true)]
+    public void A_long_reaction_needs_version_3(uint version, int bytes, bool isIncluded)
+    {
+        var chain = new TestChain(rulesVersion: version);
+        var person = new Person("reader");
+        chain.Commit(person.Register());
+        var react = new Vivim.Protocol.V1.React { Post = Google.Protobuf.ByteString.CopyFrom(new byte[32]), Emoji = new string('x', bytes) };
+        var reaction = TestChain.Decode(person.Sign(new() { React = react }, person.Did, nonce: 0, expiry: 10));
+
+        var refusal = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip).TryInclude(reaction);
+
+        if (isIncluded) Assert.Null(refusal);
+        else Assert.Contains("activate-rules 3", refusal!.Message);
+    }
+
     [Fact]
     public void Authorities_cannot_push_the_set_of_an_offence_out_of_the_schedule()
     {

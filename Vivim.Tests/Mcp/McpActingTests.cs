@@ -15,6 +15,19 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     public Task DisposeAsync() => node.Agents.AssertAuditPasses();
 
     [Fact]
+    public async Task A_stored_photo_loses_its_metadata()
+    {
+        var (alice, _) = await node.RegisterTwo();
+        var client = await alice.Grant(AutonomyLevel.Autonomous);
+        var photo = await File.ReadAllBytesAsync(Repository.PathOf("tests", "media", "tagged.jpg"));
+
+        var result = (await client.Call("create_content", new { base64 = Convert.ToBase64String(photo) }))["result"]!;
+
+        Assert.Equal("removed", $"{result["metadata"]}");
+        Assert.Equal(-1, (await node.Gateway.Http.GetByteArrayAsync($"/v1/files/{result["cid"]}")).AsSpan().IndexOf("Ida Example"u8));
+    }
+
+    [Fact]
     public async Task A_reply_with_a_file_and_a_mention_is_the_persons_through_the_device()
     {
         var (alice, bob) = await node.RegisterTwo();

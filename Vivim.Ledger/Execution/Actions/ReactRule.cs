@@ -7,6 +7,16 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>A person reacts to a post.</summary>
 internal sealed class ReactRule : ActionRule<ReactAction>
 {
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
+    {
+        var bytes = System.Text.Encoding.UTF8.GetByteCount(((ReactAction)transaction.Action).Emoji);
+        if (bytes <= ReactAction.MaxBytesOfVersion2 || terms.Rules.HasLongReactions) return base.Check(transaction, sender, terms);
+        return new Refusal(
+            RefusalReason.Malformed,
+            $"a reaction of more than {ReactAction.MaxBytesOfVersion2} bytes needs rules-version 3; "
+            + "to activate it, each validator runs: vivim validators activate-rules 3 --height N");
+    }
+
     protected override ReceiptCode Execute(ReactAction action, Transaction transaction, BlockEffects block)
     {
         var (post, key) = (block.State.Post(action.Post), SocialKey.Reaction(action.Post, transaction.Sender));

@@ -9,7 +9,7 @@ namespace Vivim.Protocol.Transactions.Actions;
 /// </summary>
 internal static class Fields
 {
-    /// <summary>The longest label value, anchor kind or emoji, in bytes.</summary>
+    /// <summary>The longest label value or anchor kind, in bytes.</summary>
     public const int MaxWordBytes = 32;
 
     /// <summary>The longest reason, in bytes.</summary>

@@ -54,6 +54,7 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         {
             if (turn is null) return;
             await share.Pace();
+            if (await sources.Deleted.IsWithheld(file, CancellationToken.None)) throw ErrorReason.ContentUnknown.Because();
             body = isRead ? await Read(request, file, share) : await Look(request, file);
             kind = body is null ? ContentMessageKind.Nothing : ContentMessageKind.Answer;
         }

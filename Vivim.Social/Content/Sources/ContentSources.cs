@@ -7,11 +7,13 @@ using Vivim.Storage.Content;
 namespace Vivim.Social.Content.Sources;
 
 /// <summary>Finds files on this node, on the other members, and on outsiders.</summary>
-internal sealed class ContentSources(LocalSource local, ContentPeers peers)
+internal sealed class ContentSources(LocalSource local, ContentPeers peers, DeletedFiles deleted)
 {
     public LocalSource Local => local;
 
     public ContentPeers Peers => peers;
+
+    public DeletedFiles Deleted => deleted;
 
     public OutsiderClient Outsiders { get; } = new(peers, peers.Clock);
 
@@ -27,6 +29,7 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers)
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
     public async Task<ContentReader> Open(Cid file, Reach reach, CancellationToken cancellation)
     {
+        if (await deleted.IsWithheld(file, cancellation)) return await OpenWithheld(file, reach, cancellation);
         if (await local.IndexOf(file, holding => holding == Holding.Whole, cancellation) is { } own)
             return new ContentReader(own, local, peers.Sources);
         var survey = await Survey([file], keep: false, cancellation);
@@ -57,6 +60,19 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers)
         if (size <= bytes.Length && Cid.Of(CidCodec.Raw, bytes.AsSpan(0, size)) == file) return new FileTree(size, [file.Digest]);
         await source.Blame(file, 0, cancellation);
         throw new MalformedException(ContentReader.WrongLeaf(0));
+    }
+
+    /// <summary>Anybody can name another operator's file in a post and delete that. So outsiders decide on their own copies.</summary>
+    private async Task<ContentReader> OpenWithheld(Cid file, Reach reach, CancellationToken cancellation)
+    {
+        try
+        {
+            return await OpenForeign(file, reach, new Survey([file], []), cancellation);
+        }
+        catch (CallRefusedException e) when (e.Reason == ErrorReason.ContentUnknown)
+        {
+            throw ErrorReason.ContentUnknown.Because($"{file} belongs to a deleted post");
+        }
     }
 
     private async Task<ContentReader> OpenForeign(Cid file, Reach reach, Survey survey, CancellationToken cancellation)

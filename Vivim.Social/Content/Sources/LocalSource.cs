@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vivim.Protocol.Content;
 using Vivim.Storage.Content;
 
@@ -46,15 +47,13 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
     public Task<FileIndex?> IndexOf(Cid file, Func<Holding, bool> accepts, CancellationToken cancellation) =>
         stores.Disk.Run(() => accepts(store.HoldingOf(file)) ? store.IndexOf(file) : null, cancellation);
 
-    /// <summary>The index of a file that contains a block, or null. The block's own file comes first.</summary>
-    public async Task<FileIndex?> IndexWith(Cid block, CancellationToken cancellation)
+    /// <summary>The indexes of some files that contain a block. The block's own file comes first.</summary>
+    public async IAsyncEnumerable<FileIndex> ListIndexesWith(Cid block, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        foreach (var file in (await stores.Disk.Run(() => store.FilesWith(block), cancellation)).Prepend(block))
+        foreach (var file in (await stores.Disk.Run(() => store.FilesWith(block), cancellation)).Prepend(block).Distinct())
         {
-            if (await IndexOf(file, holding => holding != Holding.None, cancellation) is { } index) return index;
+            if (await IndexOf(file, holding => holding != Holding.None, cancellation) is { } index) yield return index;
         }
-
-        return null;
     }
 
     /// <summary>Stores a file that has arrived whole, and deletes its part file. Blocks the thread.</summary>

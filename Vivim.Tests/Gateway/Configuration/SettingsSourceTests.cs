@@ -27,7 +27,7 @@ public sealed class SettingsSourceTests : IDisposable
 
     [Theory]
     [InlineData("vivim {\n  grpc.port = 1\n", "is cut short")]
-    [InlineData("vivim {\n  grpc.port = 1\n}\n  data = here\n}", "data stands outside|is cut short")]
+    [InlineData("vivim {\n  grpc.port = 1\n}\n  data = here\n}", "line 5 has a surplus '}'")]
     [InlineData("vivim {\n  grpc.port = 1\n}\ndata = here", "data stands outside the section vivim")]
     public void A_file_with_a_brace_out_of_place_is_refused(string text, string pattern) => Assert.Matches(pattern, Refusal(text));
 

@@ -340,7 +340,7 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("vivim { grpc { port = 1 }, data = x }")]
+    [InlineData("vivim { grpc { port = 1 } data x }")]
     [InlineData("akka { }")]
     [InlineData("vivim = 5")]
     public void A_file_that_is_no_settings_file_is_refused_by_name(string content)

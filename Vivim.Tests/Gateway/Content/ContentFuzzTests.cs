@@ -86,7 +86,8 @@ public sealed partial class ContentFuzzTests(ITestOutputHelper output)
     {
         var request = new DefaultHttpContext().Request;
         request.Headers.Range = Encoding.Latin1.GetString(bytes);
-        if (FileEndpoint.RangeOf(request, Tree.Size) is not var (offset, length)) return "beyond the end";
+        var (offset, length) = ByteRange.Of(request, Tree.Size, "") ?? new ByteRange(0, Tree.Size);
+        if (length == 0) return "beyond the end";
         Assert.True(offset >= 0 && length > 0 && length <= Tree.Size - offset);
         return length == Tree.Size ? "whole" : "part";
     }

@@ -44,6 +44,21 @@ public sealed class OutsiderTests : IDisposable
         Assert.Empty(here[1].Link.Penalties.Concat(there[1].Link.Penalties));
     }
 
+    [Fact]
+    public async Task A_deleted_posts_file_reaches_nobody_once_its_last_pin_is_gone()
+    {
+        here[1].Connect(there[1]);
+        await there[2].Put(Text);
+        foreach (var node in here.Nodes.Concat(there.Nodes)) node.Content.Deleted.IsOfDeletedPost = (_, _) => Task.FromResult(true);
+        Assert.Empty(await here[1].Get(Text));
+
+        await there[2].Content.Pins.Remove(Ann, Text.Cid, null, default);
+
+        await Refused(ErrorReason.ContentUnknown, () => here[1].Get(Text));
+        await Refused(ErrorReason.ContentUnknown, () => there[1].Get(Text));
+        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, Reach.Strangers, default));
+    }
+
     [Theory]
     [InlineData(1, "leaf")]
     [InlineData(2, "leaf")]

@@ -67,8 +67,8 @@ internal sealed class FeedModel(FeedChain chain, Random random)
     }
 
     public bool Sees(Reader reader, Entry post) =>
-        Sees(reader, post.Author) && !IsHidden(reader, post.Id) && post.Parent?.Author != reader.Blocked
-            && post.Quote?.Author != reader.Blocked;
+        Sees(reader, post.Author) && !IsHidden(reader, post.Id)
+            && (post.Author == reader.Did || (post.Parent?.Author != reader.Blocked && post.Quote?.Author != reader.Blocked));
 
     public bool IsHome(Reader reader, Entry post) => post.Author == reader.Did || follows.ContainsKey((reader.Did, post.Author));
 

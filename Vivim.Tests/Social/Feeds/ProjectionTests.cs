@@ -45,12 +45,83 @@ public sealed class ProjectionTests : IDisposable
     [InlineData("catalog", "cat*", false)]
     [InlineData("cat", "cat OR dog", false)]
     [InlineData("cat near dog", "\"cat\" NEAR(dog\0 ^-:", true)]
+    [InlineData("phở ở Việt Nam", "PHO viet", true)]
+    [InlineData("Vie\u0323\u0302t", "Việt", true)]
+    [InlineData("Łódź, Đà Nẵng, Ærø, ISPARTA İzmir", "lodz da aero ısparta izmir", true)]
+    [InlineData("ёлка Καλημέρα οδός", "елка καλημερα ΟΔΟΣ", true)]
+    [InlineData("مَرْحَبًا أحمد ٢٠٢٦ שָׁלוֹם", "مرحبا احمد 2026 שלום", true)]
+    [InlineData("نرم\u200cافزار", "نرم افزار", true)]
+    [InlineData("نرم\u200cافزار", "نرمافزار", true)]
+    [InlineData("نرم افزار", "نرم\u200cافزار", true)]
+    [InlineData("ज़िंदगी", "जिंदगी", true)]
+    [InlineData("किताब", "कताब", false)]
+    [InlineData("がっこう", "かっこう", false)]
+    [InlineData("오늘은 서울에서", "서울", true)]
+    [InlineData("今日は天気がとても良いので東京タワーまで歩いて行きました", "天気がとても良いので東京タワーまで歩いて", true)]
+    [InlineData("see example.org/blog/2026/12/28/my-first-post.", "https://www.example.org/blog/2026/12/28/my-first-post", true)]
+    [InlineData("https://de.example.org/wiki/K%C3%B6ln", "de.example.org/wiki/Köln", true)]
+    [InlineData("so #GoodMorning_2", "#goodmorning_2", true)]
+    [InlineData("done🎉🎉", "🎉", true)]
+    [InlineData("done🎉", "🎂", false)]
+    [InlineData("I ❤ it 👍🏽", "❤️ 👍", true)]
+    [InlineData("🇫🇷🇪🇸", "🇪🇸", true)]
+    [InlineData("🇫🇷🇪🇸", "🇷🇪", false)]
+    [InlineData("1f389", "🎉", false)]
     public async Task A_search_finds_words_in_any_script_and_knows_no_syntax(string text, string query, bool isFound)
     {
         chain.Post(Ann, text);
         await node.CatchUp();
 
         Assert.Equal(isFound, (await node.Read(Bob, FeedQueries.Search(query))).Count == 1);
+    }
+
+    [Fact]
+    public void A_search_without_a_word_says_what_it_needs() =>
+        Assert.Contains("a letter, a digit or an emoji", Assert.Throws<CallRefusedException>(() => FeedQueries.Search("?!")).Message);
+
+    [Fact]
+    public async Task An_earlier_index_is_rebuilt_from_texts_that_only_this_file_has()
+    {
+        var deleted = chain.Post(Ann, "Việt 1");
+        chain.Post(Ann, "Việt 2");
+        await node.CatchUp();
+        await node.Store.Write(
+            feeds => feeds.Connection.Execute("UPDATE search SET words = 'việt'; DROP TABLE unindexed; PRAGMA user_version = 3;"),
+            default);
+        node.Dispose();
+        chain.Documents.Clear();
+        chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(deleted) } });
+        node = new FeedNode(FeedsFile, chain);
+
+        var early = await Assert.ThrowsAsync<CallRefusedException>(() => node.Read(Bob, FeedQueries.Search("viet")));
+        Assert.Contains("rebuilding its search index", early.Message);
+        await node.CatchUp();
+        Assert.Equal("Việt 2", Assert.Single(await node.Read(Bob, FeedQueries.Search("viet"))).Document!.Text);
+    }
+
+    [Fact]
+    public async Task Hearts_count_together_whichever_keyboard_has_typed_them()
+    {
+        var post = FeedChain.BytesOf(chain.Post(Ann, "two hearts"));
+        chain.Send(Ann, new() { React = new() { Post = post, Emoji = "\u2764\ufe0f" } });
+        chain.Send(chain.Persons[1], new() { React = new() { Post = post, Emoji = "\u2764" } });
+        await node.CatchUp();
+
+        var view = Assert.Single(await node.Read(Bob, Public));
+        Assert.Equal([("\u2764\ufe0f", 2)], view.Reactions);
+        Assert.Equal("\u2764\ufe0f", view.OwnReaction);
+    }
+
+    [Fact]
+    public async Task A_block_leaves_the_readers_own_replies()
+    {
+        var bob = chain.Persons[1];
+        var rude = FeedChain.BytesOf(chain.Post(Ann, "rude"));
+        chain.Send(bob, new() { Post = new() { Files = chain.Files(bob, "please stop"), ReplyTo = rude } });
+        await node.CatchUp();
+
+        var blocking = FeedNode.ViewerOf(bob, [new() { Kind = PreferenceKind.Block, Name = $"{Ann.Did}", Value = "on" }]);
+        Assert.Equal("please stop", Assert.Single(await node.Read(blocking, Public)).Document!.Text);
     }
 
     [Fact]

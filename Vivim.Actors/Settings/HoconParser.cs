@@ -1,0 +1,284 @@
+using System.Globalization;
+using System.Text;
+using Vivim.Protocol.Input;
+
+namespace Vivim.Actors.Settings;
+
+/// <summary>A piece of a value: a text, or the name in <c>${name}</c> or <c>${?name}</c>.</summary>
+internal readonly record struct HoconPart(string Text, bool IsReference = false, bool IsOptional = false);
+
+/// <summary>One <c>key = value</c>, with the key's whole path.</summary>
+/// <param name="Parts">The items of a list have commas between them.</param>
+internal sealed record HoconAssignment(string Key, int Line, IReadOnlyList<HoconPart> Parts, bool IsList, bool IsAppend);
+
+/// <summary>
+/// Reads HOCON as a flat list of assignments. Akka.NET's parser names no line, accepts unmatched braces, and loops on
+/// <c>${?NAME}</c>. Beyond HOCON, this one takes typographic quotes, and addresses and paths without quotes.
+/// </summary>
+internal sealed class HoconParser
+{
+    private const char End = '\0';
+    private const int MaxDepth = 32;
+    private const int MaxAssignments = 20_000;
+    private const string OpeningQuotes = "\"“„”";
+    private const string TypographicEnds = "\"“”";
+
+    private readonly string text;
+    private readonly List<HoconAssignment> assignments = [];
+    private readonly HashSet<string> sections = [];
+    private int position;
+    private int line = 1;
+
+    /// <summary>Where the first quoted text with a line break began. That is the likely cause of a later error.</summary>
+    private int? lineOfLongQuote;
+
+    private HoconParser(string text) => this.text = PastedText.NormalizeLines(text);
+
+    /// <summary>The assignments, in the order of the text.</summary>
+    public IReadOnlyList<HoconAssignment> Assignments => assignments;
+
+    /// <summary>The keys that have braces after them, even empty ones.</summary>
+    public IReadOnlySet<string> Sections => sections;
+
+    private char Next => position < text.Length ? text[position] : End;
+
+    /// <summary>In an address, two slashes follow a colon.</summary>
+    private bool IsAtComment => Next == '#' || (IsAt("//") && (position == 0 || text[position - 1] != ':'));
+
+    /// <exception cref="FormatException">The text is no HOCON. The message begins with the line.</exception>
+    public static HoconParser Parse(string text)
+    {
+        var parser = new HoconParser(text);
+        parser.SkipBlank();
+        if (parser.Next == '{') parser.ReadSection("", depth: 0);
+        else parser.ReadFields("", depth: 0);
+        parser.SkipBlank();
+        return parser.Next == End ? parser : throw parser.Fail($"has a surplus '{parser.Next}'");
+    }
+
+    private void ReadSection(string prefix, int depth)
+    {
+        if (depth > MaxDepth) throw Fail("is nested too deeply");
+        var opened = line;
+        Take();
+        ReadFields(prefix, depth + 1);
+        if (Next == End) throw Fail("has a '{' that is never closed, so the file is cut short or lacks a '}'", opened);
+        Take();
+    }
+
+    private void ReadFields(string prefix, int depth)
+    {
+        for (var isAfterComma = SkipBlank(); Next is not ('}' or End); isAfterComma = SkipBlank())
+        {
+            var start = line;
+            var key = ReadKey();
+            SkipBlank(skipsCommas: false);
+            var isAppend = TryTake("+=");
+            if (key.Length > 0 && (isAppend || TryTake("=") || TryTake(":") || Next == '{'))
+            {
+                ReadValue(prefix + key, start, isAppend, depth);
+                continue;
+            }
+
+            if (key.StartsWith("include", StringComparison.Ordinal))
+            {
+                var file = key["include".Length..].Trim();
+                throw Fail($"includes {file}, but the node reads one file only: copy those settings into it", start);
+            }
+
+            throw Fail(
+                isAfterComma ? "has a comma in a value: write a list as [a, b], a text in quotes, and a number without commas"
+                : Next == End ? "ends without a value, so the file is cut short"
+                : "is no setting: write key = value, and begin a comment with #",
+                start);
+        }
+    }
+
+    private string ReadKey()
+    {
+        var key = new StringBuilder();
+        while (Next is not (End or '\n' or '=' or ':' or '{' or '}' or ',') && !IsAt("+=") && !IsAtComment)
+        {
+            if (OpeningQuotes.Contains(Next)) key.Append(ReadQuoted());
+            else key.Append(TakeText());
+        }
+
+        return PastedText.Trim(key.ToString());
+    }
+
+    private void ReadValue(string key, int start, bool isAppend, int depth)
+    {
+        SkipBlank(skipsCommas: false);
+        if (Next == '[')
+        {
+            Add(new HoconAssignment(key, start, ReadList(), IsList: true, isAppend));
+            return;
+        }
+
+        var isOnLaterLine = line > start;
+        var parts = ReadParts();
+        if (Next == '=' || (parts.Count == 0 && Next != '{' && isOnLaterLine))
+        {
+            throw Fail(
+                isOnLaterLine ? "has no value: write \"\" for an empty one"
+                : "has a second '=': put the value in quotes, or each setting on a line of its own",
+                start);
+        }
+
+        var isCopy = parts is [{ IsReference: true } original] && TryCopySection(original.Text, key);
+        if (Next == '{')
+        {
+            if (parts.Count > 0 && !isCopy) throw Fail("has a '{' in a value: put the value in quotes");
+            sections.Add(key);
+            ReadSection($"{key}.", depth);
+        }
+        else if (!isCopy)
+        {
+            Add(new HoconAssignment(key, start, parts, IsList: isAppend, isAppend));
+        }
+    }
+
+    private bool TryCopySection(string original, string key)
+    {
+        var copied = assignments.FindAll(one => one.Key.StartsWith($"{original}.", StringComparison.Ordinal));
+        copied.ForEach(one => Add(one with { Key = key + one.Key[original.Length..] }));
+        return copied.Count > 0;
+    }
+
+    private List<HoconPart> ReadList()
+    {
+        var opened = line;
+        var parts = new List<HoconPart>();
+        Take();
+        for (SkipBlank(); !TryTake("]"); SkipBlank())
+        {
+            if (parts.Count > 0) parts.Add(new(", "));
+            parts.AddRange(ReadParts());
+            if (Next is End or '}' or '=') throw Fail("has a '[' that is never closed", opened);
+            if (Next is '[' or '{') throw Fail("has a list of lists or sections, which no setting takes");
+        }
+
+        return parts;
+    }
+
+    /// <summary>Reads texts and references up to the end of a value. The spaces between them count, and those after do not.</summary>
+    private List<HoconPart> ReadParts()
+    {
+        var parts = new List<HoconPart>();
+        var unquoted = new StringBuilder();
+        while (Next is not (End or '\n' or ',' or '=' or '{' or '}' or '[' or ']') && !IsAtComment)
+        {
+            var isQuote = Next == '"' || (unquoted.Length == 0 && OpeningQuotes.Contains(Next));
+            if (!isQuote && !IsAt("${"))
+            {
+                unquoted.Append(TakeText());
+                continue;
+            }
+
+            if (unquoted.Length > 0) parts.Add(new(unquoted.ToString()));
+            unquoted.Clear();
+            parts.Add(isQuote ? new(ReadQuoted()) : ReadReference());
+        }
+
+        var last = parts.Count == 0 ? Unquote(PastedText.Trim(unquoted.ToString())) : unquoted.ToString().TrimEnd();
+        if (unquoted.Length > 0 && (last.Length > 0 || parts.Count == 0)) parts.Add(new(last));
+        return parts;
+
+        static string Unquote(string whole) => whole switch
+        {
+            "null" => "",
+            ['\'' or '‘', .. var inner, '\'' or '’'] => inner,
+            _ => whole,
+        };
+    }
+
+    private HoconPart ReadReference()
+    {
+        TryTake("${");
+        var isOptional = TryTake("?");
+        var name = ReadKey();
+        return TryTake("}") ? new HoconPart(name, IsReference: true, isOptional) : throw Fail("has a '${' that is never closed");
+    }
+
+    private string ReadQuoted()
+    {
+        const string Triple = "\"\"\"";
+        var opened = line;
+        var isRaw = TryTake(Triple);
+        var ends = isRaw || Take() == '"' ? "\"" : TypographicEnds;
+        var quoted = new StringBuilder();
+        // A raw text may end in quotes of its own.
+        while (isRaw ? !IsAt(Triple) || IsAt(Triple + '"') : !ends.Contains(Next))
+        {
+            if (Next == End) throw Fail("has a quote that is never closed, or the file is cut short", opened);
+            if (Next == '\n' && !isRaw) lineOfLongQuote ??= opened;
+            quoted.Append(!isRaw && TryTake("\\") ? ReadEscape() : TakeText());
+        }
+
+        position += isRaw ? Triple.Length : 1;
+        return quoted.ToString();
+    }
+
+    private char ReadEscape()
+    {
+        const string Letters = "\"\\/bfnrt";
+        const string Meanings = "\"\\/\b\f\n\r\t";
+        var letter = Take();
+        if (Letters.IndexOf(letter, StringComparison.Ordinal) is var index and >= 0) return Meanings[index];
+        if (letter == 'u'
+            && position + 4 <= text.Length
+            && ushort.TryParse(text.AsSpan(position, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var unit))
+        {
+            position += 4;
+            return (char)unit;
+        }
+
+        throw Fail(@"has a single backslash in quotes: write \\, or use / in a path");
+    }
+
+    /// <returns>Whether a comma on the present line precedes the next text.</returns>
+    private bool SkipBlank(bool skipsCommas = true)
+    {
+        var isAfterComma = false;
+        while (Next != End && (IsAtComment || PastedText.IsBlank(Next.ToString()) || (skipsCommas && Next == ',')))
+        {
+            if (IsAtComment) position = text.IndexOf('\n', position) is var end and >= 0 ? end : text.Length;
+            else if (Take() is var skipped and (',' or '\n')) isAfterComma = skipped == ',';
+        }
+
+        return isAfterComma;
+    }
+
+    private void Add(HoconAssignment assignment)
+    {
+        if (assignments.Count == MaxAssignments) throw Fail($"exceeds the limit of {MaxAssignments} settings");
+        assignments.Add(assignment);
+    }
+
+    private bool IsAt(string token) => text.AsSpan(position).StartsWith(token);
+
+    private bool TryTake(string token)
+    {
+        var isThere = IsAt(token);
+        if (isThere) position += token.Length;
+        return isThere;
+    }
+
+    private char Take()
+    {
+        var taken = Next;
+        if (taken == '\n') line++;
+        if (taken != End) position++;
+        return taken;
+    }
+
+    /// <summary>Only a comment may have bytes of another encoding.</summary>
+    private char TakeText() =>
+        Next == TextDecoder.Invalid ? throw Fail($"{TextDecoder.InvalidCause}: save the file in the encoding UTF-8") : Take();
+
+    private FormatException Fail(string cause, int? at = null)
+    {
+        var hint = lineOfLongQuote is { } earlier ? $" (a closing quote may be missing on line {earlier})" : "";
+        return new FormatException($"line {at ?? line} {cause}{hint}");
+    }
+}

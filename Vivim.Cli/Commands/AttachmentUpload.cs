@@ -1,0 +1,51 @@
+using System.CommandLine;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Media;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>Uploads the files of one post or profile, and tells the user what became of their metadata.</summary>
+internal sealed class AttachmentUpload(CommandContext context, Person person)
+{
+    public static readonly Option<bool> KeepMetadata = new("--keep-metadata")
+    {
+        Description = "Publish the files unchanged, with where and when they were taken",
+    };
+
+    private readonly List<string> warnings = [];
+
+    /// <summary>Uploads a file without its metadata, unless the user keeps that.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public async Task<Attachment> UploadAsync(FileInfo file, AttachOptions options, CancellationToken cancellationToken)
+    {
+        await using var bytes = RegularFile.Open(file.FullName);
+        options = options with { KeepMetadata = context.Arguments.GetValue(KeepMetadata) };
+        var attachment = await person.AttachAsync(bytes, options, cancellationToken);
+        if (attachment.Metadata == MetadataState.Removed)
+        {
+            context.Terminal.Remark($"Removed the metadata of {file}, such as when and where it was taken.");
+        }
+        else if (attachment.Metadata == MetadataState.MayRemain)
+        {
+            Warn($"{file} ({attachment.Caption.MediaType}) cannot be fully cleaned, so it may reveal a GPS position or an author");
+        }
+
+        return attachment;
+    }
+
+    /// <summary>Tells the user now, or with <c>--json</c> beside the receipt.</summary>
+    public void Warn(string warning)
+    {
+        warnings.Add(warning);
+        context.Terminal.Remark($"Warning: {warning}.");
+    }
+
+    /// <summary>Shows the receipt. With <c>--json</c> it carries the warnings, since nothing else is printed.</summary>
+    public void ShowReceipt(V1.TransactionReceipt receipt, string name = "transaction")
+    {
+        if (warnings.Count == 0 || !context.Terminal.IsJson) context.Terminal.ShowReceipt(receipt, name);
+        else context.Terminal.Show(new { receipt.TransactionId, receipt.Height, warnings });
+    }
+}

@@ -1,0 +1,165 @@
+using System.Globalization;
+
+namespace Vivim.Cli.Load;
+
+/// <summary>Where the two names stand in the rows of an edge list, for one separator.</summary>
+internal sealed class EdgeLayout
+{
+    private const string NameColumns = "name the two with the people, as in --columns 1,2";
+
+    private readonly bool areColumnsGiven;
+    private readonly Row first;
+    private readonly int width;
+
+    /// <summary>Why the header does not tell the columns. Null if it does, or if there is none.</summary>
+    private readonly string? headerFault;
+
+    /// <param name="rows">The first rows of the file.</param>
+    public EdgeLayout(char separator, List<Row> rows, GraphFileOptions options)
+    {
+        Separator = separator;
+        Header = HeaderRow.Find(rows, options);
+        Sample = rows.FindAll(IsEdge);
+        first = Header ?? rows.FirstOrDefault(new Row(1, ["", ""]));
+        width = Header?.Fields.Length ?? WithoutNotes(first.Fields).Length;
+        areColumnsGiven = options.Columns is not null;
+        Columns = (0, 1);
+        if (options.Columns is var (follower, followee))
+        {
+            Columns = (FindColumn(follower), FindColumn(followee));
+            if (Math.Min(Columns.Follower, Columns.Followee) < 0 || Columns.Follower == Columns.Followee)
+            {
+                headerFault = $"line {first.Line} lacks one of the columns '{follower}' and '{followee}', or they are the same";
+            }
+        }
+        else if (Header is { Fields: var titles })
+        {
+            Columns = HeaderRow.FindColumns(titles) ?? Columns;
+            if (HeaderRow.FindColumns(titles) is null && titles.Length > 2 && HeaderRow.MayNumberRows(titles[0]))
+            {
+                headerFault = $"line {first.Line} is a header with unknown titles: {NameColumns}";
+            }
+        }
+
+        if (Header is { Line: var line } && rows.Exists(row => row.Line < line && row.Fields.Length == width && IsInSample(row.Fields[0])))
+        {
+            headerFault = $"line {line} looks like a header, but edges stand above it: remove the line, or add --no-header";
+        }
+
+        // R numbers the rows, and gives that column no title.
+        if (Header is not null && !areColumnsGiven && Sample is [{ Fields: ["1", .. var rest] }, ..] && rest.Length == width
+            && Sample.Index().All(row => row.Item.Fields[0] == $"{row.Index + 1}"))
+        {
+            Columns = (Columns.Follower + 1, Columns.Followee + 1);
+            width++;
+        }
+    }
+
+    public char Separator { get; }
+
+    public Row? Header { get; }
+
+    /// <summary>The first rows that should be edges.</summary>
+    public List<Row> Sample { get; }
+
+    /// <summary>The indexes of the two columns, from 0.</summary>
+    public (int Follower, int Followee) Columns { get; }
+
+    /// <summary>The separator in words.</summary>
+    public string SeparatorName => Separator switch
+    {
+        RowReader.Blank => "spaces",
+        '\t' => "tabs",
+        ',' => "commas",
+        ';' => "semicolons",
+        _ => $"'{Separator}'",
+    };
+
+    /// <summary>Describes the layout for people.</summary>
+    public override string ToString()
+    {
+        var header = Header is { } row ? $", under a header on line {row.Line}" : "";
+        return $"{width} columns between {SeparatorName}{header}; column {Columns.Follower + 1} follows column {Columns.Followee + 1}";
+    }
+
+    /// <summary>False for the header, its repetitions in joined files, and what stands above it.</summary>
+    public bool IsEdge(Row row) => Header is not { } header || (row.Line > header.Line && !row.Fields.SequenceEqual(header.Fields));
+
+    /// <summary>The names of a row without a fault.</summary>
+    public (string Follower, string Followee) GetNames(Row row) => (row.Fields[Columns.Follower], row.Fields[Columns.Followee]);
+
+    /// <summary>Says why a row is no edge in this layout, or returns null.</summary>
+    public string? FindFault(Row row)
+    {
+        if (headerFault is not null) return headerFault;
+        var fields = Header is null && !areColumnsGiven ? WithoutNotes(row.Fields) : row.Fields;
+        if (fields.Length <= Math.Max(Columns.Follower, Columns.Followee))
+        {
+            return $"line {row.Line} has only {Count(fields.Length)} between {SeparatorName}, but an edge is two names";
+        }
+
+        var (follower, followee) = GetNames(row);
+        if (follower.Length == 0 || followee.Length == 0)
+        {
+            return $"line {row.Line} has an empty name{(row == first ? $": if it has other columns, {NameColumns}" : "")}";
+        }
+
+        if (Separator == RowReader.Blank && (follower[^1] is ',' or ';' || followee[0] is ',' or ';'))
+        {
+            return $"line {row.Line} has a comma or a semicolon between its names, where other lines have only spaces";
+        }
+
+        if (Header is null && Separator != RowReader.Blank && (IsUnclosed(follower) || IsUnclosed(followee)))
+        {
+            return $"line {row.Line} has {SeparatorName} within brackets: put quotes around each name";
+        }
+
+        return FindWidthFault(row.Line, fields);
+    }
+
+    /// <summary>Drops the attributes that networkx appends, a comment at the end, and empty cells.</summary>
+    private static string[] WithoutNotes(string[] fields)
+    {
+        if (fields.Length <= 2) return fields;
+        var end = Array.FindIndex(fields, 2, field => field is ['{' or '#', ..]) is var note and >= 0 ? note : fields.Length;
+        while (end > 2 && fields[end - 1].Length == 0) end--;
+        return fields[..end];
+    }
+
+    /// <summary>networkx writes a tuple or a dictionary with its commas, and without quotes.</summary>
+    private static bool IsUnclosed(string name) =>
+        (name[0] == '(' && !name.Contains(')', StringComparison.Ordinal)) || name.Contains(" {'", StringComparison.Ordinal);
+
+    private static string Count(int columns) => columns == 1 ? "1 column" : $"{columns} columns";
+
+    /// <summary>A row of another width has a separator within a name, or lists all the followees of one person.</summary>
+    private string? FindWidthFault(int line, string[] fields)
+    {
+        var hasBlankCells = Separator != RowReader.Blank
+            && (Header is null ? Math.Min(fields.Length, width) == 2 && Math.Max(fields.Length, width) == 3 && HasFixedCells()
+                : fields.Skip(width).All(field => field.Length == 0));
+        if (fields.Length != width && !hasBlankCells && !(areColumnsGiven && Header is null))
+        {
+            return $"line {line} has {Count(fields.Length)} between {SeparatorName}, but line {first.Line} has {width}: "
+                + "put quotes around a name that has the separator, and write one edge a line";
+        }
+
+        if (Header is null && !areColumnsGiven && fields.Skip(2).FirstOrDefault(IsWord) is { } word)
+        {
+            return $"line {line} has '{word}' after two names, which may be a third: if it is not, {NameColumns}";
+        }
+
+        return null;
+
+        static bool IsWord(string field) => field.Length > 0 && !HeaderRow.IsNumeric(field);
+    }
+
+    /// <summary>A spreadsheet writes all cells of every row, even those of missing weights.</summary>
+    private bool HasFixedCells() => Sample.Take(10).All(row => row.Fields.Length == first.Fields.Length) && first.Fields.Length > 2;
+
+    private bool IsInSample(string name) => name.Length > 0 && Sample.Exists(row => row.Fields.Contains(name));
+
+    private int FindColumn(string name) => int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        ? number - 1
+        : Array.FindIndex(Header?.Fields ?? [], title => title.Equals(name, StringComparison.OrdinalIgnoreCase));
+}

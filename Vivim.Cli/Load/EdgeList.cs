@@ -1,0 +1,132 @@
+using System.Text.RegularExpressions;
+
+namespace Vivim.Cli.Load;
+
+/// <summary>Reads a table of edges. Its first rows decide the layout, and every row must then fit that.</summary>
+internal static partial class EdgeList
+{
+    private const string ChooseSeparator = "choose with --separator tab, comma, semicolon or space";
+
+    /// <summary>Of separators that fit equally, the earlier wins: a name has a comma more often than a tab.</summary>
+    private static readonly char[] Separators = ['\t', ';', ',', '|', RowReader.Blank];
+
+    /// <summary>How SNAP, KONECT and Gephi say that edges have no direction.</summary>
+    [GeneratedRegex(@"^#\s*Undirected\b|\A%\s*sym\b|[,;\t]""?Undirected\b", RegexOptions.Multiline, 1_000)]
+    private static partial Regex Undirected { get; }
+
+    [GeneratedRegex(@"\A%\s*bip\b", RegexOptions.None, 1_000)]
+    private static partial Regex Bipartite { get; }
+
+    /// <summary>The first two lines of networkx's adjacency lists.</summary>
+    [GeneratedRegex(@"\A#.*\n# GMT ", RegexOptions.None, 1_000)]
+    private static partial Regex AdjacencyList { get; }
+
+    /// <returns>A description of the layout.</returns>
+    /// <exception cref="InvalidDataException">A row is no edge, or the layout is ambiguous.</exception>
+    public static string Read(BoundedReader text, GraphFileOptions options, GraphBuilder graph)
+    {
+        if (Bipartite.IsMatch(text.Sample))
+        {
+            throw new InvalidDataException("line 1 says that it is bipartite, so a number means somebody else in each column");
+        }
+
+        if (AdjacencyList.IsMatch(text.Sample)) return ReadAdjacencyList(text, options.Separator ?? RowReader.Blank, graph);
+        if (Undirected.IsMatch(text.Sample)) graph.NoteUndirected();
+
+        var layout = ChooseLayout(text.Sample, options);
+        foreach (var row in RowReader.Read(text, layout.Separator))
+        {
+            if (row.Line < layout.Header?.Line) graph.Note($"Line {row.Line} stands above the header, and is left out.");
+            if (!layout.IsEdge(row)) continue;
+            if (layout.FindFault(row) is { } fault) throw new InvalidDataException(fault);
+            var (follower, followee) = layout.GetNames(row);
+            graph.Add(follower, followee, row.Line);
+        }
+
+        if (layout.Header is null && options.HasHeader is null) RequireNoHiddenHeader(layout, graph);
+        return layout.ToString();
+    }
+
+    private static string ReadAdjacencyList(BoundedReader text, char separator, GraphBuilder graph)
+    {
+        foreach (var (line, fields) in RowReader.Read(text, separator))
+        {
+            if (Array.Exists(fields, field => field.StartsWith('{')))
+            {
+                throw new InvalidDataException($"line {line} belongs to a multiline adjacency list: use write_edgelist instead");
+            }
+
+            foreach (var followee in fields.Skip(1)) graph.Add(fields[0], followee, line);
+        }
+
+        return "an adjacency list; the first name of a line follows the others";
+    }
+
+    private static EdgeLayout ChooseLayout(string sample, GraphFileOptions options)
+    {
+        var named = sample.StartsWith(RowReader.SeparatorLine, StringComparison.Ordinal)
+            ? sample.ElementAtOrDefault(RowReader.SeparatorLine.Length)
+            : default;
+        if ((options.Separator ?? named) is var given && (options.Separator is not null || Separators.Contains(named)))
+        {
+            return new EdgeLayout(given, ReadSample(sample, given), options);
+        }
+
+        var layouts = Array.ConvertAll(Separators, separator => new EdgeLayout(separator, ReadSample(sample, separator), options));
+        // Where no layout fits, the first that splits the rows gives the most useful message.
+        var best = layouts.MaxBy(layout => (Score(layout), layout.Sample.Count(row => row.Fields.Length > 1) > layout.Sample.Count / 2))!;
+        var blank = layouts[^1];
+        if (best.Header is null && best.Sample.TrueForAll(row => row.Fields.Length < 2)) return blank;
+        if (Score(best) == 0 && sample.Contains(" {'", StringComparison.Ordinal)) return blank;
+        if (best != blank && (best.Header is not null || Score(best) > Score(blank) || Score(best) == 0)) return best;
+
+        var edges = blank.Sample.Where(row => blank.FindFault(row) is null).Select(blank.GetNames).ToList();
+        // Spaces win a tie with tabs if they give the same edges, or in a KONECT file, which mixes both.
+        var rival = best.Separator == '\t' && !sample.StartsWith('%')
+            && !best.Sample.Where(row => best.FindFault(row) is null).Select(best.GetNames).SequenceEqual(edges)
+            ? best
+            : Array.Find(layouts[1..^1], layout => edges.Count > 0 && edges.TrueForAll(edge => HasSeparator(edge, layout)));
+        return rival is null
+            ? blank
+            : throw new InvalidDataException(
+                $"line {blank.Sample[0].Line} can be split at {rival.SeparatorName} or at spaces: {ChooseSeparator}");
+
+        static bool HasSeparator((string Follower, string Followee) edge, EdgeLayout layout) =>
+            (edge.Follower + edge.Followee).Contains(layout.Separator, StringComparison.Ordinal);
+    }
+
+    private static int Score(EdgeLayout layout) =>
+        layout.Sample.Count(row => layout.FindFault(row) is null) + (layout.Header is { Fields.Length: > 1 } ? 1 : 0);
+
+    private static List<Row> ReadSample(string sample, char separator)
+    {
+        var rows = new List<Row>();
+        using var text = new BoundedReader(new StringReader(sample));
+        try
+        {
+            foreach (var row in RowReader.Read(text, separator)) rows.Add(row);
+        }
+        catch (InvalidDataException)
+        {
+            // The rows before the fault still count. If this separator wins, the whole read reports the fault.
+        }
+
+        return rows;
+    }
+
+    /// <summary>A header with unknown titles looks like two people who know nobody else.</summary>
+    private static void RequireNoHiddenHeader(EdgeLayout layout, GraphBuilder graph)
+    {
+        if (layout.Sample is not [var row, _, _, ..] || !graph.IsOnlyFirstEdgeIsolated()) return;
+        var (follower, followee) = layout.GetNames(row);
+        if (HeaderRow.IsNumeric(follower) || HeaderRow.IsNumeric(followee)) return;
+
+        var doubt = $"{row.Line} may be a header, since '{follower}' and '{followee}' occur nowhere else";
+        if (layout.Separator != RowReader.Blank || (HeaderRow.MayBeTitle(follower) && HeaderRow.MayBeTitle(followee)))
+        {
+            throw new InvalidDataException($"line {doubt}: add --header or --no-header");
+        }
+
+        graph.Note($"Line {doubt}. It counts as an edge, unless you add --header.");
+    }
+}

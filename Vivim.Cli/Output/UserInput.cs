@@ -1,0 +1,51 @@
+using Vivim.Protocol.Input;
+
+namespace Vivim.Cli.Output;
+
+/// <summary>A command's standard input.</summary>
+/// <param name="open">Opens the stream. It is called only by a command that reads.</param>
+/// <param name="isInteractive">Whether a person types it, who can answer a question.</param>
+public sealed class UserInput(Func<Stream> open, bool isInteractive)
+{
+    /// <summary>This process's own.</summary>
+    public static UserInput Standard { get; } =
+        new(Console.OpenStandardInput, !Console.IsInputRedirected && !Console.IsErrorRedirected);
+
+    /// <summary>An empty input that nobody types.</summary>
+    public static UserInput None { get; } = new(() => Stream.Null, isInteractive: false);
+
+    /// <summary>Whether a person can answer a question.</summary>
+    public bool IsInteractive => isInteractive;
+
+    /// <summary>Reads all that remains.</summary>
+    /// <exception cref="CommandFailedException">MALFORMED: it is too long, or no text.</exception>
+    public async Task<string> ReadToEndAsync(int maxBytes, CancellationToken cancellationToken)
+    {
+        var bytes = new byte[maxBytes + 1];
+        // A read from a terminal ignores cancellation.
+        var count = await Task.Run(() => open().ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false), CancellationToken.None)
+            .WaitAsync(cancellationToken);
+        if (count > maxBytes) throw new CommandFailedException("MALFORMED", $"the standard input has more than {maxBytes} bytes");
+        try
+        {
+            return TextDecoder.Decode(bytes.AsSpan(0, count));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new CommandFailedException("MALFORMED", $"the standard input: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Reads one answer, and nothing of the next.</summary>
+    public Task<string> ReadLineAsync(CancellationToken cancellationToken) =>
+        Task.Run(ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
+
+    private string ReadLine()
+    {
+        const int MaxBytes = 1_024;
+        var input = open();
+        var line = new List<byte>();
+        while (line.Count < MaxBytes && input.ReadByte() is var next and >= 0 and not '\n') line.Add((byte)next);
+        return TextDecoder.DecodeMarkingInvalid([.. line]).Trim();
+    }
+}

@@ -5,7 +5,9 @@ using Vivim.Cli.Load;
 
 namespace Vivim.Benchmarks;
 
-/// <summary>Checks a graph file and larger ones with <c>vivim load graph --dry-run</c>'s reader, each in a process of its own.</summary>
+/// <summary>
+/// Checks a graph file and larger ones with <c>vivim load graph --dry-run</c>'s reader, each in a process of its own.
+/// </summary>
 internal static class GraphFileBenchmark
 {
     private const int Runs = 5;
@@ -39,7 +41,9 @@ internal static class GraphFileBenchmark
         }
     }
 
-    /// <summary>The child's side. The time includes compiling the reader, as a user's does, but not the runtime's start.</summary>
+    /// <summary>
+    /// The child's side. The time includes compiling the reader, as a user's does, but not the runtime's start.
+    /// </summary>
     public static Check CheckOnce(string file)
     {
         var clock = Stopwatch.StartNew();
@@ -60,8 +64,10 @@ internal static class GraphFileBenchmark
     private static async Task<Check> CheckInChild(string file)
     {
         string[] arguments = [typeof(GraphFileBenchmark).Assembly.Location, "graph-file-once", file];
-        using var child = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
-        var check = await JsonSerializer.DeserializeAsync<Check>(child.StandardOutput.BaseStream, JsonSerializerOptions.Web);
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var child = Process.Start(start)!;
+        var check = await JsonSerializer.DeserializeAsync<Check>(
+            child.StandardOutput.BaseStream, JsonSerializerOptions.Web);
         await child.WaitForExitAsync();
         return check!;
     }

@@ -26,7 +26,7 @@ public sealed class VivimCommand
         this.error = error;
         var runner = new CommandRunner(keys, TerminalOf, readerGone);
         root = new RootCommand("VIVIM: a social network's transport layer with its own chain.");
-        var groups = BuildCommands(runner);
+        var groups = CommandGroups.Build(runner, Open);
         foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
         root.Options.OfType<HelpOption>().Single().Action = new GroupedHelp(groups);
         root.Options.Add(GlobalOptions.Json);
@@ -83,92 +83,6 @@ public sealed class VivimCommand
             return ExitCodes.Failure;
         }
     }
-
-    private static CommandGroup[] BuildCommands(CommandRunner runner) =>
-    [
-        new("Get started",
-        [
-            .. GatewayCommands.Build(),
-            KeyCommands.Build(runner),
-            IdentityCommands.Build(runner),
-            PersonCommands.Profile(runner),
-            DemoCommand.Build(runner, Open),
-        ]),
-        new("Publish",
-        [
-            PostCommands.Post(runner),
-            PostCommands.Edit(runner),
-            PostCommands.Delete(runner),
-            PostCommands.React(runner),
-            ContentCommands.Build(runner),
-            AnchorCommand.Build(runner),
-        ]),
-        new("Read",
-        [
-            FeedCommands.Feed(runner),
-            FeedCommands.Thread(runner),
-            FeedCommands.Search(runner),
-            FeedCommands.Notifications(runner),
-            FeedCommands.Why(runner),
-        ]),
-        new("Find and follow people",
-        [
-            PeopleCommand.Build(runner),
-            GraphCommands.Follow(runner),
-            GraphCommands.Unfollow(runner),
-            GraphCommands.Followers(runner),
-            GraphCommands.Following(runner),
-            PersonCommands.Friend(runner),
-        ]),
-        new("Choose what you see",
-        [
-            PreferenceCommands.Mute(runner),
-            PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
-            PreferenceCommands.Build(runner),
-            ModerationCommands.Report(runner),
-            ModerationCommands.Label(runner),
-            ModerationCommands.Appeal(runner),
-        ]),
-        new("Let devices and programs act for you",
-        [
-            DeviceCommands.Build(runner),
-            McpCommands.Build(runner),
-            TokenCommand.Build(runner),
-        ]),
-        new("Inspect and verify the chain",
-        [
-            ChainCommands.Status(runner),
-            EventsCommand.Build(runner),
-            ChainCommands.Transaction(runner),
-            ProofCommands.Build(runner),
-            ChainVerifyCommand.Build(runner),
-            GenesisCommand.Build(runner),
-            ValidatorCommands.Build(runner),
-        ]),
-        new("Use AI and oversee agents",
-        [
-            AiCommands.Build(runner),
-            ApiKeyCommands.Build(runner),
-            AgentCommands.Build(runner),
-            AuditCommand.Build(runner),
-            ReputationCommands.Build(runner),
-        ]),
-        new("Operate a cluster",
-        [
-            ClusterCommands.Build(runner),
-            NodeCommands.Build(runner),
-            OperatorCommands.Build(runner),
-            PeerCommands.Build(runner),
-            PoolCommands.Build(runner),
-            BackupCommands.Build(runner),
-            WorkerCommands.Build(runner),
-            SupervisionCommands.Build(runner),
-            LogCommands.Build(runner),
-            ActorCommands.Actor(runner),
-            ActorCommands.ClusterSharding(runner),
-        ]),
-        new("Tools", [LoadCommand.Build(runner), CompletionCommand.Build(runner)]),
-    ];
 
     private Terminal TerminalOf(ParseResult parsed) => new(parsed.GetValue(GlobalOptions.Json), output, error)
     {

@@ -56,7 +56,9 @@ public sealed class ContentClient
         CancellationToken cancellationToken = default) =>
         PutViewAsync(file, file, key, resume, reason, progress, cancellationToken);
 
-    /// <summary>As <see cref="PutAsync"/>, for a view that reads from another stream. That original must not change.</summary>
+    /// <summary>
+    /// As <see cref="PutAsync"/>, for a view that reads from another stream. That original must not change.
+    /// </summary>
     internal async Task<Uploaded> PutViewAsync(
         Stream file, Stream original, string key, bool resume, string reason, TransferProgress? progress,
         CancellationToken cancellationToken)

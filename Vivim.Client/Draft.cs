@@ -10,7 +10,9 @@ namespace Vivim.Client;
 /// <summary>A file that is stored already, with its caption.</summary>
 public sealed record Attachment(Cid Cid, Caption Caption)
 {
-    /// <summary>What the upload has done with the file's metadata. Warn the user of <see cref="MetadataState.MayRemain"/>.</summary>
+    /// <summary>
+    /// What the upload has done with the file's metadata. Warn the user of <see cref="MetadataState.MayRemain"/>.
+    /// </summary>
     public MetadataState Metadata { get; init; }
 }
 
@@ -44,7 +46,9 @@ public sealed record Draft(string Text, string Language = "")
         Attachments = [.. files.Attachments.Zip(document.Captions, (cid, caption) => new Attachment(cid, caption))],
     };
 
-    /// <summary>The document of this draft for one transaction, with a fresh salt. Every line break becomes a line feed.</summary>
+    /// <summary>
+    /// The document of this draft for one transaction, with a fresh salt. Every line break becomes a line feed.
+    /// </summary>
     public Document ToDocument(Did author, ulong nonce) => new(
         author, nonce, new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)), PastedText.NormalizeLines(Text), Language,
         [.. Attachments.Select(one => one.Caption with { Alt = PastedText.NormalizeLines(one.Caption.Alt) })]);

@@ -32,11 +32,15 @@ public sealed partial class Person
     /// The node unpins it when the last post that uses it is deleted.
     /// </summary>
     /// <param name="file">Must be seekable.</param>
-    public async Task<Attachment> AttachAsync(Stream file, AttachOptions options, CancellationToken cancellationToken = default)
+    public async Task<Attachment> AttachAsync(
+        Stream file, AttachOptions options, CancellationToken cancellationToken = default)
     {
         var reason = options.IsForProfile ? "profile" : PostFiles.PinReason;
-        var (bytes, metadata) = options.KeepMetadata ? new CleanedFile(file, MetadataState.Kept) : MetadataRemover.Clean(file);
-        var uploaded = await client.Content(key).PutViewAsync(bytes, file, "", resume: false, reason, null, cancellationToken)
+        var (bytes, metadata) = options.KeepMetadata
+            ? new CleanedFile(file, MetadataState.Kept)
+            : MetadataRemover.Clean(file);
+        var uploaded = await client.Content(key)
+            .PutViewAsync(bytes, original: file, key: "", resume: false, reason, progress: null, cancellationToken)
             .ConfigureAwait(false);
         return new Attachment(uploaded.File.Cid, new Caption(uploaded.File.MediaType, options.Alt)) { Metadata = metadata };
     }
@@ -63,7 +67,8 @@ public sealed partial class Person
     /// Reads what a post says now. An edit of the result keeps the language, the attachments and their alt texts.
     /// </summary>
     /// <returns>Null if the post is unknown or deleted, or the cluster lacks its text.</returns>
-    public async Task<Draft?> ReadDraftAsync(Hash256 post, GenesisFile genesis, CancellationToken cancellationToken = default)
+    public async Task<Draft?> ReadDraftAsync(
+        Hash256 post, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         await client.AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
         var facts = await client.ProveFactsAsync([SocialKey.Post(post)], genesis, cancellationToken).ConfigureAwait(false);
@@ -81,7 +86,8 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
         draft.IsEmpty
             ? RefuseEmpty()
-            : PublishAsync(draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
+            : PublishAsync(
+                draft, files => new() { EditPost = new() { Post = BytesOf(post), Files = files } }, cancellationToken);
 
     /// <summary>Replaces the profile. The first line of the text is the display name.</summary>
     public Task<V1.TransactionReceipt> SetProfileAsync(Draft draft, CancellationToken cancellationToken = default) =>
@@ -91,7 +97,10 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> DeleteAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { DeletePost = new() { Post = BytesOf(post) } }, cancellationToken);
 
-    /// <summary>Reacts to a post with an emoji of up to 64 bytes, or 32 under rules-version 2. A person has one reaction to it.</summary>
+    /// <summary>
+    /// Reacts to a post with an emoji of up to 64 bytes, or 32 under rules-version 2.
+    /// A person has one reaction to it.
+    /// </summary>
     public Task<V1.TransactionReceipt> ReactAsync(Hash256 post, string emoji, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { React = new() { Post = BytesOf(post), Emoji = emoji } }, cancellationToken);
 
@@ -172,7 +181,8 @@ public sealed partial class Person
         async Task<V1.TransactionBody> UploadAsync(ulong nonce)
         {
             using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
-            var cid = (await AttachAsync(bytes, new AttachOptions { KeepMetadata = true }, cancellationToken).ConfigureAwait(false)).Cid;
+            var unchanged = new AttachOptions { KeepMetadata = true };
+            var cid = (await AttachAsync(bytes, unchanged, cancellationToken).ConfigureAwait(false)).Cid;
             document = cid;
             return bodyOf(new PostFiles(cid, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
         }

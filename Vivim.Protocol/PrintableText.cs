@@ -10,7 +10,8 @@ namespace Vivim.Protocol;
 /// <remarks>
 /// Escapes controls (C0 including line breaks and tabs, DEL, C1), format characters (bidi, zero-width, tags), and line and paragraph
 /// separators. Also escapes private-use and unassigned code points, lone surrogates, and invisible letters and marks. Zero-width joiners
-/// and variation selectors stay where scripts and emoji need them: once, after a visible character that is not an ASCII letter.
+/// and variation selectors stay where scripts and emoji need them: once, after a visible character that is not an
+/// ASCII letter.
 /// The tags of a region's flag stay too. The literal text <c>\u{1B}</c> looks like an escape but is harmless.
 /// Read the JSON form if you need to distinguish the two.
 /// </remarks>

@@ -88,7 +88,8 @@ public sealed class SocialPart : INodePart
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
         content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
         var facts = new ChainFacts(chain, "feeds");
-        var posts = new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };
+        var posts =
+            new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };
         var notifications = new NotificationProjection(facts, store, clock);
         var texts = new TextIndex(store, content.Posts, clock);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));

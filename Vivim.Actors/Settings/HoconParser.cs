@@ -161,7 +161,9 @@ internal sealed class HoconParser
         return parts;
     }
 
-    /// <summary>Reads texts and references up to the end of a value. The spaces between them count, and those after do not.</summary>
+    /// <summary>
+    /// Reads texts and references up to the end of a value. The spaces between them count, and those after do not.
+    /// </summary>
     private List<HoconPart> ReadParts()
     {
         var parts = new List<HoconPart>();
@@ -197,7 +199,9 @@ internal sealed class HoconParser
         TryTake("${");
         var isOptional = TryTake("?");
         var name = ReadKey();
-        return TryTake("}") ? new HoconPart(name, IsReference: true, isOptional) : throw Fail("has a '${' that is never closed");
+        return TryTake("}")
+            ? new HoconPart(name, IsReference: true, isOptional)
+            : throw Fail("has a '${' that is never closed");
     }
 
     private string ReadQuoted()
@@ -227,7 +231,8 @@ internal sealed class HoconParser
         if (Letters.IndexOf(letter, StringComparison.Ordinal) is var index and >= 0) return Meanings[index];
         if (letter == 'u'
             && position + 4 <= text.Length
-            && ushort.TryParse(text.AsSpan(position, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var unit))
+            && ushort.TryParse(
+                text.AsSpan(position, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var unit))
         {
             position += 4;
             return (char)unit;
@@ -274,7 +279,9 @@ internal sealed class HoconParser
 
     /// <summary>Only a comment may have bytes of another encoding.</summary>
     private char TakeText() =>
-        Next == TextDecoder.Invalid ? throw Fail($"{TextDecoder.InvalidCause}: save the file in the encoding UTF-8") : Take();
+        Next == TextDecoder.Invalid
+            ? throw Fail($"{TextDecoder.InvalidCause}: save the file in the encoding UTF-8")
+            : Take();
 
     private FormatException Fail(string cause, int? at = null)
     {

@@ -72,7 +72,8 @@ internal sealed class SettingsFile
         }
     }
 
-    private static bool IsInSection(HoconAssignment assignment) => assignment.Key.StartsWith($"{Root}.", StringComparison.Ordinal);
+    private static bool IsInSection(HoconAssignment assignment) =>
+        assignment.Key.StartsWith($"{Root}.", StringComparison.Ordinal);
 
     /// <summary>The last assignment counts, unless it is only an optional reference to nothing.</summary>
     private FileSetting? Resolve(string key)
@@ -105,7 +106,8 @@ internal sealed class SettingsFile
             var text = part.IsReference ? Resolve(part.Text)?.Value ?? environment.GetValueOrDefault(part.Text) : part.Text;
             if (text is null && !part.IsOptional)
             {
-                throw new FormatException($"line {assignment.Line} refers to {part.Text}, which is no setting and no variable");
+                throw new FormatException(
+                    $"line {assignment.Line} refers to {part.Text}, which is no setting and no variable");
             }
 
             if (text is null && assignment is { Parts.Count: 1, IsList: false }) return null;

@@ -61,7 +61,11 @@ public sealed class SettingsReader
     {
         this.environment = environment;
         this.referenceFile = referenceFile;
-        foreach (var setting in SettingsFile.Read(referenceFile, environment)) Set(setting.Key, setting.Value, referenceFile);
+        foreach (var setting in SettingsFile.Read(referenceFile, environment))
+        {
+            Set(setting.Key, setting.Value, referenceFile);
+        }
+
         foreach (var setting in partDefaults.SelectMany(text => SettingsFile.Parse(PartSource, text, environment)))
         {
             Set(setting.Key, setting.Value, PartSource);
@@ -90,7 +94,8 @@ public sealed class SettingsReader
 
     /// <summary>Returns the raw value.</summary>
     /// <exception cref="SettingsException">The value is a list.</exception>
-    public string Text(string key) => unreadLists.ContainsKey(key) ? throw Wrong(key, values[key], "one value, not a list") : values[key];
+    public string Text(string key) =>
+        unreadLists.ContainsKey(key) ? throw Wrong(key, values[key], "one value, not a list") : values[key];
 
     /// <summary>Returns a list as one text, with commas between its items.</summary>
     public string ListText(string key)
@@ -136,7 +141,8 @@ public sealed class SettingsReader
 
     /// <exception cref="SettingsException">The value is not a whole number within the bounds.</exception>
     public long Number(string key, long min, long max) =>
-        long.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
+        long.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min
+            && number <= max
             ? number
             : throw Wrong(key, values[key], $"a whole number from {min} to {max}");
 
@@ -144,7 +150,8 @@ public sealed class SettingsReader
     public long Bytes(string key, long min, long max) =>
         Quantity.ParseBytes(Text(key)) is { } bytes && bytes >= min && bytes <= max
             ? bytes
-            : throw Wrong(key, values[key], $"a whole number from {min} to {max}, of bytes or with a unit, e.g. 512MiB or 2GB");
+            : throw Wrong(
+                key, values[key], $"a whole number from {min} to {max}, of bytes or with a unit, e.g. 512MiB or 2GB");
 
     /// <exception cref="SettingsException">The value is not a duration within the bounds.</exception>
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max) =>
@@ -269,10 +276,13 @@ public sealed class SettingsReader
         unreadLists.TryRemove(key, out _);
     }
 
-    /// <summary>Earlier releases took the tilde for a folder's name. A node that has its data there must not start empty.</summary>
+    /// <summary>
+    /// Earlier releases took the tilde for a folder's name. A node that has its data there must not start empty.
+    /// </summary>
     private string ExpandHome(string key, string value)
     {
-        var expanded = HomePath.Expand(value, environment.GetValueOrDefault("HOME") ?? environment.GetValueOrDefault("USERPROFILE"));
+        var home = environment.GetValueOrDefault("HOME") ?? environment.GetValueOrDefault("USERPROFILE");
+        var expanded = HomePath.Expand(value, home);
         if (expanded == value || !Path.Exists(value)) return expanded;
         warnings.Add($"{Root}.{key} names {Path.GetFullPath(value)}, because that exists: move it to {expanded}");
         return value;

@@ -49,7 +49,8 @@ internal static class AiAmounts
     {
         Description = $"{description}, such as 90s, 10m, 12h or 30d",
         HelpName = "TIME",
-        CustomParser = result => Quantity.ParseDuration(result.Tokens[0].Value) is { Milliseconds: 0, Days: <= ushort.MaxValue } time
+        CustomParser = result =>
+            Quantity.ParseDuration(result.Tokens[0].Value) is { Milliseconds: 0, Days: <= ushort.MaxValue } time
             ? time
             : Refuse<TimeSpan?>(result, $"{name} is a number with s, m, h or d"),
     };

@@ -110,7 +110,9 @@ internal sealed class CommandContext : IDisposable
         return VivimClient.Connect(Node, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
     }
 
-    /// <summary>The did:vivim of whom the user named, for a command that signs or encrypts. It asks before it trusts a name.</summary>
+    /// <summary>
+    /// The did:vivim of whom the user named, for a command that signs or encrypts. It asks before it trusts a name.
+    /// </summary>
     /// <exception cref="CommandFailedException">Nobody is found, or the user does not confirm.</exception>
     public async Task<Did> ResolveAsync(string who, CancellationToken cancellationToken)
     {
@@ -124,9 +126,9 @@ internal sealed class CommandContext : IDisposable
                 "NOT_CONFIRMED", $"'{who}' finds {Describe(found)}, but {risk}: if you mean this person, give that DID instead");
         }
 
-        return await Terminal.ConfirmAsync($"'{who}' finds {Describe(found)}, but {risk}. Do you mean this person?", cancellationToken)
-            ? found.Did
-            : throw new CommandFailedException("NOT_CONFIRMED", "nothing is done");
+        var isMeant = await Terminal.ConfirmAsync(
+            $"'{who}' finds {Describe(found)}, but {risk}. Do you mean this person?", cancellationToken);
+        return isMeant ? found.Did : throw new CommandFailedException("NOT_CONFIRMED", "nothing is done");
     }
 
     /// <summary>The did:vivim of whom the user named, for a command that only reads.</summary>
@@ -194,5 +196,6 @@ internal sealed class CommandContext : IDisposable
         if (client.IsValueCreated) client.Value.Dispose();
     }
 
-    private static string Describe(FoundPerson person) => person.Name.Length > 0 ? $"{person.Did} ({person.Name})" : $"{person.Did}";
+    private static string Describe(FoundPerson person) =>
+        person.Name.Length > 0 ? $"{person.Did} ({person.Name})" : $"{person.Did}";
 }

@@ -16,7 +16,8 @@ internal static class DeviceCommands
     /// <summary>A request is the device's key and its consent, in base64url. The prefix keeps it from looking like an option.</summary>
     private const string RequestPrefix = "device:";
 
-    private static readonly int RequestLength = RequestPrefix.Length + Base64Url.GetEncodedLength(PublicKey.Size + Signature.Size);
+    private static readonly int RequestLength =
+        RequestPrefix.Length + Base64Url.GetEncodedLength(PublicKey.Size + Signature.Size);
 
     public static Command Build(CommandRunner vivim) =>
         new("device",
@@ -105,7 +106,9 @@ internal static class DeviceCommands
         var code = PastedText.CleanCode(text);
         // An editor may have joined two hyphens into one long dash.
         if (code.Length < RequestLength) code = PastedText.CleanCode(text.Replace("—", "--").Replace("–", "--"));
-        var encoded = code.StartsWith(RequestPrefix, StringComparison.OrdinalIgnoreCase) ? code[RequestPrefix.Length..] : "";
+        var encoded = code.StartsWith(RequestPrefix, StringComparison.OrdinalIgnoreCase)
+            ? code[RequestPrefix.Length..]
+            : "";
         if (!Base64Url.IsValid(encoded, out var size) || size != PublicKey.Size + Signature.Size)
             throw new CommandFailedException("BAD_REQUEST", "that is not a request; copy the whole line that 'vivim device add' printed");
         var bytes = Base64Url.DecodeFromChars(encoded);

@@ -48,7 +48,11 @@ internal static class EventsCommand
         {
             var arguments = context.Arguments;
             var dids = new List<Did>();
-            foreach (var who in arguments.GetValue(authors) ?? []) dids.Add(await context.ResolveForReadingAsync(who, cancellationToken));
+            foreach (var who in arguments.GetValue(authors) ?? [])
+            {
+                dids.Add(await context.ResolveForReadingAsync(who, cancellationToken));
+            }
+
             var isEndless = arguments.GetValue(watch);
             await context.ShowAsync(
                 reading => context.Client.EventsAsync(

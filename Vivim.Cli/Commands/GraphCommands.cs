@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Google.Protobuf.Collections;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -10,7 +11,8 @@ internal static class GraphCommands
 {
     private const int LargestPage = 1_000;
 
-    private delegate Task ShowPage(CommandContext context, Did did, uint limit, string token, CancellationToken cancellationToken);
+    private delegate Task ShowPage(
+        CommandContext context, Did did, uint limit, string token, CancellationToken cancellationToken);
 
     public static Command Follow(CommandRunner vivim) => Change(vivim, "follow", "Follow somebody", follow: true);
 
@@ -80,7 +82,7 @@ internal static class GraphCommands
 
     private static string? NextOf(string token) => token.Length > 0 ? token : null;
 
-    private static void Write(Page text, string title, IReadOnlyList<V1.Neighbor> people, uint total, string? nextPage)
+    private static void Write(Page text, string title, RepeatedField<V1.Neighbor> people, uint total, string? nextPage)
     {
         if (people.Count > 0) text.Table([title, "since"], people.Select(person => (string[])[person.Did, person.Since]));
         text.Line($"{total} in all");

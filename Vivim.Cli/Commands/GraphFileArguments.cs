@@ -32,9 +32,11 @@ internal static class GraphFileArguments
         CustomParser = ParseEncoding,
     };
 
-    private static readonly Option<bool> Header = new("--header") { Description = "The first row holds the columns' titles" };
+    private static readonly Option<bool> Header =
+        new("--header") { Description = "The first row holds the columns' titles" };
     private static readonly Option<bool> NoHeader = new("--no-header") { Description = "The first row is an edge" };
-    private static readonly Option<bool> Mutual = new("--mutual") { Description = "Each edge is a follow in both directions" };
+    private static readonly Option<bool> Mutual =
+        new("--mutual") { Description = "Each edge is a follow in both directions" };
 
     public static void AddTo(Command command, Option excluded)
     {
@@ -42,8 +44,13 @@ internal static class GraphFileArguments
         Array.ForEach(all, command.Add);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(Header) && result.GetValue(NoHeader)) result.AddError("give --header or --no-header, not both");
-            if (result.GetResult(excluded) is not null && Array.Find(all, one => result.GetResult(one) is { Implicit: false }) is { } given)
+            if (result.GetValue(Header) && result.GetValue(NoHeader))
+            {
+                result.AddError("give --header or --no-header, not both");
+            }
+
+            var given = Array.Find(all, one => result.GetResult(one) is { Implicit: false });
+            if (given is not null && result.GetResult(excluded) is not null)
             {
                 result.AddError($"{given.Name} is for a FILE, not for {excluded.Name}");
             }
@@ -81,7 +88,8 @@ internal static class GraphFileArguments
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException)
         {
-            return Refuse<Encoding>(result, $"'{name}' is no known encoding: write e.g. windows-1252, macintosh or shift_jis");
+            return Refuse<Encoding>(
+                result, $"'{name}' is no known encoding: write e.g. windows-1252, macintosh or shift_jis");
         }
     }
 

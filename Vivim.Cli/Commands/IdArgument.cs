@@ -19,7 +19,8 @@ internal sealed record TypedId(V1.IdKind Kind, string Digits)
         return await context.Client.CompleteIdAsync(Kind, Digits, cancellationToken) switch
         {
             [var only] => only,
-            [] => throw new CommandFailedException("ID_UNKNOWN", $"this node knows no {noun} whose id begins with {Digits}"),
+            [] =>
+                throw new CommandFailedException("ID_UNKNOWN", $"this node knows no {noun} whose id begins with {Digits}"),
             var several => throw new CommandFailedException(
                 "ID_AMBIGUOUS", $"more than one {noun} has an id that begins with {Digits}: {string.Join(", ", several)}"),
         };
@@ -58,7 +59,8 @@ internal static class IdArgument
     };
 
     /// <inheritdoc cref="TypedId.ResolveAsync"/>
-    public static Task<Hash256> ResolveIdAsync(this CommandContext context, Argument<TypedId> id, CancellationToken cancellationToken) =>
+    public static Task<Hash256> ResolveIdAsync(
+        this CommandContext context, Argument<TypedId> id, CancellationToken cancellationToken) =>
         context.Arguments.GetRequiredValue(id).ResolveAsync(context, cancellationToken);
 
     /// <summary>Returns null if the option is not given.</summary>
@@ -68,7 +70,8 @@ internal static class IdArgument
 
     public static bool IsId(string text) => text.Length == Length && IsPrefix(text);
 
-    public static bool IsPrefix(string text) => text.Length is >= MinPrefixLength and <= Length && text.All(char.IsAsciiHexDigit);
+    public static bool IsPrefix(string text) =>
+        text.Length is >= MinPrefixLength and <= Length && text.All(char.IsAsciiHexDigit);
 
     private static string? Parse(ArgumentResult result, int minLength)
     {

@@ -33,7 +33,8 @@ internal static class LoadCommand
                 }
             },
         };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only check the graph, and say how it is read. Needs no node" };
+        var dryRun =
+            new Option<bool>("--dry-run") { Description = "Only check the graph, and say how it is read. Needs no node" };
         var graph = new Command(
             "graph",
             "Load a graph; run it again to go on after an interruption. "

@@ -28,7 +28,8 @@ internal static class PersonCommands
     private static Command SetProfile(CommandRunner vivim)
     {
         var name = new Argument<string>("NAME") { Description = "Your display name" };
-        var about = new Option<string>("--about") { Description = $"A text about you; {TextArgument.Hint}", HelpName = "TEXT" };
+        var about =
+            new Option<string>("--about") { Description = $"A text about you; {TextArgument.Hint}", HelpName = "TEXT" };
         var picture = new Option<FileInfo?>("--picture") { Description = "Your picture", HelpName = "FILE" };
         var command = new Command("set", "Replace your profile. What you leave out is removed")
         {
@@ -96,10 +97,14 @@ internal static class PersonCommands
         var outgoing = new Option<bool>("--outgoing") { Description = "List who was asked, and has not answered" };
         var limit = LimitOption.Of($"People a page, 1 to {LargestPage}", usual: LargestPage, LargestPage);
         var page = LimitOption.Page();
-        var command = new Command("list", "List somebody's friends, or open requests") { who, incoming, outgoing, limit, page };
+        var command =
+            new Command("list", "List somebody's friends, or open requests") { who, incoming, outgoing, limit, page };
         command.Validators.Add(result =>
         {
-            if (result.GetValue(incoming) && result.GetValue(outgoing)) result.AddError("give --incoming or --outgoing, not both");
+            if (result.GetValue(incoming) && result.GetValue(outgoing))
+            {
+                result.AddError("give --incoming or --outgoing, not both");
+            }
         });
         return vivim.Run(command, async (context, cancellationToken) =>
         {

@@ -31,7 +31,8 @@ internal static class PostCommands
         };
         command.Validators.Add(result =>
         {
-            if (result.GetResult(text) is not { Tokens.Count: > 0 } && result.GetResult(Files) is null && result.GetResult(quote) is null)
+            if (result.GetResult(text) is not { Tokens.Count: > 0 } && result.GetResult(Files) is null
+                && result.GetResult(quote) is null)
             {
                 result.AddError("give a TEXT, or - to read it from standard input, or --attach FILE");
             }
@@ -109,7 +110,8 @@ internal static class PostCommands
         var files = context.Arguments.GetValue(Files) ?? [];
         var alts = context.Arguments.GetValue(Alts) ?? [];
         if (alts.Length > files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
-        var draft = new Draft(await context.ReadTextAsync(text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
+        var draft = new Draft(
+            await context.ReadTextAsync(text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
         {
             Attachments = [.. files.Select((_, i) => new Attachment(default, new Caption("", alts.ElementAtOrDefault(i) ?? "")))],
         };
@@ -117,7 +119,8 @@ internal static class PostCommands
         var attachments = new List<Attachment>();
         foreach (var (file, planned) in files.Zip(draft.Attachments))
         {
-            attachments.Add(await upload.UploadAsync(file, new AttachOptions { Alt = planned.Caption.Alt }, cancellationToken));
+            attachments.Add(
+                await upload.UploadAsync(file, new AttachOptions { Alt = planned.Caption.Alt }, cancellationToken));
         }
 
         return draft with { Attachments = attachments };

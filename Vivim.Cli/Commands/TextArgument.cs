@@ -13,10 +13,12 @@ internal static class TextArgument
 
     /// <summary>Returns the text, with line feeds as its only line breaks.</summary>
     /// <exception cref="CommandFailedException">MALFORMED: the input is no text.</exception>
-    public static async Task<string> ReadTextAsync(this CommandContext context, string given, CancellationToken cancellationToken)
+    public static async Task<string> ReadTextAsync(
+        this CommandContext context, string given, CancellationToken cancellationToken)
     {
         if (given != "-") return PastedText.NormalizeLines(given);
         if (context.Terminal.Input.IsInteractive) context.Terminal.Remark($"Type the text, and end it with Ctrl+D.");
-        return PastedText.NormalizeLines(await context.Terminal.Input.ReadToEndAsync(MaxInputBytes, cancellationToken)).TrimEnd('\n');
+        var input = await context.Terminal.Input.ReadToEndAsync(MaxInputBytes, cancellationToken);
+        return PastedText.NormalizeLines(input).TrimEnd('\n');
     }
 }

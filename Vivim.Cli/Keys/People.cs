@@ -8,7 +8,9 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Cli.Keys;
 
 /// <summary>Somebody whom the user has named.</summary>
-/// <param name="IsGuess">Whether an impostor could have been found: by a profile's name, or by few letters of a DID.</param>
+/// <param name="IsGuess">
+/// Whether an impostor could have been found: by a profile's name, or by few letters of a DID.
+/// </param>
 /// <param name="Name">The profile's name, if that was searched.</param>
 public sealed record FoundPerson(Did Did, bool IsGuess = false, string Name = "");
 
@@ -73,7 +75,9 @@ public sealed class People(KeyStore keys)
     public static CommandFailedException NotRegistered(Did did) =>
         new("NOT_REGISTERED", $"{did} is not registered on this chain; its owner does so with: vivim id register");
 
-    /// <summary>Recovers a pasted DID, which may also be a mention. Returns null if the text does not begin as one.</summary>
+    /// <summary>
+    /// Recovers a pasted DID, which may also be a mention. Returns null if the text does not begin as one.
+    /// </summary>
     internal static string? CleanDid(string who)
     {
         const string Scheme = "did:";
@@ -85,7 +89,8 @@ public sealed class People(KeyStore keys)
             : Scheme + text[Scheme.Length..];
     }
 
-    private static async Task<FoundPerson> CompleteAsync(string start, VivimClient client, CancellationToken cancellationToken)
+    private static async Task<FoundPerson> CompleteAsync(
+        string start, VivimClient client, CancellationToken cancellationToken)
     {
         if (Did.TryParse(start, out var whole)) return new FoundPerson(whole);
         var isGuess = start.Length < SafeLength;
@@ -110,7 +115,8 @@ public sealed class People(KeyStore keys)
     }
 
     /// <summary>A whole name comes before a name that only has the given words, such as a first name.</summary>
-    private static async Task<FoundPerson?> FindByNameAsync(string name, VivimClient client, CancellationToken cancellationToken)
+    private static async Task<FoundPerson?> FindByNameAsync(
+        string name, VivimClient client, CancellationToken cancellationToken)
     {
         var folded = UnicodeText.FoldCase(name);
         var words = folded.Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -132,13 +138,18 @@ public sealed class People(KeyStore keys)
             matches = similar.FindAll(profile => !words.Except(UnicodeText.FoldCase(profile.Name).Split(' ')).Any());
         }
 
-        if (matches is [var only] && Did.TryParse(only.Did, out var did)) return new FoundPerson(did, IsGuess: true, only.Name);
+        if (matches is [var only] && Did.TryParse(only.Did, out var did))
+        {
+            return new FoundPerson(did, IsGuess: true, only.Name);
+        }
+
         if (similar.Count == 0) return null;
 
         var candidates = matches.Count > 0 ? matches : similar;
         var listed = string.Join(", ", candidates.Take(MaxListed).Select(one => ShortDid.Label(one.Did, one.Name)));
         throw matches.Count > 0
             ? new CommandFailedException("WHO_AMBIGUOUS", $"several people are called '{name}', so give a DID: {listed}")
-            : new CommandFailedException("KEY_NOT_FOUND", $"there is no key named '{name}', and no profile; similar: {listed}");
+            : new CommandFailedException(
+                "KEY_NOT_FOUND", $"there is no key named '{name}', and no profile; similar: {listed}");
     }
 }

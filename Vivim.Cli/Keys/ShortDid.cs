@@ -35,7 +35,9 @@ internal static class ShortDid
         return letters.All(Alphabet.Contains) ? Base32.FileCoin.Decode(letters) : null;
     }
 
-    /// <summary>Returns the text with its scheme, if it is a whole did:vivim or enough of its start. Otherwise null.</summary>
+    /// <summary>
+    /// Returns the text with its scheme, if it is a whole did:vivim or enough of its start. Otherwise null.
+    /// </summary>
     public static string? FindStart(string text)
     {
         if (!text.StartsWith(Scheme, StringComparison.Ordinal)) text = Scheme + text;
@@ -47,7 +49,9 @@ internal static class ShortDid
             : null;
     }
 
-    /// <summary>Returns the hexadecimal digits of the identifier that a start of fewer than 16 letters determines.</summary>
+    /// <summary>
+    /// Returns the hexadecimal digits of the identifier that a start of fewer than 16 letters determines.
+    /// </summary>
     public static string ToHex(string start)
     {
         var letters = start[Prefix.Length..];

@@ -44,7 +44,8 @@ internal sealed class BoundedReader : TextReader
     {
         if (recordLength > MaxRecordLength)
         {
-            throw new InvalidDataException($"line {Line} has more than {MaxRecordLength} characters, or a quote that is never closed");
+            throw new InvalidDataException(
+                $"line {Line} has more than {MaxRecordLength} characters, or a quote that is never closed");
         }
 
         var read = Math.Min(count, unread.Length);

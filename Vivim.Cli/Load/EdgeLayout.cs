@@ -29,7 +29,8 @@ internal sealed class EdgeLayout
             Columns = (FindColumn(follower), FindColumn(followee));
             if (Math.Min(Columns.Follower, Columns.Followee) < 0 || Columns.Follower == Columns.Followee)
             {
-                headerFault = $"line {first.Line} lacks one of the columns '{follower}' and '{followee}', or they are the same";
+                headerFault =
+                    $"line {first.Line} lacks one of the columns '{follower}' and '{followee}', or they are the same";
             }
         }
         else if (Header is { Fields: var titles })
@@ -41,9 +42,11 @@ internal sealed class EdgeLayout
             }
         }
 
-        if (Header is { Line: var line } && rows.Exists(row => row.Line < line && row.Fields.Length == width && IsInSample(row.Fields[0])))
+        var above = rows.TakeWhile(row => row.Line < first.Line);
+        if (above.Any(row => row.Fields.Length == width && IsInSample(row.Fields[0])))
         {
-            headerFault = $"line {line} looks like a header, but edges stand above it: remove the line, or add --no-header";
+            headerFault =
+                $"line {first.Line} looks like a header, but edges stand above it: remove the line, or add --no-header";
         }
 
         // R numbers the rows, and gives that column no title.
@@ -79,14 +82,17 @@ internal sealed class EdgeLayout
     public override string ToString()
     {
         var header = Header is { } row ? $", under a header on line {row.Line}" : "";
-        return $"{width} columns between {SeparatorName}{header}; column {Columns.Follower + 1} follows column {Columns.Followee + 1}";
+        return $"{width} columns between {SeparatorName}{header}; "
+            + $"column {Columns.Follower + 1} follows column {Columns.Followee + 1}";
     }
 
     /// <summary>False for the header, its repetitions in joined files, and what stands above it.</summary>
-    public bool IsEdge(Row row) => Header is not { } header || (row.Line > header.Line && !row.Fields.SequenceEqual(header.Fields));
+    public bool IsEdge(Row row) =>
+        Header is not { } header || (row.Line > header.Line && !row.Fields.SequenceEqual(header.Fields));
 
     /// <summary>The names of a row without a fault.</summary>
-    public (string Follower, string Followee) GetNames(Row row) => (row.Fields[Columns.Follower], row.Fields[Columns.Followee]);
+    public (string Follower, string Followee) GetNames(Row row) =>
+        (row.Fields[Columns.Follower], row.Fields[Columns.Followee]);
 
     /// <summary>Says why a row is no edge in this layout, or returns null.</summary>
     public string? FindFault(Row row)
@@ -121,7 +127,9 @@ internal sealed class EdgeLayout
     private static string[] WithoutNotes(string[] fields)
     {
         if (fields.Length <= 2) return fields;
-        var end = Array.FindIndex(fields, 2, field => field is ['{' or '#', ..]) is var note and >= 0 ? note : fields.Length;
+        var end = Array.FindIndex(fields, 2, field => field is ['{' or '#', ..]) is var note and >= 0
+            ? note
+            : fields.Length;
         while (end > 2 && fields[end - 1].Length == 0) end--;
         return fields[..end];
     }
@@ -135,10 +143,7 @@ internal sealed class EdgeLayout
     /// <summary>A row of another width has a separator within a name, or lists all the followees of one person.</summary>
     private string? FindWidthFault(int line, string[] fields)
     {
-        var hasBlankCells = Separator != RowReader.Blank
-            && (Header is null ? Math.Min(fields.Length, width) == 2 && Math.Max(fields.Length, width) == 3 && HasFixedCells()
-                : fields.Skip(width).All(field => field.Length == 0));
-        if (fields.Length != width && !hasBlankCells && !(areColumnsGiven && Header is null))
+        if (!IsOfWidth(fields))
         {
             return $"line {line} has {Count(fields.Length)} between {SeparatorName}, but line {first.Line} has {width}: "
                 + "put quotes around a name that has the separator, and write one edge a line";
@@ -154,12 +159,24 @@ internal sealed class EdgeLayout
         static bool IsWord(string field) => field.Length > 0 && !HeaderRow.IsNumeric(field);
     }
 
-    /// <summary>A spreadsheet writes all cells of every row, even those of missing weights.</summary>
-    private bool HasFixedCells() => Sample.Take(10).All(row => row.Fields.Length == first.Fields.Length) && first.Fields.Length > 2;
+    private bool IsOfWidth(string[] fields)
+    {
+        if (fields.Length == width || (areColumnsGiven && Header is null)) return true;
+        if (Separator == RowReader.Blank) return false;
+        if (Header is not null) return fields.Skip(width).All(field => field.Length == 0);
+
+        // A spreadsheet writes every cell of a row, also that of a missing weight.
+        return first.Fields.Length > 2
+            && (fields.Length, width) is (2, 3) or (3, 2)
+            && Sample.Take(10).All(HasCellsOfFirst);
+
+        bool HasCellsOfFirst(Row row) => row.Fields.Length == first.Fields.Length;
+    }
 
     private bool IsInSample(string name) => name.Length > 0 && Sample.Exists(row => row.Fields.Contains(name));
 
-    private int FindColumn(string name) => int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    private int FindColumn(string name) =>
+        int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         ? number - 1
         : Array.FindIndex(Header?.Fields ?? [], title => title.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

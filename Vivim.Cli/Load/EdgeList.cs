@@ -27,7 +27,8 @@ internal static partial class EdgeList
     {
         if (Bipartite.IsMatch(text.Sample))
         {
-            throw new InvalidDataException("line 1 says that it is bipartite, so a number means somebody else in each column");
+            throw new InvalidDataException(
+                "line 1 says that it is bipartite, so a number means somebody else in each column");
         }
 
         if (AdjacencyList.IsMatch(text.Sample)) return ReadAdjacencyList(text, options.Separator ?? RowReader.Blank, graph);
@@ -53,7 +54,8 @@ internal static partial class EdgeList
         {
             if (Array.Exists(fields, field => field.StartsWith('{')))
             {
-                throw new InvalidDataException($"line {line} belongs to a multiline adjacency list: use write_edgelist instead");
+                throw new InvalidDataException(
+                    $"line {line} belongs to a multiline adjacency list: use write_edgelist instead");
             }
 
             foreach (var followee in fields.Skip(1)) graph.Add(fields[0], followee, line);
@@ -64,39 +66,59 @@ internal static partial class EdgeList
 
     private static EdgeLayout ChooseLayout(string sample, GraphFileOptions options)
     {
-        var named = sample.StartsWith(RowReader.SeparatorLine, StringComparison.Ordinal)
-            ? sample.ElementAtOrDefault(RowReader.SeparatorLine.Length)
-            : default;
-        if ((options.Separator ?? named) is var given && (options.Separator is not null || Separators.Contains(named)))
+        if ((options.Separator ?? FindNamedSeparator(sample)) is { } given)
         {
             return new EdgeLayout(given, ReadSample(sample, given), options);
         }
 
-        var layouts = Array.ConvertAll(Separators, separator => new EdgeLayout(separator, ReadSample(sample, separator), options));
+        var layouts = Array.ConvertAll(
+            Separators, separator => new EdgeLayout(separator, ReadSample(sample, separator), options));
         // Where no layout fits, the first that splits the rows gives the most useful message.
-        var best = layouts.MaxBy(layout => (Score(layout), layout.Sample.Count(row => row.Fields.Length > 1) > layout.Sample.Count / 2))!;
+        var best = layouts.MaxBy(layout => (Score(layout), SplitsMostRows(layout)))!;
         var blank = layouts[^1];
         if (best.Header is null && best.Sample.TrueForAll(row => row.Fields.Length < 2)) return blank;
         if (Score(best) == 0 && sample.Contains(" {'", StringComparison.Ordinal)) return blank;
         if (best != blank && (best.Header is not null || Score(best) > Score(blank) || Score(best) == 0)) return best;
 
-        var edges = blank.Sample.Where(row => blank.FindFault(row) is null).Select(blank.GetNames).ToList();
-        // Spaces win a tie with tabs if they give the same edges, or in a KONECT file, which mixes both.
-        var rival = best.Separator == '\t' && !sample.StartsWith('%')
-            && !best.Sample.Where(row => best.FindFault(row) is null).Select(best.GetNames).SequenceEqual(edges)
-            ? best
-            : Array.Find(layouts[1..^1], layout => edges.Count > 0 && edges.TrueForAll(edge => HasSeparator(edge, layout)));
-        return rival is null
-            ? blank
-            : throw new InvalidDataException(
-                $"line {blank.Sample[0].Line} can be split at {rival.SeparatorName} or at spaces: {ChooseSeparator}");
+        RequireOnlyBlanks(best, layouts, isKonect: sample.StartsWith('%'));
+        return blank;
+    }
 
-        static bool HasSeparator((string Follower, string Followee) edge, EdgeLayout layout) =>
-            (edge.Follower + edge.Followee).Contains(layout.Separator, StringComparison.Ordinal);
+    /// <summary>
+    /// Spaces fit as well as any separator. They win, unless another one gives other names that are as likely.
+    /// </summary>
+    /// <param name="isKonect">Such a file mixes tabs and spaces.</param>
+    private static void RequireOnlyBlanks(EdgeLayout best, EdgeLayout[] layouts, bool isKonect)
+    {
+        var blank = layouts[^1];
+        var edges = ListSampleEdges(blank);
+        var rival = best.Separator == '\t' && !isKonect && !ListSampleEdges(best).SequenceEqual(edges)
+            ? best
+            : Array.Find(
+                layouts[1..^1], layout => edges.Count > 0 && edges.TrueForAll(edge => Has(edge, layout.Separator)));
+        if (rival is null) return;
+        throw new InvalidDataException(
+            $"line {blank.Sample[0].Line} can be split at {rival.SeparatorName} or at spaces: {ChooseSeparator}");
+
+        static bool Has((string Follower, string Followee) edge, char separator) =>
+            (edge.Follower + edge.Followee).Contains(separator, StringComparison.Ordinal);
+    }
+
+    private static List<(string Follower, string Followee)> ListSampleEdges(EdgeLayout layout) =>
+        [.. layout.Sample.Where(row => layout.FindFault(row) is null).Select(layout.GetNames)];
+
+    private static char? FindNamedSeparator(string sample)
+    {
+        if (!sample.StartsWith(RowReader.SeparatorLine, StringComparison.Ordinal)) return null;
+        var named = sample.ElementAtOrDefault(RowReader.SeparatorLine.Length);
+        return Separators.Contains(named) ? named : null;
     }
 
     private static int Score(EdgeLayout layout) =>
         layout.Sample.Count(row => layout.FindFault(row) is null) + (layout.Header is { Fields.Length: > 1 } ? 1 : 0);
+
+    private static bool SplitsMostRows(EdgeLayout layout) =>
+        layout.Sample.Count(row => row.Fields.Length > 1) > layout.Sample.Count / 2;
 
     private static List<Row> ReadSample(string sample, char separator)
     {

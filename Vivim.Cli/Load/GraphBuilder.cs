@@ -35,7 +35,8 @@ internal sealed partial class GraphBuilder(bool isMutual)
         edges += isMutual ? 2 : 1;
         if (edges > GraphFile.MaxEdges)
         {
-            throw new InvalidDataException($"line {line}: there are more than {GraphFile.MaxEdges} edges; load them in parts");
+            throw new InvalidDataException(
+                $"line {line}: there are more than {GraphFile.MaxEdges} edges; load them in parts");
         }
 
         var from = Register(follower, line);
@@ -50,7 +51,10 @@ internal sealed partial class GraphBuilder(bool isMutual)
     /// <summary>Tells the user that the file's edges have no direction, unless each is mutual already.</summary>
     public void NoteUndirected()
     {
-        if (!isMutual) Note("The graph is undirected, but each edge counts as one follow. Add --mutual for both directions.");
+        if (!isMutual)
+        {
+            Note("The graph is undirected, but each edge counts as one follow. Add --mutual for both directions.");
+        }
     }
 
     /// <summary>Whether the two people of the first edge are in no other, while every other edge touches another.</summary>
@@ -61,7 +65,11 @@ internal sealed partial class GraphBuilder(bool isMutual)
     public ParsedGraph Build(string format)
     {
         if (people.Count == 0) throw new InvalidDataException("there is no edge in it: each line is 'a b', a follows b");
-        if (selfLoops > 0) Note($"Edges from a person to themselves are left out: {selfLoops}, first on line {firstSelfLoopLine}.");
+        if (selfLoops > 0)
+        {
+            Note($"Edges from a person to themselves are left out: {selfLoops}, first on line {firstSelfLoopLine}.");
+        }
+
         NoteSimilarNames();
 
         var lists = isMutual ? follows.ConvertAll(list => list.Distinct().ToList()) : follows;
@@ -86,11 +94,15 @@ internal sealed partial class GraphBuilder(bool isMutual)
     }
 
     private static string Simplify(string name) =>
-        name.AsSpan().ContainsAny('.', 'e', 'E') && decimal.TryParse(name, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        name.AsSpan().ContainsAny('.', 'e', 'E')
+            && decimal.TryParse(name, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? number.ToString("0.##########", CultureInfo.InvariantCulture)
             : UnicodeText.FoldCase(name).TrimEnd('.');
 
-    /// <summary>Names are exact, as they are for every graph program. But a slip in one of them is more likely than two such people.</summary>
+    /// <summary>
+    /// Names are exact, as they are for every graph program.
+    /// But a slip in one of them is more likely than two such people.
+    /// </summary>
     private void NoteSimilarNames()
     {
         var bySimplified = new Dictionary<string, string>(StringComparer.Ordinal);

@@ -52,14 +52,18 @@ public static partial class GraphFile
 
     /// <summary>Reads and checks a whole file.</summary>
     /// <param name="file">Must be seekable.</param>
-    /// <exception cref="InvalidDataException">The file is no graph, or is ambiguous. The message names the line and the cause.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The file is no graph, or is ambiguous. The message names the line and the cause.
+    /// </exception>
     public static ParsedGraph Read(Stream file, GraphFileOptions options)
     {
-        var start = new byte[6];
-        file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        var start = new byte[Math.Min(file.Length, 6)];
+        file.ReadExactly(start);
         file.Position = 0;
         RefuseArchive(start);
-        using var unzipped = start is [0x1F, 0x8B, ..] ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true) : null;
+        using var unzipped = start is [0x1F, 0x8B, ..]
+            ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true)
+            : null;
         using var text = TextDecoder.Open(unzipped ?? file, options.Encoding);
         return Read(text, options);
     }
@@ -72,7 +76,9 @@ public static partial class GraphFile
         using var bounded = new BoundedReader(text);
         RefuseOtherFormat(bounded.Sample);
         var builder = new GraphBuilder(options.IsMutual);
-        var format = XmlGraph.IsXml(bounded.Sample) ? XmlGraph.Read(bounded, builder) : EdgeList.Read(bounded, options, builder);
+        var format = XmlGraph.IsXml(bounded.Sample)
+            ? XmlGraph.Read(bounded, builder)
+            : EdgeList.Read(bounded, options, builder);
         return builder.Build(format);
     }
 
@@ -80,12 +86,14 @@ public static partial class GraphFile
     {
         if (start.StartsWith("PK\u0003\u0004"u8) || start is [0xD0, 0xCF, 0x11, 0xE0, ..])
         {
-            throw new InvalidDataException("it is a workbook or a zip archive: save the sheet as CSV, or unpack the archive");
+            throw new InvalidDataException(
+                "it is a workbook or a zip archive: save the sheet as CSV, or unpack the archive");
         }
 
         if (start is [(byte)'B', (byte)'Z', (byte)'h', _, (byte)'1', (byte)'A'] or [0xFD, (byte)'7', (byte)'z', ..])
         {
-            throw new InvalidDataException("it is compressed with bzip2 or xz: unpack it. KONECT's edges are in the file out.NAME");
+            throw new InvalidDataException(
+                "it is compressed with bzip2 or xz: unpack it. KONECT's edges are in the file out.NAME");
         }
     }
 

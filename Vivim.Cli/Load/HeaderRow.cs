@@ -30,7 +30,11 @@ internal static partial class HeaderRow
         if (options.HasHeader == false || rows.Count == 0) return null;
         foreach (var row in rows.Take(MaxRowsAbove + 1))
         {
-            if (options.Columns is var (follower, followee) && HasTitle(row, follower) && HasTitle(row, followee)) return row;
+            if (options.Columns is var (follower, followee) && HasTitle(row, follower) && HasTitle(row, followee))
+            {
+                return row;
+            }
+
             if (FindColumns(row.Fields) is var (first, second) && !IsEdgeOf(rows, row, first, second)) return row;
         }
 
@@ -66,7 +70,9 @@ internal static partial class HeaderRow
         row => !row.Fields.SequenceEqual(candidate.Fields)
             && row.Fields.Take(2).Any(name => name == candidate.Fields[first] || name == candidate.Fields[second]));
 
-    /// <summary>Whether the first row has words in two columns where all others have numbers, or has one above the weights.</summary>
+    /// <summary>
+    /// Whether the first row has words in two columns where all others have numbers, or has one above the weights.
+    /// </summary>
     private static bool StandsAboveNumbers(List<Row> rows)
     {
         if (rows.Count < 3 || rows[1].Fields.Length != rows[0].Fields.Length) return false;

@@ -67,7 +67,9 @@ internal static partial class RowReader
         }
     }
 
-    /// <summary>A quote within a field is harmless. One that opens a field and does not end it swallows the rows after it.</summary>
+    /// <summary>
+    /// A quote within a field is harmless. One that opens a field and does not end it swallows the rows after it.
+    /// </summary>
     private static void RequireBalancedQuotes(string field, int line)
     {
         if (field.AsSpan().TrimStart() is ['"', ..])

@@ -2,7 +2,9 @@ using System.Xml;
 
 namespace Vivim.Cli.Load;
 
-/// <summary>Reads GEXF and GraphML. Both give an edge as an element with the attributes <c>source</c> and <c>target</c>.</summary>
+/// <summary>
+/// Reads GEXF and GraphML. Both give an edge as an element with the attributes <c>source</c> and <c>target</c>.
+/// </summary>
 internal static class XmlGraph
 {
     private static readonly XmlReaderSettings Settings = new() { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null };

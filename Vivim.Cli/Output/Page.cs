@@ -40,7 +40,9 @@ public sealed class Page
     /// </summary>
     public void Quote(string text) => Quote(text, PrintableText.OfProse);
 
-    /// <summary>As <see cref="Quote(string)"/>, but it shows every invisible character, for a text that is to be approved.</summary>
+    /// <summary>
+    /// As <see cref="Quote(string)"/>, but it shows every invisible character, for a text that is to be approved.
+    /// </summary>
     public void QuoteExactly(string text) => Quote(text, line => PrintableText.Of(line));
 
     /// <summary>Rows under columns. A cell is a value, or several texts below each other.</summary>
@@ -63,7 +65,10 @@ public sealed class Page
     private void Quote(string text, Func<string, string> escape)
     {
         var width = Math.Max(MinQuoteWidth, console.Profile.Width - 4);
-        foreach (var row in text.Split('\n').SelectMany(line => WordWrap.Split(escape(line), width))) lines.WriteLine($"| {row}");
+        foreach (var row in text.Split('\n').SelectMany(line => WordWrap.Split(escape(line), width)))
+        {
+            lines.WriteLine($"| {row}");
+        }
     }
 
     /// <summary>As text: markup would take what is in brackets for styles, and the <c>:key:</c> of a DID for an emoji.</summary>

@@ -4,7 +4,8 @@ using Vivim.Protocol;
 namespace Vivim.Cli.Output;
 
 /// <summary>
-/// Passes on what ordinary text has, and line breaks; every other character is shown by its number. The last guard before the terminal.
+/// Passes on what ordinary text has, and line breaks; every other character is shown by its number.
+/// The last guard before the terminal.
 /// </summary>
 internal sealed class PrintableWriter(TextWriter inner) : TextWriter
 {

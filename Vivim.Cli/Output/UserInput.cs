@@ -23,9 +23,14 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
     {
         var bytes = new byte[maxBytes + 1];
         // A read from a terminal ignores cancellation.
-        var count = await Task.Run(() => open().ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false), CancellationToken.None)
-            .WaitAsync(cancellationToken);
-        if (count > maxBytes) throw new CommandFailedException("MALFORMED", $"the standard input has more than {maxBytes} bytes");
+        var reading = Task.Run(
+            () => open().ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false), CancellationToken.None);
+        var count = await reading.WaitAsync(cancellationToken);
+        if (count > maxBytes)
+        {
+            throw new CommandFailedException("MALFORMED", $"the standard input has more than {maxBytes} bytes");
+        }
+
         try
         {
             return TextDecoder.Decode(bytes.AsSpan(0, count));

@@ -4,7 +4,9 @@ using Spectre.Console;
 
 namespace Vivim.Cli.Output;
 
-/// <summary>Breaks a line into rows that no terminal breaks again. It breaks between words, and never within a character.</summary>
+/// <summary>
+/// Breaks a line into rows that no terminal breaks again. It breaks between words, and never within a character.
+/// </summary>
 internal static class WordWrap
 {
     private const int TabCells = 8;
@@ -59,7 +61,9 @@ internal static class WordWrap
         return length;
     }
 
-    /// <summary>Counts the most that a terminal may use: they differ on symbols, joined emoji and invisible characters.</summary>
+    /// <summary>
+    /// Counts the most that a terminal may use: they differ on symbols, joined emoji and invisible characters.
+    /// </summary>
     private static int CountCells(ReadOnlySpan<char> text)
     {
         var cells = 0;
@@ -79,5 +83,6 @@ internal static class WordWrap
     }
 
     /// <summary>Chinese and Japanese may break before any letter.</summary>
-    private static bool IsIdeographic(char character) => character is >= '\u3041' and <= '\u9FFF' && char.IsLetter(character);
+    private static bool IsIdeographic(char character) =>
+        character is >= '\u3041' and <= '\u9FFF' && char.IsLetter(character);
 }

@@ -3,7 +3,9 @@ namespace Vivim.Cli.Usage;
 /// <summary>Finds the word that a typing error was meant to be.</summary>
 internal static class Spelling
 {
-    /// <summary>Returns the candidates with the fewest edits, or else those that the word begins. Empty if none is near.</summary>
+    /// <summary>
+    /// Returns the candidates with the fewest edits, or else those that the word begins. Empty if none is near.
+    /// </summary>
     public static List<string> FindNearest(string word, IEnumerable<string> candidates)
     {
         var typed = word.ToLowerInvariant();

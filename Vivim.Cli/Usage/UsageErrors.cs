@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace Vivim.Cli.Usage;
 
-/// <summary>Finds the mistakes in a command line, also those that the parser accepts, and suggests what was meant.</summary>
+/// <summary>
+/// Finds the mistakes in a command line, also those that the parser accepts, and suggests what was meant.
+/// </summary>
 internal static partial class UsageErrors
 {
     private const string EndOfOptions = "--";
@@ -13,7 +15,9 @@ internal static partial class UsageErrors
     /// <summary>What the runtime makes of an argument's invalid bytes.</summary>
     private const char Undecoded = '\uFFFD';
 
-    /// <summary>An editor may have made a dash of the hyphens. A text with a space is no option, and neither is a number.</summary>
+    /// <summary>
+    /// An editor may have made a dash of the hyphens. A text with a space is no option, and neither is a number.
+    /// </summary>
     [GeneratedRegex(@"^(?:--(?<name>[A-Za-z][\w-]*)|[-–—−]-?(?<name>[a-z][a-z-]{0,30}|[A-Z]))(?:=|\z)", RegexOptions.None, 1_000)]
     private static partial Regex OptionLike { get; }
 
@@ -45,7 +49,11 @@ internal static partial class UsageErrors
     private static string? FindUnknownCommand(ParseResult parsed, List<Command> path)
     {
         var group = path[^1];
-        if (group.Action is not null || parsed.UnmatchedTokens is not [var word, ..] || OptionLike.IsMatch(word)) return null;
+        if (group.Action is not null || parsed.UnmatchedTokens is not [var word, ..] || OptionLike.IsMatch(word))
+        {
+            return null;
+        }
+
         if (path.Count == 1 && word == "init") return "that command belongs to the node; see: vivim node init --help";
 
         var prefix = string.Concat(path.Skip(1).Select(command => $"{command.Name} "));
@@ -54,15 +62,17 @@ internal static partial class UsageErrors
     }
 
     /// <summary>The word itself in a group with a similar name comes first, as with <c>key</c> and <c>keys</c>.</summary>
-    private static IEnumerable<string> Suggest(string word, List<Command> path)
+    private static List<string> Suggest(string word, List<Command> path)
     {
         var all = ListLines(path[0], "").ToList();
         var prefix = string.Concat(path.Skip(1).Select(command => $"{command.Name} "));
-        var inGroup = Spelling.FindNearest(word, path[^1].Subcommands.Select(command => command.Name)).ConvertAll(name => prefix + name);
         var elsewhere = all.FindAll(line => line.EndsWith($" {word}", StringComparison.Ordinal));
-        var inSimilarGroup = Spelling.FindNearest(prefix + word, all.Where(line => prefix.Length > 0 && line.Contains(' ')));
-        return ((List<string>[])[[.. inSimilarGroup.Intersect(elsewhere)], inGroup, inSimilarGroup, elsewhere])
-            .FirstOrDefault(lines => lines.Count > 0, []);
+        var nearLines = prefix.Length > 0 ? Spelling.FindNearest(prefix + word, all) : [];
+        if (nearLines.Intersect(elsewhere).ToList() is [_, ..] inSimilarGroup) return inSimilarGroup;
+
+        var nearNames = Spelling.FindNearest(word, path[^1].Subcommands.Select(command => command.Name));
+        if (nearNames.Count > 0) return nearNames.ConvertAll(name => prefix + name);
+        return nearLines.Count > 0 ? nearLines : elsewhere;
     }
 
     private static IEnumerable<string> ListLines(Command group, string prefix) => group.Subcommands.SelectMany(
@@ -75,13 +85,13 @@ internal static partial class UsageErrors
         var ofOptions = parsed.Tokens.Zip(parsed.Tokens.Skip(1))
             .Where(pair => pair.First.Type == TokenType.Option && !IsSwitch(pair.First.Value, path))
             .Select(pair => pair.Second)
-            .ToList();
+            .ToHashSet(ReferenceEqualityComparer.Instance);
         var unknown = parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).FirstOrDefault(token =>
             token.Type == TokenType.Argument
             && beforeTexts.Contains(token.Value)
             && OptionLike.IsMatch(token.Value)
             // An option's value may begin with one hyphen, as a key's name may.
-            && (token.Value.StartsWith(EndOfOptions, StringComparison.Ordinal) || !ofOptions.Exists(value => ReferenceEquals(value, token))));
+            && (token.Value.StartsWith(EndOfOptions, StringComparison.Ordinal) || !ofOptions.Contains(token)));
         if (unknown is null || !path[^1].TreatUnmatchedTokensAsErrors) return null;
 
         var names = ListOptions(path).Select(option => option.Name.TrimStart('-'));

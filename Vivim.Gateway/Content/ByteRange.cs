@@ -8,7 +8,9 @@ internal readonly record struct ByteRange(long Offset, long Length)
 {
     private const string Unit = "bytes=";
 
-    /// <summary>Returns null if the answer is the whole file. The RFC allows that for several ranges and for an invalid one.</summary>
+    /// <summary>
+    /// Returns null if the answer is the whole file. The RFC allows that for several ranges and for an invalid one.
+    /// </summary>
     /// <param name="entityTag">The file's tag, with its quotes.</param>
     public static ByteRange? Of(HttpRequest request, long size, string entityTag)
     {

@@ -9,7 +9,9 @@ internal static class IsoBrands
     private const int MinorVersionAt = 12;
     private const int BrandSize = 4;
 
-    /// <summary>The starts of brands. A file also lists the general brands that it meets, so the specific ones come first.</summary>
+    /// <summary>
+    /// The starts of brands. A file also lists the general brands that it meets, so the specific ones come first.
+    /// </summary>
     private static readonly (string Start, string Type)[] Brands =
     [
         ("avif", "image/avif"), ("avis", "image/avif"), ("hei", "image/heic"), ("hev", "image/heic"),
@@ -23,7 +25,11 @@ internal static class IsoBrands
     {
         if (header.Length < MinorVersionAt) return null;
         // Older QuickTime files have no brands. A size below 16 MiB tells their first box from a text.
-        if (header[0] == 0 && (header[4..].StartsWith("moov"u8) || header[4..].StartsWith("wide"u8))) return "video/quicktime";
+        if (header[0] == 0 && (header[4..].StartsWith("moov"u8) || header[4..].StartsWith("wide"u8)))
+        {
+            return "video/quicktime";
+        }
+
         if (!header[4..].StartsWith("ftyp"u8)) return null;
         var size = BinaryPrimitives.ReadUInt32BigEndian(header);
         if (size > header.Length || size % BrandSize != 0) return null;

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Vivim.Protocol.Input;
 
-/// <summary>Reads durations and sizes with the units of HOCON, such as <c>90s</c>, <c>5 minutes</c> and <c>2 GiB</c>.</summary>
+/// <summary>
+/// Reads durations and sizes with the units of HOCON, such as <c>90s</c>, <c>5 minutes</c> and <c>2 GiB</c>.
+/// </summary>
 public static class Quantity
 {
     /// <summary>Keeps every product within a decimal.</summary>
@@ -13,7 +15,9 @@ public static class Quantity
     private static readonly string[] DecimalNames = ["kilo", "mega", "giga", "tera"];
     private static readonly string[] BinaryNames = ["kibi", "mebi", "gibi", "tebi"];
 
-    /// <summary>Returns null if the text is no duration. Only 0 needs no unit: people mean seconds, and HOCON milliseconds.</summary>
+    /// <summary>
+    /// Returns null if the text is no duration. Only 0 needs no unit: people mean seconds, and HOCON milliseconds.
+    /// </summary>
     public static TimeSpan? ParseDuration(string text)
     {
         if (Split(text) is not var (amount, unit)) return null;
@@ -32,7 +36,9 @@ public static class Quantity
         return amount * ticks is { } total and <= long.MaxValue ? TimeSpan.FromTicks((long)total) : null;
     }
 
-    /// <summary>Returns null if the text is no size. <c>MB</c> is a power of 1,000; <c>M</c> and <c>MiB</c> are of 1,024.</summary>
+    /// <summary>
+    /// Returns null if the text is no size. <c>MB</c> is a power of 1,000; <c>M</c> and <c>MiB</c> are of 1,024.
+    /// </summary>
     public static long? ParseBytes(string text)
     {
         if (Split(text) is not var (amount, unit)) return null;

@@ -26,7 +26,9 @@ public static class TextDecoder
         throw new InvalidDataException($"line {line} {InvalidCause}: save it in the encoding UTF-8");
     }
 
-    /// <summary>Decodes a format in which comments may hold anything. The caller refuses <see cref="Invalid"/> elsewhere.</summary>
+    /// <summary>
+    /// Decodes a format in which comments may hold anything. The caller refuses <see cref="Invalid"/> elsewhere.
+    /// </summary>
     public static string DecodeMarkingInvalid(ReadOnlySpan<byte> bytes)
     {
         var encoding = Detect(bytes, TextEncoding.UTF8);

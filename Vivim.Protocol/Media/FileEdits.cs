@@ -29,7 +29,9 @@ internal sealed class FileEdits(Stream file)
         return ReadAtMost(offset, count);
     }
 
-    /// <summary>Returns fewer bytes at the end of the file. Reads ahead, since parsers ask for a few bytes at a time.</summary>
+    /// <summary>
+    /// Returns fewer bytes at the end of the file. Reads ahead, since parsers ask for a few bytes at a time.
+    /// </summary>
     public ReadOnlySpan<byte> ReadAtMost(long offset, int count)
     {
         count = (int)Math.Clamp(Length - offset, 0, count);
@@ -67,7 +69,9 @@ internal sealed class FileEdits(Stream file)
         if (!isDone) Add(new Edit(offset, length, start, length));
     }
 
-    /// <summary>Returns a view of the changed file. Where changes overlap, as in a damaged file, the earlier one wins.</summary>
+    /// <summary>
+    /// Returns a view of the changed file. Where changes overlap, as in a damaged file, the earlier one wins.
+    /// </summary>
     public Stream Apply()
     {
         var pieces = new List<SplicedStream.Piece>();

@@ -77,7 +77,9 @@ internal static class HeifItems
     private static bool IsXmp(FileEdits file, IsoBox entry) =>
         file.Read(entry.Body, (int)Math.Min(entry.End - entry.Body, MaxEntryBytes)).IndexOf("xml"u8) >= 0;
 
-    /// <summary>Keeps an item valid for its readers: Exif with its orientation, and XMP with spaces up to its length.</summary>
+    /// <summary>
+    /// Keeps an item valid for its readers: Exif with its orientation, and XMP with spaces up to its length.
+    /// </summary>
     private static byte[] Fit(byte[] replacement, FileEdits file, long offset, long length)
     {
         if (replacement == ExifStart) return ReduceExif(file, offset, length);

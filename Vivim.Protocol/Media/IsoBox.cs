@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Vivim.Protocol.Media;
 
-/// <summary>A box of an ISO base media file (ISO/IEC 14496-12 §4.2). The offsets count from the start of the file.</summary>
+/// <summary>
+/// A box of an ISO base media file (ISO/IEC 14496-12 §4.2). The offsets count from the start of the file.
+/// </summary>
 /// <param name="Body">Where the content begins.</param>
 internal readonly record struct IsoBox(string Type, long Start, long Body, long End)
 {
@@ -11,7 +13,9 @@ internal readonly record struct IsoBox(string Type, long Start, long Body, long 
 
     private const int HeaderSize = 8;
 
-    /// <summary>Lists the boxes in a range. Fewer bytes than a header may remain, as QuickTime ends some lists with zeros.</summary>
+    /// <summary>
+    /// Lists the boxes in a range. Fewer bytes than a header may remain, as QuickTime ends some lists with zeros.
+    /// </summary>
     /// <exception cref="InvalidDataException">A box does not fit the range.</exception>
     public static IEnumerable<IsoBox> List(FileEdits file, long start, long end)
     {
@@ -27,7 +31,9 @@ internal readonly record struct IsoBox(string Type, long Start, long Body, long 
     /// <param name="skipped">The bytes of the content that precede them.</param>
     public IEnumerable<IsoBox> ListChildren(FileEdits file, int skipped = 0) => List(file, Body + skipped, End);
 
-    /// <summary>Makes this a box of zeros that players skip. It keeps its size, since samples are found by their offsets.</summary>
+    /// <summary>
+    /// Makes this a box of zeros that players skip. It keeps its size, since samples are found by their offsets.
+    /// </summary>
     public void Erase(FileEdits file)
     {
         file.Replace(Start + 4, 4, [.. "free"u8]);

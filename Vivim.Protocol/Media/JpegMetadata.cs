@@ -54,7 +54,9 @@ internal static class JpegMetadata
         file.Replace(at, 4 + body.Length, segment);
     }
 
-    /// <summary>Skips coded picture data, fill bytes, and the markers that have no segment. Returns the length at the end.</summary>
+    /// <summary>
+    /// Skips coded picture data, fill bytes, and the markers that have no segment. Returns the length at the end.
+    /// </summary>
     private static long FindMarker(FileEdits file, long at)
     {
         while (file.ReadAtMost(at, SearchBytes) is { Length: > 1 } bytes)

@@ -14,7 +14,10 @@ public enum MetadataState
     /// <summary>The metadata is removed, except for the orientation and the colour profile.</summary>
     Removed,
 
-    /// <summary>The format is unknown or damaged, or has parts that cannot be cleaned. The file may reveal a place or an author.</summary>
+    /// <summary>
+    /// The format is unknown or damaged, or has parts that cannot be cleaned.
+    /// The file may reveal a place or an author.
+    /// </summary>
     MayRemain,
 }
 

@@ -1,6 +1,8 @@
 namespace Vivim.Protocol.Media;
 
-/// <summary>A read-only view that joins ranges of another stream and given bytes. A large video thus needs no copy.</summary>
+/// <summary>
+/// A read-only view that joins ranges of another stream and given bytes. A large video thus needs no copy.
+/// </summary>
 internal sealed class SplicedStream : Stream
 {
     private readonly Stream source;

@@ -37,7 +37,8 @@ internal static class WebPMetadata
     private static List<(string Type, long Start, long End)> ListChunks(FileEdits file)
     {
         const int MaxChunks = 100_000;
-        var riffEnd = Math.Min(file.Length, HeaderSize + (long)BinaryPrimitives.ReadUInt32LittleEndian(file.Read(RiffSizeAt, 4)));
+        var riffEnd = Math.Min(
+            file.Length, HeaderSize + (long)BinaryPrimitives.ReadUInt32LittleEndian(file.Read(RiffSizeAt, 4)));
         var chunks = new List<(string, long, long)>();
         long at = FirstChunkAt;
         do

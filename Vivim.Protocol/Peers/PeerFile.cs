@@ -33,7 +33,8 @@ public static class PeerFile
             catch (FormatException e)
             {
                 var isText = !address.Contains(TextDecoder.Invalid, StringComparison.Ordinal);
-                throw new FormatException($"line {index + 1}{(isText ? $": {e.Message}" : $" {TextDecoder.InvalidCause}")}", e);
+                throw new FormatException(
+                    $"line {index + 1}{(isText ? $": {e.Message}" : $" {TextDecoder.InvalidCause}")}", e);
             }
         }
 

@@ -18,7 +18,8 @@ public sealed record ReactionRecord(Did Author, string Emoji, EventCursor Since)
     public static ReactionRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
-        return SocialCoding.Whole(new ReactionRecord(reader.Person(), reader.Text(ReactAction.MaxBytes), reader.Cursor()), ref reader);
+        return SocialCoding.Whole(
+            new ReactionRecord(reader.Person(), reader.Text(ReactAction.MaxBytes), reader.Cursor()), ref reader);
     }
 }
 

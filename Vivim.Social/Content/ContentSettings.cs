@@ -44,7 +44,8 @@ internal sealed record ContentSettings
         return new ContentSettings
         {
             Replicas = reader.Text("cluster.name").Length == 0 ? 1 : replicas,
-            Quota = new Quota(reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
+            Quota = new Quota(
+                reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
             MinFreeBytes = reader.Bytes("storage.min-free-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),
             Grace = reader.Duration("storage.grace", TimeSpan.Zero, month),

@@ -26,7 +26,10 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
         else if (filter.Muted.Contains(post.Author)) yield return new("MUTED", $"you have muted its author, {post.Author}");
         var links = post.Author == filter.Reader ? [] : new[] { post.ReplyTo, post.Quote };
         foreach (var link in links.Where(link => link is not null && filter.Blocked.Contains(link.Author)))
+        {
             yield return new("BLOCKED", $"it replies to or quotes {link!.Author}, whom you have blocked");
+        }
+
         foreach (var label in view.Labels)
             yield return new("LABELED", $"{Describe(label)}; effect: {viewer.EffectOf(label.Record.Value).ToString().ToLowerInvariant()}");
         if (view is { Document: null, Record.IsDeleted: false })

@@ -39,7 +39,8 @@ public sealed class Preferences
     public Task Set(Did person, string origin, Preference preference, CancellationToken cancellation)
     {
         Viewer.Require(preference);
-        if (preference is { Kind: PreferenceKind.Mute or PreferenceKind.Block, Value.Length: > 0 } && Did.Parse(preference.Name) == person)
+        if (preference is { Kind: PreferenceKind.Mute or PreferenceKind.Block, Value.Length: > 0 }
+            && Did.Parse(preference.Name) == person)
         {
             throw ErrorReason.InvalidArgument.Because("you cannot mute or block yourself");
         }

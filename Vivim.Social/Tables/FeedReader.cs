@@ -44,7 +44,9 @@ internal sealed class FeedReader
         WHERE own.cursor = $5
         """;
 
-    /// <summary>Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.</summary>
+    /// <summary>
+    /// Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.
+    /// </summary>
     private static readonly string ReactionStatement = $"""
         SELECT coalesce(max(emoji) FILTER (WHERE instr(emoji, char(0xFE0F))), min(emoji)), count(*)
         FROM (SELECT * FROM reaction WHERE post = $5 LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
@@ -133,7 +135,8 @@ internal sealed class FeedReader
     private static bool IsSameEmoji(string one, string? other) =>
         other is not null && WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
 
-    private static IEnumerable<char> WithoutSelectors(string emoji) => emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
+    private static IEnumerable<char> WithoutSelectors(string emoji) =>
+        emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
 
     private static Did PersonOf(object hash) => new(DidMethod.Vivim, new Hash256((byte[])hash));
 

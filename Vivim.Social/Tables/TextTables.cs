@@ -38,7 +38,8 @@ internal static class TextTables
         """;
 
     /// <summary>
-    /// Empties the indexes, whose tokens an earlier release has made. The documents stay, since only this file may have them.
+    /// Empties the indexes, whose tokens an earlier release has made.
+    /// The documents stay, since only this file may have them.
     /// </summary>
     internal const string ResetIndexes = $"""
         DROP TABLE search;
@@ -97,7 +98,10 @@ internal static class TextTables
     /// <exception cref="CallRefusedException">FEED_BEHIND.</exception>
     public static void RequireIndexed(FeedConnection feeds)
     {
-        if (!IsIndexed(feeds)) throw ErrorReason.FeedBehind.Because("this node is rebuilding its search index: try again shortly");
+        if (!IsIndexed(feeds))
+        {
+            throw ErrorReason.FeedBehind.Because("this node is rebuilding its search index: try again shortly");
+        }
     }
 
     /// <summary>Records why a document is still missing, and when to look again.</summary>

@@ -152,7 +152,8 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     {
         lock (gate)
         {
-            using var statement = connection.Statement("SELECT id FROM transactions WHERE id >= $0 ORDER BY id LIMIT $1", 2);
+            using var statement = connection.Statement(
+                "SELECT id FROM transactions WHERE id >= $0 ORDER BY id LIMIT $1", 2);
             using var rows = statement.With(lowest.ToArray(), (long)limit).ExecuteReader();
             var ids = new List<Hash256>();
             while (rows.Read()) ids.Add(new Hash256((byte[])rows[0]));

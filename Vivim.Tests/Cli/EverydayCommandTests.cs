@@ -7,6 +7,8 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Cli;
@@ -26,7 +28,8 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [], ("genesis.block-interval", "250ms"), ("feeds.patience", "10s"));
+        gateway = await InnerGateway.StartAsync(
+            folder.PathOf("data"), [], ("genesis.block-interval", "250ms"), ("feeds.patience", "10s"));
         foreach (var name in (string[])["default", "bob", "eve"])
         {
             await RunAsync("key", "new", name);
@@ -51,17 +54,19 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         var edited = await ViewAsync(post);
         var file = edited.GetProperty("attachments")[0];
         var path = $"/v1/files/{file.GetProperty("cid")}";
-        Assert.Equal(("heron", "en", "a heron"), ($"{edited.GetProperty("text")}", $"{edited.GetProperty("language")}", $"{file.GetProperty("alt")}"));
+        Assert.Equal("heron", $"{edited.GetProperty("text")}");
+        Assert.Equal("en", $"{edited.GetProperty("language")}");
+        Assert.Equal("a heron", $"{file.GetProperty("alt")}");
         Assert.DoesNotContain("Ida Example", Encoding.Latin1.GetString(await gateway.Http.GetByteArrayAsync(path)));
 
         using var client = VivimClient.Connect(gateway.Grpc);
         using var key = Keys.Open("default");
-        var person = await client.AsAsync(key, Vivim.Protocol.Keys.Did.Parse(dids["default"]));
-        var draft = await person.ReadDraftAsync(Hash256.FromHex(post), await client.GetGenesisAsync());
-        Assert.Equal("a heron", Assert.Single(draft!.Attachments).Caption.Alt);
-        await Assert.ThrowsAsync<MalformedException>(() => person.EditAsync(Hash256.FromHex(post), new Draft("")));
-        var record = (await client.ProveFactsAsync([Vivim.Protocol.State.SocialKey.Post(Hash256.FromHex(post))], await client.GetGenesisAsync()))
-            .PostOf(Hash256.FromHex(post))!;
+        var person = await client.AsAsync(key, Did.Parse(dids["default"]));
+        var genesis = await client.GetGenesisAsync();
+        var id = Hash256.FromHex(post);
+        Assert.Equal("a heron", Assert.Single((await person.ReadDraftAsync(id, genesis))!.Attachments).Caption.Alt);
+        await Assert.ThrowsAsync<MalformedException>(() => person.EditAsync(id, new Draft("")));
+        var record = (await client.ProveFactsAsync([SocialKey.Post(id)], genesis)).PostOf(id)!;
 
         var kept = await PostAsync("--attach", Photo, "--keep-metadata");
         var older = await PostAsync("--attach", Photo, "--keep-metadata", "--alt", "as it was");
@@ -74,7 +79,11 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         await RunAsync("delete", post);
 
         string[] gone = [path, path.Replace("files", "media"), $"/ipfs/{record.Latest.Files.Document}?format=raw"];
-        foreach (var one in gone) await Eventually.Async(async () => (await gateway.Http.GetAsync(one)).StatusCode == HttpStatusCode.NotFound);
+        foreach (var one in gone)
+        {
+            await Eventually.Async(async () => (await gateway.Http.GetAsync(one)).StatusCode == HttpStatusCode.NotFound);
+        }
+
         await RefuseAsync("deleted post", "content", "pin", $"{file.GetProperty("cid")}", "--key", "eve");
         Assert.Equal(await File.ReadAllBytesAsync(Photo), await gateway.Http.GetByteArrayAsync($"/v1/files/{original}"));
         await PostAsync("again", "--attach", Photo);
@@ -122,11 +131,13 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         foreach (var saved in (string[])[await gateway.Http.GetStringAsync("/v1/genesis"), await RunAsync("genesis", "show", "--json")])
         {
             await File.WriteAllTextAsync(folder.PathOf("genesis"), saved, Encoding.Unicode);
-            Assert.Contains("Proven", await RunAsync("proof", "follow", "bob", "eve", "--genesis", folder.PathOf("genesis")));
+            Assert.Contains(
+                "Proven", await RunAsync("proof", "follow", "bob", "eve", "--genesis", folder.PathOf("genesis")));
         }
 
         var video = Repository.PathOf("tests", "media", "tagged.mov");
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/files/{(await JsonAsync("content", "put", video)).GetProperty("cid")}");
+        var cid = (await JsonAsync("content", "put", video)).GetProperty("cid");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/files/{cid}");
         request.Headers.Range = new(0, null);
         using var answer = await gateway.Http.SendAsync(request);
 
@@ -134,13 +145,17 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal(await File.ReadAllBytesAsync(video), await answer.Content.ReadAsByteArrayAsync());
     }
 
-    private void Type(string text, bool isInteractive = false) => input = new(() => new MemoryStream(Encoding.UTF8.GetBytes(text)), isInteractive);
+    private void Type(string text, bool isInteractive = false) =>
+        input = new(() => new MemoryStream(Encoding.UTF8.GetBytes(text)), isInteractive);
 
-    private async Task<string> PostAsync(params string[] words) => $"{(await JsonAsync(["post", .. words])).GetProperty("transactionId")}";
+    private async Task<string> PostAsync(params string[] words) =>
+        $"{(await JsonAsync(["post", .. words])).GetProperty("transactionId")}";
 
-    private async Task<JsonElement> ViewAsync(string post) => (await JsonAsync("thread", post[..12])).GetProperty("posts")[0];
+    private async Task<JsonElement> ViewAsync(string post) =>
+        (await JsonAsync("thread", post[..12])).GetProperty("posts")[0];
 
-    private async Task<JsonElement> JsonAsync(params string[] line) => JsonElement.Parse(await RunAsync(["--json", .. line]));
+    private async Task<JsonElement> JsonAsync(params string[] line) =>
+        JsonElement.Parse(await RunAsync(["--json", .. line]));
 
     private async Task<string> RunAsync(params string[] line)
     {
@@ -160,7 +175,8 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var code = await new VivimCommand(Keys, output, error) { Input = input }.RunAsync(["--node", gateway.Grpc.OriginalString, .. line]);
+        var code = await new VivimCommand(Keys, output, error) { Input = input }.RunAsync(
+            ["--node", gateway.Grpc.OriginalString, .. line]);
         return (code, output.ToString(), error.ToString());
     }
 }

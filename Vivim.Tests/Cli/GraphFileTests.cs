@@ -38,7 +38,8 @@ public sealed class GraphFileTests
     public void A_text_without_an_end_is_refused_before_it_fills_the_memory()
     {
         using var endless = new Endless('x');
-        Assert.StartsWith("line 1 has more than 1048576", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
+        Assert.StartsWith(
+            "line 1 has more than 1048576", Assert.Throws<InvalidDataException>(() => GraphFile.Parse(endless)).Message);
         Assert.InRange(endless.Given, 1, 3 << 20);
 
         using var empty = new Endless('\n');

@@ -74,7 +74,8 @@ public sealed class GraphFormatTests
     [InlineData("Bob cy\ncy bob\n", "'bob' and 'Bob'")]
     [InlineData("1,2\n2.0,1\n", "'2' and '2.0'")]
     [InlineData("a b\na b\n", "rejected: 1")]
-    public void What_is_left_out_or_assumed_is_noted(string text, string note) => Assert.Contains(note, Assert.Single(Read(text).Notes));
+    public void What_is_left_out_or_assumed_is_noted(string text, string note) =>
+        Assert.Contains(note, Assert.Single(Read(text).Notes));
 
     [Fact]
     public void A_legacy_encoding_must_be_named_unless_only_a_comment_has_it()
@@ -102,7 +103,8 @@ public sealed class GraphFormatTests
     [Fact]
     public void Any_text_gives_a_graph_or_a_message()
     {
-        string[] pieces = ["a", "b", "1", " ", "\t", ",", ";", "\"", "\n", "\n", "\r", "#", "{", "Source", "Target", "sep=", "é"];
+        string[] pieces =
+            ["a", "b", "1", " ", "\t", ",", ";", "\"", "\n", "\n", "\r", "#", "{", "Source", "Target", "sep=", "é"];
         var random = new Random(1);
         for (var i = 0; i < 600; i++)
         {
@@ -111,7 +113,8 @@ public sealed class GraphFormatTests
         }
     }
 
-    private static ParsedGraph Read(string text, GraphFileOptions? options = null) => Read(Encoding.UTF8.GetBytes(text), options);
+    private static ParsedGraph Read(string text, GraphFileOptions? options = null) =>
+        Read(Encoding.UTF8.GetBytes(text), options);
 
     private static ParsedGraph Read(byte[] bytes, GraphFileOptions? options = null) =>
         GraphFile.Read(new MemoryStream(bytes), options ?? new());

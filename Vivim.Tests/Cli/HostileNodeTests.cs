@@ -282,7 +282,8 @@ public sealed class HostileNodeTests : IDisposable
         {
             // A quotation keeps the tabs and invisible marks of ordinary writing.
             var isQuoted = line.StartsWith("| ", StringComparison.Ordinal);
-            var forbidden = ForbiddenCharacters.In(isQuoted ? string.Concat(line.Split('\t', '\u200B', '\u200F', '\uFEFF')) : line);
+            var forbidden = ForbiddenCharacters.In(
+                isQuoted ? string.Concat(line.Split('\t', '\u200B', '\u200F', '\uFEFF')) : line);
             Assert.True(!forbidden.Any(), $"{command} prints {string.Join(", ", forbidden)} in: {line}");
             Assert.False(
                 line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal),

@@ -60,7 +60,8 @@ public sealed class UsageTests : IDisposable
     public async Task A_dry_run_needs_no_node_and_a_key_may_be_a_file()
     {
         await File.WriteAllTextAsync(folder.PathOf("edges"), "Source,Target\na,b\nb,c\nc,a\n");
-        var summary = JsonElement.Parse((await RunAsync("load", "graph", folder.PathOf("edges"), "--dry-run", "--json")).Output);
+        var summary = JsonElement.Parse(
+            (await RunAsync("load", "graph", folder.PathOf("edges"), "--dry-run", "--json")).Output);
         await RunAsync("key", "new", "ann");
 
         Assert.Equal((3, 3), (summary.GetProperty("people").GetInt32(), summary.GetProperty("follows").GetInt32()));
@@ -71,7 +72,8 @@ public sealed class UsageTests : IDisposable
     public void A_message_keeps_the_case_of_a_files_name()
     {
         using var error = new StringWriter();
-        new Terminal(json: false, TextWriter.Null, error) { FileNames = ["edges"] }.Fail("BAD_GRAPH", "edges is not a graph");
+        new Terminal(json: false, TextWriter.Null, error) { FileNames = ["edges"] }.Fail(
+            "BAD_GRAPH", "edges is not a graph");
 
         Assert.Equal("edges is not a graph.\n", error.ToString());
     }
@@ -84,7 +86,8 @@ public sealed class UsageTests : IDisposable
     [InlineData("東京に行きました。", "東京に行き|ました。")]
     [InlineData("123456789e\u0301", "123456789|e\u0301")]
     [InlineData("", "")]
-    public void A_line_wraps_between_words(string line, string rows) => Assert.Equal(rows, string.Join('|', WordWrap.Split(line, 10)));
+    public void A_line_wraps_between_words(string line, string rows) =>
+        Assert.Equal(rows, string.Join('|', WordWrap.Split(line, 10)));
 
     [SeededProperty(cases: 300)]
     public void Wrapping_loses_only_spaces_and_fills_no_row_beyond_its_width(byte[] choices)

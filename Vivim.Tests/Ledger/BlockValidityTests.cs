@@ -224,7 +224,8 @@ public sealed class BlockValidityTests
     public void Rules_this_program_lacks_are_named_before_anything_is_judged()
     {
         var refused = Assert.Throws<RulesVersionUnknownException>(() => new TestChain(rulesVersion: 4));
-        Assert.Equal((4U, "height 1 needs rules-version 4, this program knows 3: upgrade it"), (refused.Version, refused.Message));
+        Assert.Equal(
+            (4U, "height 1 needs rules-version 4, this program knows 3: upgrade it"), (refused.Version, refused.Message));
 
         Assert.Throws<RulesVersionUnknownException>(() => new ChainVerifier(TestChain.GenesisWith(new(), rulesVersion: 4)));
         Assert.Throws<RulesVersionUnknownException>(() => ExecutionRules.For(0, 1));

@@ -263,6 +263,7 @@ public sealed class EventScanTests : IDisposable
 
         public TransactionPosition? Find(Hash256 transactionId) => chain.Find(transactionId);
 
-        public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) => chain.ListTransactionIds(lowest, limit);
+        public IReadOnlyList<Hash256> ListTransactionIds(Hash256 lowest, int limit) =>
+            chain.ListTransactionIds(lowest, limit);
     }
 }

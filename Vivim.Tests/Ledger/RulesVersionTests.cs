@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Ledger;
@@ -5,6 +6,7 @@ using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
 
@@ -100,7 +102,7 @@ public sealed class RulesVersionTests
         var chain = new TestChain(rulesVersion: version);
         var person = new Person("reader");
         chain.Commit(person.Register());
-        var react = new Vivim.Protocol.V1.React { Post = Google.Protobuf.ByteString.CopyFrom(new byte[32]), Emoji = new string('x', bytes) };
+        var react = new V1.React { Post = ByteString.CopyFrom(new byte[32]), Emoji = new string('x', bytes) };
         var reaction = TestChain.Decode(person.Sign(new() { React = react }, person.Did, nonce: 0, expiry: 10));
 
         var refusal = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip).TryInclude(reaction);

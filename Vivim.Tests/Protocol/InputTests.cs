@@ -45,7 +45,8 @@ public sealed class InputTests
         var saved = Encoding.UTF8.GetString(Examples.Genesis.ToJson()).ReplaceLineEndings("\r\n");
 
         Assert.All([Encoding.UTF8, Encoding.Unicode], encoding =>
-            Assert.Equal(Examples.Genesis.Hash, GenesisFile.FromJson([.. encoding.Preamble, .. encoding.GetBytes(saved)]).Hash));
+            Assert.Equal(
+                Examples.Genesis.Hash, GenesisFile.FromJson([.. encoding.Preamble, .. encoding.GetBytes(saved)]).Hash));
     }
 
     [Theory]
@@ -67,7 +68,8 @@ public sealed class InputTests
 
     [Fact]
     public void A_fault_in_the_peers_names_its_line() => Assert.StartsWith(
-        "line 3: ", Assert.Throws<FormatException>(() => PeerFile.Parse("# ours\r\n\r\n/ip4/192.0.2.1/tcp/1 # old\r\n")).Message);
+        "line 3: ", Assert.Throws<FormatException>(
+            () => PeerFile.Parse("# ours\r\n\r\n/ip4/192.0.2.1/tcp/1 # old\r\n")).Message);
 
     [Theory]
     [InlineData("90s", 90_000.0)]

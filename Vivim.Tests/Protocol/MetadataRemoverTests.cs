@@ -117,7 +117,8 @@ public sealed class MetadataRemoverTests
         }
     }
 
-    private static byte[] Read(string extension) => File.ReadAllBytes(Repository.PathOf("tests", "media", $"tagged.{extension}"));
+    private static byte[] Read(string extension) =>
+        File.ReadAllBytes(Repository.PathOf("tests", "media", $"tagged.{extension}"));
 
     private static IReadOnlyList<MetadataExtractor.Directory> Describe(byte[] file) =>
         ImageMetadataReader.ReadMetadata(new MemoryStream(file));

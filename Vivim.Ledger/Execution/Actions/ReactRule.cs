@@ -10,7 +10,11 @@ internal sealed class ReactRule : ActionRule<ReactAction>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
     {
         var bytes = System.Text.Encoding.UTF8.GetByteCount(((ReactAction)transaction.Action).Emoji);
-        if (bytes <= ReactAction.MaxBytesOfVersion2 || terms.Rules.HasLongReactions) return base.Check(transaction, sender, terms);
+        if (bytes <= ReactAction.MaxBytesOfVersion2 || terms.Rules.HasLongReactions)
+        {
+            return base.Check(transaction, sender, terms);
+        }
+
         return new Refusal(
             RefusalReason.Malformed,
             $"a reaction of more than {ReactAction.MaxBytesOfVersion2} bytes needs rules-version 3; "

@@ -62,7 +62,9 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
         throw new MalformedException(ContentReader.WrongLeaf(0));
     }
 
-    /// <summary>Anybody can name another operator's file in a post and delete that. So outsiders decide on their own copies.</summary>
+    /// <summary>
+    /// Anybody can name another operator's file in a post and delete that. So outsiders decide on their own copies.
+    /// </summary>
     private async Task<ContentReader> OpenWithheld(Cid file, Reach reach, CancellationToken cancellation)
     {
         try

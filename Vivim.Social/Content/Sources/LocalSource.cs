@@ -48,7 +48,8 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
         stores.Disk.Run(() => accepts(store.HoldingOf(file)) ? store.IndexOf(file) : null, cancellation);
 
     /// <summary>The indexes of some files that contain a block. The block's own file comes first.</summary>
-    public async IAsyncEnumerable<FileIndex> ListIndexesWith(Cid block, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<FileIndex> ListIndexesWith(
+        Cid block, [EnumeratorCancellation] CancellationToken cancellation)
     {
         foreach (var file in (await stores.Disk.Run(() => store.FilesWith(block), cancellation)).Prepend(block).Distinct())
         {

@@ -24,7 +24,9 @@ public sealed class SettingsSyntaxTests : IDisposable
 
         Assert.NotEmpty(ours);
         Assert.All(ours, setting => Assert.Equal(
-            setting.IsList ? string.Join(", ", theirs.GetStringList(setting.Key)) : theirs.GetString(setting.Key) ?? "", setting.Value));
+            setting.IsList
+                ? string.Join(", ", theirs.GetStringList(setting.Key))
+                : theirs.GetString(setting.Key) ?? "", setting.Value));
     }
 
     [Theory]
@@ -41,7 +43,8 @@ public sealed class SettingsSyntaxTests : IDisposable
     [InlineData("vivim.data = C:\\chain // here", "C:\\chain")]
     [InlineData("vivim.data = http://host:1/x", "http://host:1/x")]
     [InlineData("vivim.data = \"\"\"a \"b\"\nc\"\"\"\"", "a \"b\"\nc\"")]
-    public void A_value_takes_the_usual_forms(string text, string expected) => Assert.Equal(expected, Read(text).Text("data"));
+    public void A_value_takes_the_usual_forms(string text, string expected) =>
+        Assert.Equal(expected, Read(text).Text("data"));
 
     [Fact]
     public void Lists_flags_and_units_reach_the_node()
@@ -104,7 +107,8 @@ public sealed class SettingsSyntaxTests : IDisposable
         for (var i = 0; i < 20_000; i++)
         {
             var text = $"vivim.a {string.Concat(random.GetItems(pieces, random.Next(12)))}";
-            Assert.True(Record.Exception(() => SettingsFile.Parse("text", text, environment)) is null or SettingsException, text);
+            Assert.True(
+                Record.Exception(() => SettingsFile.Parse("text", text, environment)) is null or SettingsException, text);
         }
     }
 
@@ -112,6 +116,7 @@ public sealed class SettingsSyntaxTests : IDisposable
     {
         File.WriteAllText(files.PathOf("own.conf"), text, encoding ?? Encoding.UTF8);
         var defaults = "vivim.agents.defaults { model = \"\", tools = [] }";
-        return new SettingsReader(TestSettings.ReferenceFile, files.PathOf("own.conf"), environment, TestSettings.NoVariables, defaults);
+        return new SettingsReader(
+            TestSettings.ReferenceFile, files.PathOf("own.conf"), environment, TestSettings.NoVariables, defaults);
     }
 }

@@ -24,6 +24,7 @@ public sealed class ByteRangeTests
         request.Headers.Range = range;
         request.Headers.IfRange = ifRange;
 
-        Assert.Equal(expected, ByteRange.Of(request, 10, "\"tag\"") is var (offset, length) ? $"{offset}+{length}" : "whole");
+        Assert.Equal(
+            expected, ByteRange.Of(request, 10, "\"tag\"") is var (offset, length) ? $"{offset}+{length}" : "whole");
     }
 }

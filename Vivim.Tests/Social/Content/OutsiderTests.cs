@@ -49,7 +49,11 @@ public sealed class OutsiderTests : IDisposable
     {
         here[1].Connect(there[1]);
         await there[2].Put(Text);
-        foreach (var node in here.Nodes.Concat(there.Nodes)) node.Content.Deleted.IsOfDeletedPost = (_, _) => Task.FromResult(true);
+        foreach (var node in here.Nodes.Concat(there.Nodes))
+        {
+            node.Content.Deleted.IsOfDeletedPost = (_, _) => Task.FromResult(true);
+        }
+
         Assert.Empty(await here[1].Get(Text));
 
         await there[2].Content.Pins.Remove(Ann, Text.Cid, null, default);

@@ -77,7 +77,8 @@ public sealed class ProjectionTests : IDisposable
 
     [Fact]
     public void A_search_without_a_word_says_what_it_needs() =>
-        Assert.Contains("a letter, a digit or an emoji", Assert.Throws<CallRefusedException>(() => FeedQueries.Search("?!")).Message);
+        Assert.Contains(
+            "a letter, a digit or an emoji", Assert.Throws<CallRefusedException>(() => FeedQueries.Search("?!")).Message);
 
     [Fact]
     public async Task An_earlier_index_is_rebuilt_from_texts_that_only_this_file_has()
@@ -86,7 +87,8 @@ public sealed class ProjectionTests : IDisposable
         chain.Post(Ann, "Việt 2");
         await node.CatchUp();
         await node.Store.Write(
-            feeds => feeds.Connection.Execute("UPDATE search SET words = 'việt'; DROP TABLE unindexed; PRAGMA user_version = 3;"),
+            feeds => feeds.Connection.Execute(
+                "UPDATE search SET words = 'việt'; DROP TABLE unindexed; PRAGMA user_version = 3;"),
             default);
         node.Dispose();
         chain.Documents.Clear();

@@ -17,6 +17,7 @@ internal sealed record HoconAssignment(string Key, int Line, IReadOnlyList<Hocon
 /// </summary>
 internal sealed class HoconParser
 {
+    private const string ItemSeparator = ", ";
     private const char End = '\0';
     private const int MaxDepth = 32;
     private const int MaxAssignments = 20_000;
@@ -53,7 +54,23 @@ internal sealed class HoconParser
         if (parser.Next == '{') parser.ReadSection("", depth: 0);
         else parser.ReadFields("", depth: 0);
         parser.SkipBlank();
-        return parser.Next == End ? parser : throw parser.Fail($"has a surplus '{parser.Next}'");
+        if (parser.Next != End) throw parser.Fail($"has a surplus '{parser.Next}'");
+        parser.CopyLaterSections();
+        return parser;
+    }
+
+    /// <summary>A section may be copied above its own place. What the copy's own keys say still wins.</summary>
+    private void CopyLaterSections()
+    {
+        foreach (var reference in assignments.FindAll(one => one.Parts is [{ IsReference: true }]))
+        {
+            var count = assignments.Count;
+            if (!TryCopySection(reference.Parts[0].Text, reference.Key)) continue;
+            var copies = assignments[count..];
+            assignments.RemoveRange(count, copies.Count);
+            assignments.InsertRange(assignments.IndexOf(reference), copies);
+            assignments.Remove(reference);
+        }
     }
 
     private void ReadSection(string prefix, int depth)
@@ -109,15 +126,15 @@ internal sealed class HoconParser
     private void ReadValue(string key, int start, bool isAppend, int depth)
     {
         SkipBlank(skipsCommas: false);
-        if (Next == '[')
+        var isOnLaterLine = line > start;
+        var parts = ReadParts();
+        if (Next == '[' && parts.TrueForAll(part => part.IsReference || part.Text.Trim().Length == 0))
         {
-            Add(new HoconAssignment(key, start, ReadList(), IsList: true, isAppend));
+            Add(new HoconAssignment(key, start, ReadLists(parts), IsList: true, isAppend));
             return;
         }
 
-        var isOnLaterLine = line > start;
-        var parts = ReadParts();
-        if (Next == '=' || (parts.Count == 0 && Next != '{' && isOnLaterLine))
+        if (Next == '=' || (parts.Count == 0 && Next == End && isOnLaterLine))
         {
             throw Fail(
                 isOnLaterLine ? "has no value: write \"\" for an empty one"
@@ -145,6 +162,21 @@ internal sealed class HoconParser
         return copied.Count > 0;
     }
 
+    /// <summary>Joins the lists and the references to lists that follow each other on a line.</summary>
+    private List<HoconPart> ReadLists(List<HoconPart> before)
+    {
+        var lists = before.Where(part => part.IsReference).Select(part => new List<HoconPart> { part }).ToList();
+        while (Next == '[')
+        {
+            lists.Add(ReadList());
+            var after = ReadParts();
+            if (after.Exists(part => !part.IsReference && part.Text.Trim().Length > 0)) throw Fail("has a text after a list");
+            lists.AddRange(after.Where(part => part.IsReference).Select(part => new List<HoconPart> { part }));
+        }
+
+        return [.. lists.Where(list => list.Count > 0).SelectMany(list => list.Prepend(new(ItemSeparator))).Skip(1)];
+    }
+
     private List<HoconPart> ReadList()
     {
         var opened = line;
@@ -152,7 +184,7 @@ internal sealed class HoconParser
         Take();
         for (SkipBlank(); !TryTake("]"); SkipBlank())
         {
-            if (parts.Count > 0) parts.Add(new(", "));
+            if (parts.Count > 0) parts.Add(new(ItemSeparator));
             parts.AddRange(ReadParts());
             if (Next is End or '}' or '=') throw Fail("has a '[' that is never closed", opened);
             if (Next is '[' or '{') throw Fail("has a list of lists or sections, which no setting takes");

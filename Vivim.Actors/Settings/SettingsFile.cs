@@ -87,7 +87,7 @@ internal sealed class SettingsFile
         FileSetting? setting = null;
         foreach (var assignment in assignments[key])
         {
-            if (Join(assignment) is not { } value) continue;
+            if (Join(assignment, earlier: setting) is not { } value) continue;
             if (assignment.IsAppend && setting is { Value.Length: > 0 }) value = $"{setting.Value}, {value}";
             if (value.Length > MaxBytes) throw CreateTooLong(assignment);
             setting = new FileSetting(key[(Root.Length + 1)..], value, assignment.Line, assignment.IsList);
@@ -98,12 +98,15 @@ internal sealed class SettingsFile
         return setting;
     }
 
-    private string? Join(HoconAssignment assignment)
+    /// <param name="earlier">The key's value so far, which a reference to the key itself means.</param>
+    private string? Join(HoconAssignment assignment, FileSetting? earlier)
     {
         var value = new StringBuilder();
         foreach (var part in assignment.Parts)
         {
-            var text = part.IsReference ? Resolve(part.Text)?.Value ?? environment.GetValueOrDefault(part.Text) : part.Text;
+            var text = !part.IsReference ? part.Text
+                : part.Text == assignment.Key ? earlier?.Value
+                : Resolve(part.Text)?.Value ?? environment.GetValueOrDefault(part.Text);
             if (text is null && !part.IsOptional)
             {
                 throw new FormatException(
@@ -114,7 +117,7 @@ internal sealed class SettingsFile
             if (value.Append(text).Length > MaxBytes) throw CreateTooLong(assignment);
         }
 
-        return value.ToString();
+        return assignment.IsList ? value.ToString().Trim(',', ' ') : value.ToString();
     }
 
     private static FormatException CreateTooLong(HoconAssignment assignment) =>

@@ -18,7 +18,7 @@ internal sealed class EdgeLayout
     public EdgeLayout(char separator, List<Row> rows, GraphFileOptions options)
     {
         Separator = separator;
-        Header = HeaderRow.Find(rows, options);
+        Header = HeaderRow.Find(rows, separator, options);
         Sample = rows.FindAll(IsEdge);
         first = Header ?? rows.FirstOrDefault(new Row(1, ["", ""]));
         width = Header?.Fields.Length ?? WithoutNotes(first.Fields).Length;
@@ -35,11 +35,8 @@ internal sealed class EdgeLayout
         }
         else if (Header is { Fields: var titles })
         {
-            Columns = HeaderRow.FindColumns(titles) ?? Columns;
-            if (HeaderRow.FindColumns(titles) is null && titles.Length > 2 && HeaderRow.MayNumberRows(titles[0]))
-            {
-                headerFault = $"line {first.Line} is a header with unknown titles: {NameColumns}";
-            }
+            if (HeaderRow.FindColumns(titles) is { } named) Columns = named;
+            else headerFault = FindFaultOfTitles(titles);
         }
 
         var above = rows.TakeWhile(row => row.Line < first.Line);
@@ -120,6 +117,16 @@ internal sealed class EdgeLayout
             return $"line {row.Line} has {SeparatorName} within brackets: put quotes around each name";
         }
 
+        if (fields.Length > 2 && followee is "->" or "--" or "-" or "=>" or "→")
+        {
+            return $"line {row.Line} has '{followee}' between its names: add --columns 1,3";
+        }
+
+        if (Header is null && Separator != RowReader.Blank && followee.Contains(" # ", StringComparison.Ordinal))
+        {
+            return $"line {row.Line} has a '#' that may begin a comment: put it on a line of its own, or add a header";
+        }
+
         return FindWidthFault(row.Line, fields);
     }
 
@@ -171,6 +178,12 @@ internal sealed class EdgeLayout
             && Sample.Take(10).All(HasCellsOfFirst);
 
         bool HasCellsOfFirst(Row row) => row.Fields.Length == first.Fields.Length;
+    }
+
+    private string? FindFaultOfTitles(string[] titles)
+    {
+        if (HeaderRow.IsOfNodes(titles)) return $"line {first.Line} begins a table of people: export that of the edges";
+        return HeaderRow.BeginsWithPeople(titles) ? null : $"line {first.Line} is a header with unknown titles: {NameColumns}";
     }
 
     private bool IsInSample(string name) => name.Length > 0 && Sample.Exists(row => row.Fields.Contains(name));

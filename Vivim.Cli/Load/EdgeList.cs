@@ -11,7 +11,9 @@ internal static partial class EdgeList
     private static readonly char[] Separators = ['\t', ';', ',', '|', RowReader.Blank];
 
     /// <summary>How SNAP, KONECT and Gephi say that edges have no direction.</summary>
-    [GeneratedRegex(@"^#\s*Undirected\b|\A%\s*sym\b|[,;\t]""?Undirected\b", RegexOptions.Multiline, 1_000)]
+    [GeneratedRegex(
+        @"^#\s*Undirected\b|\A%\s*sym\b|[,;\t]""?(Undirected|Mutual)\b",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture, 1_000)]
     private static partial Regex Undirected { get; }
 
     [GeneratedRegex(@"\A%\s*bip\b", RegexOptions.None, 1_000)]
@@ -45,6 +47,7 @@ internal static partial class EdgeList
         }
 
         if (layout.Header is null && options.HasHeader is null) RequireNoHiddenHeader(layout, graph);
+        if (options.Columns is null) NoteGuessedColumns(layout, options, graph);
         return layout.ToString();
     }
 
@@ -56,6 +59,11 @@ internal static partial class EdgeList
             {
                 throw new InvalidDataException(
                     $"line {line} belongs to a multiline adjacency list: use write_edgelist instead");
+            }
+
+            if (fields[0] is ['(', .., ','])
+            {
+                throw new InvalidDataException($"line {line} has spaces within brackets: give the nodes plain names");
             }
 
             foreach (var followee in fields.Skip(1)) graph.Add(fields[0], followee, line);
@@ -136,6 +144,18 @@ internal static partial class EdgeList
         return rows;
     }
 
+    private static void NoteGuessedColumns(EdgeLayout layout, GraphFileOptions options, GraphBuilder graph)
+    {
+        if (layout.Header is { } header && options.HasHeader is null && HeaderRow.FindColumns(header.Fields) is null)
+        {
+            graph.Note($"Line {header.Line} counts as a header. If it is an edge, add --no-header.");
+        }
+
+        var isNumbered = layout is { Header: null, Sample: [{ Fields.Length: > 2 }, _, _, ..] }
+            && layout.Sample.Index().All(row => row.Item.Fields[0] == $"{row.Index}");
+        if (isNumbered) graph.Note("Column 1 counts as the follower. If it only numbers the rows, add --columns 2,3.");
+    }
+
     /// <summary>A header with unknown titles looks like two people who know nobody else.</summary>
     private static void RequireNoHiddenHeader(EdgeLayout layout, GraphBuilder graph)
     {
@@ -144,7 +164,7 @@ internal static partial class EdgeList
         if (HeaderRow.IsNumeric(follower) || HeaderRow.IsNumeric(followee)) return;
 
         var doubt = $"{row.Line} may be a header, since '{follower}' and '{followee}' occur nowhere else";
-        if (layout.Separator != RowReader.Blank || (HeaderRow.MayBeTitle(follower) && HeaderRow.MayBeTitle(followee)))
+        if (layout.Separator != RowReader.Blank)
         {
             throw new InvalidDataException($"line {doubt}: add --header or --no-header");
         }

@@ -51,10 +51,8 @@ internal sealed partial class GraphBuilder(bool isMutual)
     /// <summary>Tells the user that the file's edges have no direction, unless each is mutual already.</summary>
     public void NoteUndirected()
     {
-        if (!isMutual)
-        {
-            Note("The graph is undirected, but each edge counts as one follow. Add --mutual for both directions.");
-        }
+        const string Sentence = "The file has undirected edges, but each counts as one follow. Add --mutual for both directions.";
+        if (!isMutual && !notes.Contains(Sentence)) Note(Sentence);
     }
 
     /// <summary>Whether the two people of the first edge are in no other, while every other edge touches another.</summary>

@@ -44,7 +44,9 @@ internal static partial class RowReader
             var record = parser.RawRecord;
             var isSeparatorLine = text.Line == 1 && record.StartsWith(SeparatorLine, StringComparison.Ordinal);
             if (isInTable && separator is not (Blank or '\t')) RequireClearComment(record, separator, text.Line);
-            if (isSeparatorLine || record.AsSpan().TrimStart() is [] or ['#' or '%', ..]) continue;
+            // KONECT's comments stand above the edges.
+            var isKonectComment = !isInTable && record.StartsWith('%');
+            if (isSeparatorLine || isKonectComment || record.AsSpan().TrimStart() is [] or ['#', ..]) continue;
 
             var fields = Array.ConvertAll(separator == Blank ? SplitAtBlanks(record) : parser.Record!, PastedText.Trim);
             if (Array.TrueForAll(fields, field => field.Length == 0)) continue;
@@ -60,10 +62,10 @@ internal static partial class RowReader
     /// <summary>CSV has no comments, so a hashtag or a spreadsheet's #N/A may well begin a row.</summary>
     private static void RequireClearComment(string record, char separator, int line)
     {
-        if (record is ['#' or '%', not ' ', ..] && record.Contains(separator, StringComparison.Ordinal))
+        if (record is ['#', not ' ', ..] && record.Contains(separator, StringComparison.Ordinal))
         {
             throw new InvalidDataException(
-                $"line {line} begins with '{record[0]}': put a space after that for a comment, or quotes around a name");
+                $"line {line} begins with '#': put a space after that for a comment, or quotes around a name");
         }
     }
 

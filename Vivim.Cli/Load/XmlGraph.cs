@@ -53,6 +53,7 @@ internal static class XmlGraph
                 throw new InvalidDataException($"line {line} has an edge without a source or a target");
             }
 
+            if (xml["type"] is "undirected" or "mutual" || xml["directed"] == "false") graph.NoteUndirected();
             graph.Add(source, target, line);
         }
     }

@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Vivim.Protocol.Input;
 
 namespace Vivim.Cli.Output;
@@ -9,7 +10,7 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
 {
     /// <summary>This process's own.</summary>
     public static UserInput Standard { get; } =
-        new(Console.OpenStandardInput, !Console.IsInputRedirected && !Console.IsErrorRedirected);
+        new(OpenStandard, !Console.IsInputRedirected && !Console.IsErrorRedirected);
 
     /// <summary>An empty input that nobody types.</summary>
     public static UserInput None { get; } = new(() => Stream.Null, isInteractive: false);
@@ -44,6 +45,11 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
     /// <summary>Reads one answer, and nothing of the next.</summary>
     public Task<string> ReadLineAsync(CancellationToken cancellationToken) =>
         Task.Run(ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
+
+    /// <summary>At a terminal the runtime would edit lines itself, and break emoji and undecodable bytes.</summary>
+    private static Stream OpenStandard() => Console.IsInputRedirected || OperatingSystem.IsWindows()
+        ? Console.OpenStandardInput()
+        : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
 
     private string ReadLine()
     {

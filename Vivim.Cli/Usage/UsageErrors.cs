@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
+using Vivim.Protocol;
 
 namespace Vivim.Cli.Usage;
 
@@ -18,7 +20,10 @@ internal static partial class UsageErrors
     /// <summary>
     /// An editor may have made a dash of the hyphens. A text with a space is no option, and neither is a number.
     /// </summary>
-    [GeneratedRegex(@"^(?:--(?<name>[A-Za-z][\w-]*)|[-–—−]-?(?<name>[a-z][a-z-]{0,30}|[A-Z]))(?:=|\z)", RegexOptions.None, 1_000)]
+    [GeneratedRegex(
+        @"^\s*(?:-{2,}(?<name>\w[\w.-]*)|-(?<name>[A-Za-z][\w-]*)|[–—−]-?(?<name>[a-z][a-z-]*))(?:=|\s*$)",
+        RegexOptions.ECMAScript,
+        matchTimeoutMilliseconds: 1_000)]
     private static partial Regex OptionLike { get; }
 
     /// <summary>Returns the one sentence to print, or null if the line is valid.</summary>
@@ -31,12 +36,21 @@ internal static partial class UsageErrors
         var help = $"see: {string.Join(' ', path.Skip(1).Select(command => command.Name).Prepend("vivim"))} --help";
         if (FindUnknownCommand(parsed, path) is { } wrongCommand) return $"{wrongCommand}; {help}";
         if (FindUnknownOption(parsed, path, arguments) is { } wrongOption) return $"{wrongOption}; {help}";
-        if (arguments.Any(argument => argument.Contains(Undecoded, StringComparison.Ordinal)))
+        if (arguments.Any(argument => argument.Contains(Undecoded, StringComparison.Ordinal)) && !WasTypedAsUtf8())
         {
             return "an argument has bytes that are not UTF-8 text: set the terminal to UTF-8, or give the text on standard input";
         }
 
         return parsed.Errors is [var error, ..] ? $"{error.Message.TrimEnd('.')}; {help}" : null;
+    }
+
+    /// <summary>Only the original bytes tell a replacement character that was typed from one that the runtime has made.</summary>
+    private static bool WasTypedAsUtf8()
+    {
+        const string OwnArguments = "/proc/self/cmdline";
+        if (!File.Exists(OwnArguments)) return false;
+        var bytes = RegularFile.Read(OwnArguments, maxBytes: 16 << 20);
+        return Utf8.IsValid(bytes) && bytes.AsSpan().IndexOf("\uFFFD"u8) >= 0;
     }
 
     private static List<Command> ListCommands(CommandResult last)

@@ -8,6 +8,10 @@ public static class PastedText
 {
     private const string Quotes = "\"'`“”„‘’‚«»‹›<>()";
     private const string SentenceEnds = ".,;。";
+
+    /// <summary>Letters and marks without a shape: the grapheme joiner, the Hangul fillers and blank Braille.</summary>
+    private const string Fillers = "\u034F\u115F\u1160\u3164\uFFA0\u2800";
+
     private const int FullWidthOffset = '！' - '!';
 
     /// <summary>Turns every kind of line break into a line feed, and drops a byte order mark.</summary>
@@ -44,7 +48,7 @@ public static class PastedText
     }
 
     /// <summary>Whether a text shows nothing.</summary>
-    public static bool IsBlank(string text) => text.All(IsInvisible);
+    public static bool IsBlank(string text) => text.All(static c => IsInvisible(c) || Fillers.Contains(c));
 
     /// <summary>Whether a character is a hyphen, or a dash or minus sign that an editor has made of one.</summary>
     public static bool IsDash(char character) =>

@@ -62,12 +62,15 @@ internal static class IsoMetadata
     private static bool IsHarmlessTrack(FileEdits file, IsoBox media, ReadOnlySpan<byte> handler)
     {
         var kind = System.Text.Encoding.Latin1.GetString(handler);
-        if (kind is "vide" or "soun" or "pict" or "auxv" or "tmcd") return true;
+        if (kind is "soun" or "pict" or "auxv" or "tmcd") return true;
 
-        // Every iPhone video has tracks of keyed data, such as its orientation. Their description names the keys.
         var descriptions = Find(Find(Find([media], "minf"), "stbl"), "stsd").ToList();
         if (descriptions is not [var only] || only.End - only.Body > MaxDescriptionBytes) return false;
         var description = file.Read(only.Body, (int)(only.End - only.Body));
+        // Each frame of Motion JPEG is a file with metadata of its own.
+        if (kind == "vide") return description.IndexOf("jpeg"u8) < 0 && description.IndexOf("mjp"u8) < 0;
+
+        // Every iPhone video has tracks of keyed data, such as its orientation. Their description names the keys.
         return description.IndexOf("mebx"u8) >= 0 && description.IndexOf("location"u8) < 0;
 
         IEnumerable<IsoBox> Find(IEnumerable<IsoBox> parents, string type) =>

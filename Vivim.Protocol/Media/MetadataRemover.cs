@@ -1,4 +1,5 @@
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Protocol.Media;
 
@@ -67,6 +68,10 @@ public static class MetadataRemover
             _ => null,
         };
         plan?.Invoke(file);
-        return plan is not null || type == MediaType.PlainText;
+        return plan is not null || (type == MediaType.PlainText && !IsMarkup(header));
     }
+
+    /// <summary>SVG, GPX and RTF are text, but hold more than their viewers show.</summary>
+    private static bool IsMarkup(ReadOnlySpan<byte> header) =>
+        TextDecoder.DecodeMarkingInvalid(header).AsSpan().TrimStart() is ['<', not ('3' or ' '), ..] or ['{', '\\', ..];
 }

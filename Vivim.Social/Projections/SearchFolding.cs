@@ -17,8 +17,7 @@ internal static class SearchFolding
     {
         if (Ascii.IsValid(text)) return text.ToLowerInvariant();
 
-        // Case folding would drop the zero-width space, and turn a lone accent that was typed as an apostrophe into a mark.
-        var caseless = Normalizer2.NFKCCaseFoldInstance.Normalize(text.Replace('\u200B', ' ').Replace('´', '\''));
+        var caseless = Normalizer2.NFKCCaseFoldInstance.Normalize(Prepare(text));
         var plain = new StringBuilder();
         foreach (var character in Normalizer2.NFDInstance.Normalize(caseless[..Math.Min(caseless.Length, MaxLength)]))
         {
@@ -31,10 +30,21 @@ internal static class SearchFolding
         return Normalizer2.NFCInstance.Normalize(plain.ToString());
     }
 
+    /// <summary>Protects what NFKC would drop, join to its neighbour, or turn into punctuation.</summary>
+    private static string Prepare(string text) => new StringBuilder(text)
+        .Replace('\u200B', ' ')
+        .Replace('´', '\'')
+        .Replace("™", " ™ ")
+        .Replace("℠", " ℠ ")
+        .Replace("ℹ", " ℹ ")
+        .Replace("‼", "❗❗")
+        .Replace("⁉", "❗❓")
+        .ToString();
+
     private static bool IsAccent(char mark) => mark
         // The general blocks, as Latin, Greek and Cyrillic use them.
         is (>= '\u0300' and <= '\u036F') or (>= '\u0483' and <= '\u0489') or (>= '\u1AB0' and <= '\u1AFF')
-        or (>= '\u1DC0' and <= '\u1DFF') or (>= '\u20D0' and <= '\u20FF') or (>= '\uFE20' and <= '\uFE2F')
+        or (>= '\u1DC0' and <= '\u1DFF') or (>= '\u20D0' and <= '\u20DC') or (>= '\uFE20' and <= '\uFE2F')
         // Hebrew points and cantillation, without the hyphen.
         or (>= '\u0591' and <= '\u05BD') or (>= '\u05BF' and <= '\u05C7')
         // Arabic vowels, hamza, Quranic signs and the stretching stroke, and Syriac vowels.

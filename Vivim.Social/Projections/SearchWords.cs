@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Social.Projections;
@@ -9,7 +10,7 @@ namespace Vivim.Social.Projections;
 /// Scripts without spaces become overlapping pairs of characters, and the last character of a run is a token too.
 /// So every character begins a token, and a prefix query finds it. An emoji is a token of its own.
 /// </summary>
-internal static class SearchWords
+internal static partial class SearchWords
 {
     private const int MaxQueryLength = 2_000;
     private const int MaxQueryWords = 64;
@@ -25,6 +26,13 @@ internal static class SearchWords
 
     /// <summary>Begins the token of an emoji. It is a letter to the index, and folding leaves it in no word.</summary>
     private const char EmojiMark = 'ª';
+
+    /// <summary>The emoji that Unicode files as mathematics or punctuation, and the frame of a keycap.</summary>
+    private const string OtherEmoji = "©®↔◻◼◽◾⤴⤵〰〽\u20E3";
+
+    /// <summary>People write the same link with and without these parts.</summary>
+    [GeneratedRegex(@"\b(?:https?://(?:www\.)?|www\.)(?=\w)", RegexOptions.IgnoreCase, matchTimeoutMilliseconds: 1_000)]
+    private static partial Regex LinkStart { get; }
 
     private enum RunKind
     {
@@ -57,7 +65,7 @@ internal static class SearchWords
     private static string BuildQuery(string text, string wordSuffix)
     {
         if (text.Length > MaxQueryLength) throw Refuse($"has at most {MaxQueryLength} characters");
-        text = string.Join(' ', text.Split(' ').Select(WithoutScheme));
+        text = LinkStart.Replace(text, " ");
         var joined = MatchAll(text, wordSuffix);
         return text.Contains(NonJoiner, StringComparison.Ordinal)
             ? $"({joined}) OR ({MatchAll(Separate(text), wordSuffix)})"
@@ -122,20 +130,6 @@ internal static class SearchWords
         : string.Join(' ', text.Split(' ', '\n').Select(
             word => word.Contains('/', StringComparison.Ordinal) ? Uri.UnescapeDataString(word) : word));
 
-    /// <summary>People write the same link with and without these parts.</summary>
-    private static string WithoutScheme(string word)
-    {
-        foreach (var start in (string[])["https://", "http://", "www."])
-        {
-            if (word.Length > start.Length && word.StartsWith(start, StringComparison.OrdinalIgnoreCase))
-            {
-                word = word[start.Length..];
-            }
-        }
-
-        return word;
-    }
-
     private static string Separate(string text) => text.Replace(NonJoiner, " ", StringComparison.Ordinal);
 
     private static string Word(string run) =>
@@ -151,7 +145,7 @@ internal static class SearchWords
         _ when Rune.IsLetterOrDigit(rune) => ClassifyLetter(rune),
         UnicodeCategory.OtherSymbol when rune.Value is > 0x2000 and not 0xFFFD => RunKind.Emoji,
         UnicodeCategory.OtherNotAssigned when rune.Value is >= 0x1F000 and <= 0x1FAFF => RunKind.Emoji,
-        _ when rune.Value is '©' or '®' or '↔' or '◻' or '◼' or '◽' or '◾' or '⤴' or '⤵' or '〰' or '〽' => RunKind.Emoji,
+        _ when rune.IsBmp && OtherEmoji.Contains((char)rune.Value) => RunKind.Emoji,
         _ => RunKind.None,
     };
 

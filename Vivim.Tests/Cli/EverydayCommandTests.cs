@@ -47,7 +47,7 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         Type("from\r\na pipe\r\n");
         Assert.Equal("from\na pipe", $"{(await ViewAsync(await PostAsync("-"))).GetProperty("text")}");
         Assert.Equal("--dry-run", $"{(await ViewAsync(await PostAsync("--", "--dry-run"))).GetProperty("text")}");
-        await RefuseAsync("needs a text or a file", "post", " \u200b\n");
+        await RefuseAsync("needs a text or a file", "post", " \u200b\u3164\n");
 
         var post = await PostAsync("herron", "--attach", Photo, "--alt", "a heron", "--language", "en");
         await RunAsync("edit", post[..8], "heron", "--attach", Photo);

@@ -28,6 +28,12 @@ public sealed class GraphFormatTests
     [InlineData("#write.py\n# GMT Mon Jan  5 10:00:00 2026\n# \na b\nb c\nc a\nd\n")]
     [InlineData("<?xml version='1.0'?>\n<graphml><graph edgedefault='directed'><edge source='a' target='b'/>"
         + "<edge source='b' target='c'/><edge source='c' target='a'/></graph></graphml>")]
+    [InlineData("Column1,Column2\na,b\nb,c\nc,a\n")]
+    [InlineData("Person A\tPerson B\na\tb\nb\tc\nc\ta\n")]
+    [InlineData("0,1\na,b\nb,c\nc,a\n")]
+    [InlineData("from_date,to_date,source,target\n1,2,a,b\n1,2,b,c\n1,2,c,a\n")]
+    [InlineData("Source Name,Source Id,Target Id,Target Name\nA,a,b,B\nB,b,c,C\nC,c,a,A\n")]
+    [InlineData("SOURCE_FORUM\tTARGET_FORUM\tPOST\na\tb\tx\nb\tc\ty\nc\ta\tz\n")]
     public void Each_layout_gives_the_same_triangle(string text) => Assert.Equal(Triangle, ListEdges(Read(text)));
 
     [Theory]
@@ -39,6 +45,20 @@ public sealed class GraphFormatTests
     public void A_name_stays_whole(string text, string edges) => Assert.Equal(edges, ListEdges(Read(text)));
 
     [Theory]
+    [InlineData("ann bob\ncat dan\nfrom to\neve fay\n")]
+    [InlineData("from_paris to_ny\nann bob\nbob cat\n")]
+    [InlineData("ego user1\nuser2 user3\nuser3 user4\n")]
+    [InlineData("user1 user2\nuser3 user4\nuser4 user5\nuser5 user3\n")]
+    [InlineData("alice bob\n3f2a 9bc1\n9bc1 0xab\n")]
+    [InlineData("ann bob\n%cat ann\nbob cat\n")]
+    public void Every_line_of_a_plain_list_is_an_edge_whatever_the_names(string text) =>
+        Assert.All([text, text.Replace(' ', '\t')], list => Assert.Equal(text.Count('\n'), Read(list).Graph.EdgeCount));
+
+    [Theory]
+    [InlineData("user,follower_count,friend\nann,10,bob\n", "line 1 is a header with unknown titles")]
+    [InlineData("Id,Label\n1,Ann\n2,Bob\n", "line 1 begins a table of people")]
+    [InlineData("1 -> 2\n2 -> 3\n", "line 1 has '->' between its names")]
+    [InlineData("a,b # first\n", "line 1 has a '#'")]
     [InlineData("Smith,J Doe,K\n", "line 1 can be split at commas or at spaces")]
     [InlineData("a b\nb c\nc, a\n", "line 3 has a comma")]
     [InlineData("a;b;c\nb;c;a\n", "line 1 has 'c' after two names")]
@@ -71,6 +91,8 @@ public sealed class GraphFormatTests
     [Theory]
     [InlineData("# FromNodeId\tToNodeId\n1\t2\n2\t2\n", "left out: 1, first on line 3")]
     [InlineData("Source,Target,Type\n1,0,Undirected\n", "--mutual")]
+    [InlineData("id1,id2\n1,2\n", "counts as a header")]
+    [InlineData("0,5,6\n1,6,7\n2,7,5\n", "--columns 2,3")]
     [InlineData("Bob cy\ncy bob\n", "'bob' and 'Bob'")]
     [InlineData("1,2\n2.0,1\n", "'2' and '2.0'")]
     [InlineData("a b\na b\n", "rejected: 1")]

@@ -14,6 +14,8 @@ public sealed class UsageTests : IDisposable
 
     [Theory]
     [InlineData("post --dry-run", "no option --dry-run: if you mean it as text, put -- before it")]
+    [InlineData("post -dryRun", "no option -dryRun")]
+    [InlineData("post ---2fa", "no option ---2fa")]
     [InlineData("post -n", "no option -n")]
     [InlineData("post hi --atl=x", "no option --atl: try --alt")]
     [InlineData("post hi --alt --langauge", "try --language")]

@@ -79,11 +79,13 @@ public sealed class MetadataRemoverTests
     public void What_a_phone_appends_to_a_picture_is_removed(string extension) =>
         Assert.Equal(Clean(Read(extension)).Bytes, Clean([.. Read(extension), .. Read("mp4")]).Bytes);
 
-    [Fact]
-    public void A_track_that_may_hold_a_route_is_reported()
+    [Theory]
+    [InlineData("\0\0\0\0vide", "\0\0\0\0text")]
+    [InlineData("avc1\0", "jpeg\0")]
+    public void A_track_that_may_hold_a_position_is_reported(string usual, string other)
     {
         var video = Read("mp4");
-        "text"u8.CopyTo(video.AsSpan(video.AsSpan().IndexOf("\0\0\0\0vide"u8) + 4));
+        Encoding.ASCII.GetBytes(other).CopyTo(video, video.AsSpan().IndexOf(Encoding.ASCII.GetBytes(usual)));
 
         Assert.Equal(MetadataState.MayRemain, Clean(video).State);
     }
@@ -91,6 +93,7 @@ public sealed class MetadataRemoverTests
     [Theory]
     [InlineData("plain words", MetadataState.None)]
     [InlineData("", MetadataState.None)]
+    [InlineData("<svg xmlns='http://www.w3.org/2000/svg'/>", MetadataState.MayRemain)]
     [InlineData("%PDF-1.7", MetadataState.MayRemain)]
     [InlineData("II*\0\b\0\0\0", MetadataState.MayRemain)]
     public void Another_format_stays_unchanged(string content, MetadataState expected)

@@ -39,6 +39,8 @@ public sealed class SettingsSyntaxTests : IDisposable
     [InlineData("vivim.data = x\nvivim.data = ${?UNSET}", "x")]
     [InlineData("vivim.data = ${vivim.network}/x\nvivim.network = /n", "/n/x")]
     [InlineData("vivim.data\u00a0=\u00a0“a, b”\u00a0", "a, b")]
+    [InlineData("vivim.data = a\nvivim.data = ${?vivim.data}/b", "a/b")]
+    [InlineData("vivim { data =\n}", "")]
     [InlineData("vivim.data = 'x'", "x")]
     [InlineData("vivim.data = C:\\chain // here", "C:\\chain")]
     [InlineData("vivim.data = http://host:1/x", "http://host:1/x")]
@@ -54,6 +56,9 @@ public sealed class SettingsSyntaxTests : IDisposable
               names = [a.example,
                 "b.example",]
               names += c.example
+              names = ${vivim.names} [d.example] []
+              grpc = ${vivim.http}
+              http.host = 127.0.0.2
               operators = []
               insecure-bind = yes
               log-level = debug
@@ -65,7 +70,8 @@ public sealed class SettingsSyntaxTests : IDisposable
             """);
         var settings = NodeSettings.From(reader, []);
 
-        Assert.Equal(["a.example", "b.example", "c.example"], settings.Names);
+        Assert.Equal(["a.example", "b.example", "c.example", "d.example"], settings.Names);
+        Assert.Equal("127.0.0.2", settings.Grpc.Host);
         Assert.Equal(("DEBUG", 1 << 20), (settings.LogLevel, settings.Limits.MaxMessageBytes));
         Assert.Equal(TimeSpan.FromMinutes(2), settings.ClockOffset);
         Assert.Equal(("n", "x"), (reader.Text("agents.two.model"), reader.Text("agents.two.tools")));

@@ -66,6 +66,8 @@ public sealed class ProjectionTests : IDisposable
     [InlineData("I ❤ it 👍🏽", "❤️ 👍", true)]
     [InlineData("🇫🇷🇪🇸", "🇪🇸", true)]
     [InlineData("🇫🇷🇪🇸", "🇷🇪", false)]
+    [InlineData("iPhone™ ‼️ #️⃣", "iphone ‼ #️⃣", true)]
+    [InlineData("https://example.org/a_b?x=1", "<https://www.example.org/a_b>", true)]
     [InlineData("1f389", "🎉", false)]
     public async Task A_search_finds_words_in_any_script_and_knows_no_syntax(string text, string query, bool isFound)
     {

@@ -56,6 +56,7 @@ public sealed class UsageTests : IDisposable
         Assert.All(Create(TextWriter.Null, TextWriter.Null).Root.Subcommands, command =>
             Assert.Single(lines, line => line.StartsWith($"  {command.Name} ", StringComparison.Ordinal)));
         Assert.Contains("--attach", (await RunAsync("post", "--dry-run", "--help")).Output);
+        Assert.Matches(@"^\d+\.\d+", (await RunAsync("--version")).Output);
     }
 
     [Fact]

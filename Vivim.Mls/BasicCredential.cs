@@ -20,5 +20,6 @@ internal static class BasicCredential
     }
 
     /// <summary>Names another type of credential.</summary>
-    public static string Describe(ushort type) => type == X509Type ? "X.509 credentials" : $"credential type 0x{type:X4}";
+    public static string Describe(ushort type) =>
+        type == X509Type ? "X.509 credentials" : $"credential type 0x{type:X4}";
 }

@@ -15,7 +15,8 @@ internal static class CommitBuilder
         var (tree, added) = new ProposalList(state, state.Own.Index, proposals).Apply();
 
         using var signer = new Signer(state.Own.SignatureSeed);
-        var treeKem = new TreeKem(tree, state.Context.IncrementEpoch(), state.Own.Index, added.Select(member => member.Leaf));
+        var addedLeaves = added.Select(member => member.Leaf);
+        var treeKem = new TreeKem(tree, state.Context.IncrementEpoch(), state.Own.Index, addedLeaves);
         var (path, leafKeys, secrets) = treeKem.Create(signer);
         var signed = MessageProtection.Sign(state, WireFormat.PublicMessage, new Commit(proposals, path), signer);
         var (next, schedule) = state.Advance(signed, tree, [leafKeys, .. secrets.KeyPairs], secrets.CommitSecret);

@@ -29,7 +29,11 @@ internal static class CommitProcessor
     }
 
     private static GroupState Confirm(
-        GroupState state, AuthenticatedContent signed, RatchetTree tree, IEnumerable<HpkeKeyPair> newKeys, byte[] commitSecret)
+        GroupState state,
+        AuthenticatedContent signed,
+        RatchetTree tree,
+        IEnumerable<HpkeKeyPair> newKeys,
+        byte[] commitSecret)
     {
         var (next, _) = state.Advance(signed, tree, newKeys, commitSecret);
         next.VerifyConfirmationTag(signed.ConfirmationTag);

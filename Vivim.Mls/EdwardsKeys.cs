@@ -16,7 +16,8 @@ public static class EdwardsKeys
     /// <exception cref="MlsException">The key does not encode a point of the curve, or has small order.</exception>
     public static byte[] ToX25519PublicKey(ReadOnlySpan<byte> ed25519PublicKey)
     {
-        if (ed25519PublicKey.Length != DhKem.KeySize) throw new MlsException("an Ed25519 public key must have 32 bytes");
+        if (ed25519PublicKey.Length != DhKem.KeySize)
+            throw new MlsException("an Ed25519 public key must have 32 bytes");
 
         // The top bit is the sign of x, on which u does not depend.
         var y = new BigInteger(ed25519PublicKey, isUnsigned: true) & ((BigInteger.One << 255) - 1);

@@ -13,9 +13,11 @@ internal sealed record EpochSecrets(
         CipherSuite.DeriveSecret(epochSecret, "authentication"u8),
         CipherSuite.DeriveSecret(epochSecret, "init"u8));
 
-    public static byte[] DeriveEncryptionSecret(byte[] epochSecret) => CipherSuite.DeriveSecret(epochSecret, "encryption"u8);
+    public static byte[] DeriveEncryptionSecret(byte[] epochSecret) =>
+        CipherSuite.DeriveSecret(epochSecret, "encryption"u8);
 
-    public static byte[] DeriveConfirmationKey(byte[] epochSecret) => CipherSuite.DeriveSecret(epochSecret, "confirm"u8);
+    public static byte[] DeriveConfirmationKey(byte[] epochSecret) =>
+        CipherSuite.DeriveSecret(epochSecret, "confirm"u8);
 
     public static EpochSecrets Read(ref TlsReader reader) => new(
         CipherSuite.ReadSecret(ref reader),

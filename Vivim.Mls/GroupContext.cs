@@ -37,7 +37,8 @@ internal sealed record GroupContext(
     public void ValidateMessage(byte[] groupId, ulong epoch)
     {
         if (!groupId.SequenceEqual(GroupId)) throw new MlsException("the message is for another group");
-        if (epoch != Epoch) throw new MlsException($"the message is for epoch {epoch}, but the group is in epoch {Epoch}");
+        if (epoch != Epoch)
+            throw new MlsException($"the message is for epoch {epoch}, but the group is in epoch {Epoch}");
     }
 
     /// <summary>

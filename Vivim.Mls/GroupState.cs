@@ -30,7 +30,8 @@ internal sealed record GroupState(
 
         // Nobody else sees this leaf or its lifetime, because the path of the first commit replaces it.
         var tree = new RatchetTree(LeafNode.Create(keys.PublicKey, identity.Identity, default, signer));
-        var context = new GroupContext([.. groupId], Epoch: 0, tree.Hash(), ConfirmedTranscriptHash: [], Extensions: []);
+        var context =
+            new GroupContext([.. groupId], Epoch: 0, tree.Hash(), ConfirmedTranscriptHash: [], Extensions: []);
         var own = new OwnLeaf(Index: 0, [.. identity.SignatureSeed], new PrivateKeys([keys]));
         return StartEpoch(context, tree, own, CipherSuite.CreateSecret());
     }

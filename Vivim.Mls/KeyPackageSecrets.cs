@@ -41,7 +41,8 @@ public sealed class KeyPackageSecrets
         using var signer = new Signer(identity.SignatureSeed);
         var initKeys = DhKem.GenerateKeyPair();
         var leafKeys = DhKem.GenerateKeyPair();
-        var leaf = LeafNode.Create(leafKeys.PublicKey, identity.Identity, Lifetime.Between(notBefore, notAfter), signer);
+        var leaf =
+            LeafNode.Create(leafKeys.PublicKey, identity.Identity, Lifetime.Between(notBefore, notAfter), signer);
         var package = KeyPackage.Create(initKeys.PublicKey, leaf, extensions: [], signer);
         return new KeyPackageSecrets(package, initKeys.PrivateKey, leafKeys.PrivateKey, [.. identity.SignatureSeed]);
     }
@@ -63,7 +64,8 @@ public sealed class KeyPackageSecrets
     private static KeyPackageSecrets Read(ref TlsReader reader)
     {
         var version = reader.ReadUInt16();
-        if (version != FormatVersion) throw MlsException.Unsupported($"key package secrets of format version {version}");
+        if (version != FormatVersion)
+            throw MlsException.Unsupported($"key package secrets of format version {version}");
         return new KeyPackageSecrets(
             KeyPackage.Read(ref reader),
             initPrivateKey: reader.ReadBytes(DhKem.KeySize),

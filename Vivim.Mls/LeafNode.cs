@@ -13,6 +13,14 @@ internal readonly record struct Lifetime(ulong NotBefore, ulong NotAfter)
     public static Lifetime Between(DateTimeOffset notBefore, DateTimeOffset notAfter) =>
         new(ToSeconds(notBefore), ToSeconds(notAfter));
 
+    public static Lifetime Read(ref TlsReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
+    public void Write(TlsWriter writer)
+    {
+        writer.WriteUInt64(NotBefore);
+        writer.WriteUInt64(NotAfter);
+    }
+
     public void Validate(DateTimeOffset now)
     {
         if (ToSeconds(now) < NotBefore) throw new MlsException("the key package's lifetime has not begun");
@@ -67,7 +75,7 @@ internal sealed record LeafNode(
         var capabilities = Capabilities.Read(ref reader);
         var source = (LeafNodeSource)reader.ReadByte();
         if (!Enum.IsDefined(source)) throw new MlsException($"unknown leaf node source {source}");
-        var lifetime = source == LeafNodeSource.KeyPackage ? new Lifetime(reader.ReadUInt64(), reader.ReadUInt64()) : default;
+        var lifetime = source == LeafNodeSource.KeyPackage ? Lifetime.Read(ref reader) : default;
         var parentHash = source == LeafNodeSource.Commit ? reader.ReadOpaque() : [];
         var extensions = Extension.ReadList(ref reader);
         var signature = reader.ReadOpaque();
@@ -130,16 +138,8 @@ internal sealed record LeafNode(
         BasicCredential.Write(writer, Identity);
         Capabilities.Write(writer);
         writer.WriteByte((byte)Source);
-        if (Source == LeafNodeSource.KeyPackage)
-        {
-            writer.WriteUInt64(Lifetime.NotBefore);
-            writer.WriteUInt64(Lifetime.NotAfter);
-        }
-        else if (Source == LeafNodeSource.Commit)
-        {
-            writer.WriteOpaque(ParentHash);
-        }
-
+        if (Source == LeafNodeSource.KeyPackage) Lifetime.Write(writer);
+        if (Source == LeafNodeSource.Commit) writer.WriteOpaque(ParentHash);
         Extension.WriteList(writer, Extensions);
     }
 }

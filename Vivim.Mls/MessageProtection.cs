@@ -30,7 +30,8 @@ internal static class MessageProtection
     {
         var (signed, after) = MlsMessage.PeekWireFormat(message) switch
         {
-            WireFormat.PublicMessage => (PublicMessage.Decode(message).Unprotect(state.Context, state.Secrets.MembershipKey), state),
+            WireFormat.PublicMessage =>
+                (PublicMessage.Decode(message).Unprotect(state.Context, state.Secrets.MembershipKey), state),
             WireFormat.PrivateMessage => Decrypt(state, PrivateMessage.Decode(message)),
             var format => throw new MlsException($"expected a PublicMessage or a PrivateMessage, but found {format}"),
         };

@@ -54,9 +54,12 @@ public sealed class MlsGroup
         return null;
     }
 
-    /// <summary>Restores what <see cref="Serialize"/> returned. It trusts the state, and verifies no signatures.</summary>
+    /// <summary>
+    /// Restores what <see cref="Serialize"/> returned. It trusts the state, and verifies no signatures.
+    /// </summary>
     /// <exception cref="MlsException">The bytes are malformed, or of another format version.</exception>
-    public static MlsGroup Deserialize(ReadOnlySpan<byte> serialized) => new(TlsReader.Decode(serialized, GroupState.Read));
+    public static MlsGroup Deserialize(ReadOnlySpan<byte> serialized) =>
+        new(TlsReader.Decode(serialized, GroupState.Read));
 
     /// <summary>Encodes the whole state, with its secrets and the signature seed, unencrypted.</summary>
     public byte[] Serialize() => TlsWriter.Encode(State.Write);
@@ -137,9 +140,11 @@ public sealed class MlsGroup
     /// <exception cref="MlsException">The epoch has proposals, so a commit must come first (§12.4).</exception>
     public byte[] Encrypt(ReadOnlySpan<byte> data)
     {
-        if (!State.PendingProposals.IsEmpty) throw new MlsException("the epoch has proposals, so a commit must come first");
+        if (!State.PendingProposals.IsEmpty)
+            throw new MlsException("the epoch has proposals, so a commit must come first");
         using var signer = new Signer(State.Own.SignatureSeed);
-        var signed = MessageProtection.Sign(State, WireFormat.PrivateMessage, new ApplicationData(data.ToArray()), signer);
+        var body = new ApplicationData(data.ToArray());
+        var signed = MessageProtection.Sign(State, WireFormat.PrivateMessage, body, signer);
         var (message, state) = MessageProtection.ProtectPrivate(State, signed);
         State = state;
         return message;

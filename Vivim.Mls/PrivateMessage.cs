@@ -55,7 +55,9 @@ internal sealed record PrivateMessage(
         return TlsReader.Decode(key.Open(TlsWriter.Encode(WriteSenderDataAad), EncryptedSenderData), SenderData.Read);
     }
 
-    /// <summary>Decrypts the content with the key that the sender data names. The caller verifies the signature.</summary>
+    /// <summary>
+    /// Decrypts the content with the key that the sender data names. The caller verifies the signature.
+    /// </summary>
     public AuthenticatedContent DecryptContent(SenderData senderData, AeadKey key)
     {
         var reader = new TlsReader(senderData.Guard(key).Open(TlsWriter.Encode(WriteContentAad), Ciphertext));

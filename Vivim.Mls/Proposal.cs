@@ -56,7 +56,8 @@ internal sealed record UpdateProposal(LeafNode Leaf) : Proposal
     {
         Leaf.Validate(LeafNodeSource.Update, sender);
         Leaf.ValidateSuccessorOf(tree.GetLeaf(sender.LeafIndex));
-        if (tree.ContainsEncryptionKey(Leaf.EncryptionKey)) throw new MlsException("an Update reuses a key of the tree");
+        if (tree.ContainsEncryptionKey(Leaf.EncryptionKey))
+            throw new MlsException("an Update reuses a key of the tree");
     }
 }
 
@@ -70,7 +71,8 @@ internal sealed record RemoveProposal(int Removed) : Proposal
 
     public override void Validate(RatchetTree tree, LeafPosition sender)
     {
-        if (tree.FindLeaf(Removed) is null) throw new MlsException($"leaf {Removed} cannot be removed: it is not a member");
+        if (tree.FindLeaf(Removed) is null)
+            throw new MlsException($"leaf {Removed} cannot be removed: it is not a member");
     }
 }
 

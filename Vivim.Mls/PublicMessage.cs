@@ -22,7 +22,8 @@ internal sealed record PublicMessage(AuthenticatedContent Signed, byte[] Members
     public AuthenticatedContent Unprotect(GroupContext context, byte[] membershipKey)
     {
         context.ValidateMessage(Signed.Content.GroupId, Signed.Content.Epoch);
-        if (Signed.Content.Body is ApplicationData) throw new MlsException("application data must be in a PrivateMessage");
+        if (Signed.Content.Body is ApplicationData)
+            throw new MlsException("application data must be in a PrivateMessage");
         if (!CryptographicOperations.FixedTimeEquals(MembershipTag, Signed.ComputeMembershipTag(membershipKey, context)))
             throw new MlsException("the message's membership tag is invalid");
         return Signed;

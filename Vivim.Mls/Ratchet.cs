@@ -18,7 +18,8 @@ internal sealed record Ratchet(byte[] Secret, uint Generation)
     public Ratchet Advance()
     {
         if (Generation == uint.MaxValue) throw new MlsException("the sender has no more generations in this epoch");
-        return new Ratchet(CipherSuite.DeriveTreeSecret(Secret, "secret"u8, Generation, CipherSuite.HashSize), Generation + 1);
+        var next = CipherSuite.DeriveTreeSecret(Secret, "secret"u8, Generation, CipherSuite.HashSize);
+        return new Ratchet(next, Generation + 1);
     }
 
     /// <summary>Skips to a generation. Messages arrive in order, so the skipped keys are not kept.</summary>

@@ -64,7 +64,8 @@ internal sealed class RatchetTree
     public RatchetTree Clone() => new([.. nodes], [.. hashes]);
 
     /// <summary>Returns null if the leaf is blank or outside the tree.</summary>
-    public LeafNode? FindLeaf(int leaf) => leaf >= 0 && leaf < LeafCount ? (LeafNode?)nodes[TreeMath.NodeOf(leaf)] : null;
+    public LeafNode? FindLeaf(int leaf) =>
+        leaf >= 0 && leaf < LeafCount ? (LeafNode?)nodes[TreeMath.NodeOf(leaf)] : null;
 
     public LeafNode GetLeaf(int leaf) => FindLeaf(leaf) ?? throw new MlsException($"leaf {leaf} is not a member");
 

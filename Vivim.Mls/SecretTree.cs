@@ -20,7 +20,9 @@ internal sealed class SecretTree
     private readonly ImmutableSortedDictionary<int, LeafRatchets> ratchets;
 
     private SecretTree(
-        int leafCount, ImmutableSortedDictionary<int, byte[]> secrets, ImmutableSortedDictionary<int, LeafRatchets> ratchets)
+        int leafCount,
+        ImmutableSortedDictionary<int, byte[]> secrets,
+        ImmutableSortedDictionary<int, LeafRatchets> ratchets)
     {
         this.leafCount = leafCount;
         this.secrets = secrets;
@@ -98,7 +100,8 @@ internal sealed class SecretTree
 
     private sealed record LeafRatchets(Ratchet Handshake, Ratchet Application)
     {
-        public static LeafRatchets Read(ref TlsReader reader) => new(Ratchet.Read(ref reader), Ratchet.Read(ref reader));
+        public static LeafRatchets Read(ref TlsReader reader) =>
+            new(Ratchet.Read(ref reader), Ratchet.Read(ref reader));
 
         public void Write(TlsWriter writer)
         {

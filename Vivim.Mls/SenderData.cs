@@ -19,7 +19,9 @@ internal sealed record SenderData(int Sender, uint Generation, byte[] ReuseGuard
         writer.WriteBytes(ReuseGuard);
     }
 
-    /// <summary>Mixes the reuse guard into the nonce, in case the sender lost its state and repeats a key (§6.3.1).</summary>
+    /// <summary>
+    /// Mixes the reuse guard into the nonce, in case the sender lost its state and repeats a key (§6.3.1).
+    /// </summary>
     public AeadKey Guard(AeadKey key)
     {
         byte[] nonce = [.. key.Nonce];

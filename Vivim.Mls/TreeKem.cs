@@ -13,13 +13,17 @@ internal sealed class TreeKem(RatchetTree tree, GroupContext context, int sender
     private readonly HashSet<int> addedNodes = [.. addedLeaves.Select(TreeMath.NodeOf)];
     private readonly LeafPosition position = new(context.GroupId, sender);
 
-    /// <summary>Gives the sender's leaf and direct path fresh keys, and encrypts the path secrets to the others.</summary>
+    /// <summary>
+    /// Gives the sender's leaf and direct path fresh keys, and encrypts the path secrets to the others.
+    /// </summary>
     public CreatedPath Create(Signer signer)
     {
         var leafKeys = DhKem.GenerateKeyPair();
         var secrets = new PathSecrets(tree.GetFilteredDirectPath(sender), CipherSuite.CreateSecret());
         var parentHash = tree.SetDirectPath(sender, [.. secrets.KeyPairs.Select(pair => pair.PublicKey)]);
-        var leaf = tree.GetLeaf(sender).Renew(leafKeys.PublicKey, LeafNodeSource.Commit, parentHash).Sign(signer, position);
+        var leaf = tree.GetLeaf(sender)
+            .Renew(leafKeys.PublicKey, LeafNodeSource.Commit, parentHash)
+            .Sign(signer, position);
         tree.SetLeaf(sender, leaf);
 
         var hpke = SetUpHpke();

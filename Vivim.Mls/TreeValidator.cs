@@ -23,7 +23,8 @@ internal static class TreeValidator
 
         foreach (var (index, parent) in GetParents(tree))
         {
-            var links = CountLinks(tree, parent, TreeMath.Left(index)) + CountLinks(tree, parent, TreeMath.Right(index));
+            var links =
+                CountLinks(tree, parent, TreeMath.Left(index)) + CountLinks(tree, parent, TreeMath.Right(index));
             if (links != 1) throw new MlsException($"node {index} is not parent-hash valid");
         }
     }
@@ -60,7 +61,8 @@ internal static class TreeValidator
         var previous = -1;
         foreach (var leaf in unmergedLeaves)
         {
-            if (leaf <= previous) throw new MlsException($"the unmerged leaves of node {node} are not in increasing order");
+            if (leaf <= previous)
+                throw new MlsException($"the unmerged leaves of node {node} are not in increasing order");
             if (tree.FindLeaf(leaf) is null || !TreeMath.Covers(node, leaf))
                 throw new MlsException($"unmerged leaf {leaf} is not a member below node {node}");
 

@@ -1,7 +1,9 @@
 namespace Vivim.Mls;
 
 /// <summary>What one new member needs to enter the key schedule and the tree.</summary>
-/// <param name="PathSecret">For the lowest node above both that member and the committer, if the commit has a path.</param>
+/// <param name="PathSecret">
+/// For the lowest node above both that member and the committer, if the commit has a path.
+/// </param>
 internal sealed record GroupSecrets(byte[] JoinerSecret, byte[]? PathSecret)
 {
     public static GroupSecrets Read(ref TlsReader reader)

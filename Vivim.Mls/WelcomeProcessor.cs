@@ -41,7 +41,9 @@ internal static class WelcomeProcessor
         throw new MlsException("the ratchet tree does not hold the key package's leaf");
     }
 
-    /// <summary>Without the key of a node at which it counts as merged, the member could not follow later commits.</summary>
+    /// <summary>
+    /// Without the key of a node at which it counts as merged, the member could not follow later commits.
+    /// </summary>
     private static void ValidateKeys(RatchetTree tree, int leaf, PrivateKeys keys)
     {
         foreach (var index in TreeMath.DirectPath(leaf, tree.LeafCount))

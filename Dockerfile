@@ -9,10 +9,13 @@ COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/
 COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
 COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/
 COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
+COPY Vivim.Mls/Vivim.Mls.csproj Vivim.Mls/
+COPY Vivim.Devices/Vivim.Devices.csproj Vivim.Devices/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
+COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
 COPY Vivim.Mcp/Vivim.Mcp.csproj Vivim.Mcp/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/

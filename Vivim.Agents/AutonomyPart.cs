@@ -8,6 +8,7 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
+using Vivim.Actors.Supervision;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Budgets;

@@ -64,6 +64,7 @@ public sealed class VivimCommand
             EnableDefaultExceptionHandler = false,
         };
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0
+            && parsed.CommandResult.Command is not DefaultCommand
             && parsed.GetResult(root.Options.OfType<VersionOption>().Single()) is not { Implicit: false }
             && !parsed.CommandResult.Children.OfType<ArgumentResult>().Any(argument => argument.Tokens.Count > 0);
         if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);

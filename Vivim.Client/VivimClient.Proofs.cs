@@ -94,13 +94,20 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenIdentity> ProveIdentityAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var (key, request) = (StateKey.Identity(did), new V1.GetIdentityRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight });
+        var request = new V1.GetIdentityRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.GetIdentityAsync(request, o), cancellationToken).ConfigureAwait(false);
+        return ReadIdentity(Verify(answer.Proof, genesis, request.MinHeight), did, answer.Proof);
+    }
+
+    /// <summary>As <see cref="ProveIdentityAsync"/>, for 1 to 50 did:vivims at one height, in order.</summary>
+    /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
+    public async Task<IReadOnlyList<ProvenIdentity>> ProveIdentitiesAsync(
+        IReadOnlyList<Did> dids, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.BatchGetIdentitiesRequest { Dids = { TextsOf(dids) }, Prove = true, MinHeight = MinHeight };
+        var answer = await CallAsync(o => identity.BatchGetIdentitiesAsync(request, o), cancellationToken).ConfigureAwait(false);
         var state = Verify(answer.Proof, genesis, request.MinHeight);
-        if (state.ValueOf(key) is not { } record) return new ProvenIdentity(did, null, [], [], state.Height, answer.Proof.Memory);
-        var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
-        var endpoints = ServiceEndpoint.FromState(state.ValueOf(StateKey.Endpoints(did))?.ToArray());
-        return new ProvenIdentity(did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, answer.Proof.Memory);
+        return [.. dids.Select(did => ReadIdentity(state, did, answer.Proof))];
     }
 
     /// <summary>Waits until an acknowledged transaction is in a certified block, and verifies the proof of its receipt.</summary>
@@ -166,6 +173,14 @@ public sealed partial class VivimClient
     {
         var facts = ProofFile.FromBytes(proof.Span).Verify(genesis);
         return facts.Height >= minHeight ? facts : throw new ProofException($"the proof is of height {facts.Height}, below {minHeight}");
+    }
+
+    private static ProvenIdentity ReadIdentity(ProvenFacts state, Did did, ByteString proof)
+    {
+        if (state.ValueOf(StateKey.Identity(did)) is not { } record) return new ProvenIdentity(did, null, [], [], state.Height, proof.Memory);
+        var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
+        var endpoints = ServiceEndpoint.FromState(state.ValueOf(StateKey.Endpoints(did))?.ToArray());
+        return new ProvenIdentity(did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, proof.Memory);
     }
 
     private static AccountRecord Account(ProvenFacts state, Did did) =>

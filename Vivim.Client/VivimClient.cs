@@ -114,6 +114,10 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Finds people. With a key, a search obeys that person's mutes, and begins with those whom the person follows.</summary>
     public PeopleClient People(SigningKey? key = null) => new(new TokenCalls(this, key, time), new V1.People.PeopleClient(channel));
 
+    /// <summary>Reaches a person's mailbox and circles, with the signing key or a device that may message.</summary>
+    public IMessagingClient Messaging(SigningKey key) =>
+        new MessagingClient(new TokenCalls(this, key, time), new V1.Messaging.MessagingClient(channel), time);
+
     /// <summary>Manages the grants of a person's AI clients, with that person's key.</summary>
     public GrantClient Grants(SigningKey key) =>
         new(this, new TokenCalls(this, key, time), new V1.Grants.GrantsClient(channel));

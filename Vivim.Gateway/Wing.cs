@@ -7,8 +7,10 @@ using Vivim.Gateway.Ai;
 using Vivim.Gateway.Chain;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
+using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
+using Vivim.Messaging;
 using Vivim.Social;
 using Vivim.Transport;
 
@@ -25,6 +27,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new TransportPart(), app => app.MapGrpcService<PeersService>()),
         new(new ChainPart(), ChainServices.Map),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
+        new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),

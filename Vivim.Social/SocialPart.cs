@@ -23,8 +23,8 @@ namespace Vivim.Social;
 /// <summary>
 /// Content and feeds, as a part of a node.
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
-/// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>
-/// and, before any feed is served, <see cref="IFollowedLabelers"/>.
+/// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>,
+/// <see cref="IDiskRoom"/>, <see cref="IBlockList"/> and, before any feed is served, <see cref="IFollowedLabelers"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -71,6 +71,8 @@ public sealed class SocialPart : INodePart
         yield return NodeStage.Workers;
         node.Offers.Add(content);
         node.Offers.Add<IPostFileStore>(new PostFileStore(content, stores));
+        node.Offers.Add<IDiskRoom>(stores);
+        node.Offers.Add<IBlockList>(new BlockList(stores));
         node.Meter.CreateObservableGauge("vivim.content.stored", () => content.Summary.Bytes, "By", "Bytes of the files on this node");
         node.Meter.CreateObservableGauge(
             "vivim.content.missing", () => content.Summary.Missing, description: "Files that have a pin and too few replicas");

@@ -12,6 +12,7 @@ public enum SerializerId
     Logs = 7450,
     Agents = 7460,
     Autonomy = 7461,
+    Messages = 7470,
 
     /// <summary>The first id for parts that do not ship with the node.</summary>
     FirstUnlisted = 7900,

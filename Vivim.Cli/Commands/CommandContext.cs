@@ -51,6 +51,9 @@ internal sealed class CommandContext : IDisposable
 
     public string KeyName => Arguments.GetValue(GlobalOptions.Key)!;
 
+    /// <summary>Whether the user has named a key, or has the default one.</summary>
+    public bool HasKey => KeyStore.IsPath(KeyName) || Keys.Contains(KeyName);
+
     /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
     public SigningKey OpenKey() => KeyStore.IsPath(KeyName) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);

@@ -1,3 +1,4 @@
+using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
 
@@ -37,6 +38,7 @@ internal static class CommandGroups
             FeedCommands.Notifications(runner),
             FeedCommands.Why(runner),
         ]),
+        new("Talk in private", [MessageCommands.Send(runner), MessageCommands.List(runner), CircleCommands.Build(runner)]),
         new("Find and follow people",
         [
             PeopleCommand.Build(runner),

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.CommandLine;
+using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
@@ -67,7 +68,7 @@ internal static class DeviceCommands
         var words = Enum.GetValues<Permission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
         var allowed = new Option<string[]>(
             "--allow")
-        { Description = "What the device may do; repeat it for more. 'post' needs 'token' too", Required = true };
+        { Description = "What the device may do; repeat it for more. 'post' needs 'token' too, and 'message' includes it", Required = true };
         allowed.AcceptOnlyFromAmong([.. words.Keys]);
         var purpose = new Option<string>("--purpose") { Description = "What holds the key", DefaultValueFactory = static _ => "device" };
         var last = new Option<ulong>("--last-height") { Description = "The last height at which the device may act", HelpName = "N" };
@@ -76,10 +77,14 @@ internal static class DeviceCommands
         {
             var arguments = context.Arguments;
             var (key, consent) = ParseRequest(arguments.GetRequiredValue(request));
-            Permission[] permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word]).Distinct().Order()];
+            SortedSet<Permission> permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word])];
+            if (permissions.Contains(Permission.Message)) permissions.Add(Permission.Token);
             var device =
-                new Device(key, arguments.GetRequiredValue(name), arguments.GetValue(purpose)!, permissions, arguments.GetValue(last));
+                new Device(key, arguments.GetRequiredValue(name), arguments.GetValue(purpose)!, [.. permissions], arguments.GetValue(last));
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
+            if (!permissions.Contains(Permission.Message)) return;
+            using var own = context.OpenKey();
+            await MailboxCommands.HandOverAsync(context, own, opener: null, cancellationToken);
         });
     }
 

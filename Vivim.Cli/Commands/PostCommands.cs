@@ -1,11 +1,14 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Devices;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions.Actions;
+using SocialMessage = Vivim.Protocol.V1.SocialMessage;
 
 namespace Vivim.Cli.Commands;
 
@@ -14,10 +17,16 @@ internal static class PostCommands
 {
     private static readonly string TextDescription = $"At most {Document.MaxTextBytes} bytes; {TextArgument.Hint}";
 
-    private static readonly Option<string> Language =
+    public static readonly Option<string> Language =
         new("--language") { Description = "The text's language, such as ja", HelpName = "TAG" };
+    public static readonly Option<string[]> Alts = new("--alt") { Description = "Describes each file, in their order", HelpName = "TEXT" };
     private static readonly Option<FileInfo[]> Files = new("--attach") { Description = "A file; up to 4 times", HelpName = "FILE" };
-    private static readonly Option<string[]> Alts = new("--alt") { Description = "Describes each file, in their order", HelpName = "TEXT" };
+
+    public static Argument<string> EmojiArgument() => new("EMOJI")
+    {
+        Description = $"At most {ReactAction.MaxBytes} bytes",
+        DefaultValueFactory = static _ => "👍",
+    };
 
     public static Command Post(CommandRunner vivim)
     {
@@ -28,6 +37,7 @@ internal static class PostCommands
         var command = new Command("post", "Publish a post")
         {
             text, Files, Alts, AttachmentUpload.KeepMetadata, Language, mentions, replyTo, quote,
+            PrivatePosts.Audience, MessageDraft.Expires,
         };
         command.Validators.Add(result =>
         {
@@ -39,6 +49,18 @@ internal static class PostCommands
         });
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
+            var arguments = context.Arguments;
+            if (await PrivatePosts.IsPrivateAsync(context, arguments.GetValue(replyTo), arguments.GetValue(quote), cancellationToken))
+            {
+                if (arguments.GetResult(mentions) is not null || arguments.GetResult(quote) is not null)
+                {
+                    throw new CommandFailedException("MALFORMED", "--mention and --quote are only for public posts");
+                }
+
+                await PostPrivatelyAsync(context, arguments.GetValue(text) ?? "", arguments.GetValue(replyTo), cancellationToken);
+                return;
+            }
+
             var mentioned = new List<Did>();
             foreach (var who in context.Arguments.GetValue(mentions) ?? [])
             {
@@ -65,6 +87,7 @@ internal static class PostCommands
         };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
+            if (await PrivatePosts.TryChangeAsync(context, post, "edit", EditPrivateAsync, cancellationToken)) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             var dropsFilesUnasked = context.Arguments.GetValue(Files) is null or [] && !context.Arguments.GetValue(detach);
             var upload = new AttachmentUpload(context, person);
@@ -72,6 +95,17 @@ internal static class PostCommands
             var draft = await DraftAsync(context, context.Arguments.GetRequiredValue(text), upload, cancellationToken);
             if (earlier is not null) draft = KeepUnchanged(context, draft, earlier, upload);
             upload.ShowReceipt(await person.EditAsync(id, draft, cancellationToken));
+
+            async Task<Sent> EditPrivateAsync(MessageDevice device, SocialMessage message)
+            {
+                if (new Option[] { Files, Alts, Language, detach }.Any(option => context.Arguments.GetResult(option) is { Implicit: false }))
+                {
+                    throw new CommandFailedException("MALFORMED", "only the text of a private post can be edited");
+                }
+
+                var edited = await context.ReadTextAsync(context.Arguments.GetRequiredValue(text), cancellationToken);
+                return await device.EditAsync(message, edited, cancellationToken);
+            }
         });
     }
 
@@ -81,6 +115,9 @@ internal static class PostCommands
         var command = new Command("delete", "Delete your post. Nodes drop its text and files, but copies elsewhere may stay") { post };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
+            var isPrivate = await PrivatePosts.TryChangeAsync(
+                context, post, "deletion", (device, found) => device.DeleteAsync(found, cancellationToken), cancellationToken);
+            if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(await person.DeleteAsync(id, cancellationToken));
         });
@@ -89,18 +126,28 @@ internal static class PostCommands
     public static Command React(CommandRunner vivim)
     {
         var (post, undo) = (IdArgument.Post(), SocialArguments.Undo("Take your reaction back"));
-        var emoji = new Argument<string>("EMOJI")
-        {
-            Description = $"At most {ReactAction.MaxBytes} bytes",
-            DefaultValueFactory = static _ => "👍",
-        };
+        var emoji = EmojiArgument();
         return vivim.Act(new Command("react", "React to a post") { post, emoji, undo }, async (person, context, cancellationToken) =>
         {
+            var chosen = context.Arguments.GetValue(undo) ? "" : context.Arguments.GetValue(emoji)!.Trim();
+            var isPrivate = await PrivatePosts.TryChangeAsync(
+                context, post, "reaction", (device, found) => device.ReactAsync(found, chosen, cancellationToken), cancellationToken);
+            if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(context.Arguments.GetValue(undo)
                 ? await person.UnreactAsync(id, cancellationToken)
-                : await person.ReactAsync(id, context.Arguments.GetValue(emoji)!.Trim(), cancellationToken));
+                : await person.ReactAsync(id, chosen, cancellationToken));
         });
+    }
+
+    private static async Task PostPrivatelyAsync(CommandContext context, string text, TypedId? parent, CancellationToken cancellationToken)
+    {
+        var draft = new MessageDraft(
+            await context.ReadTextAsync(text, cancellationToken),
+            context.Arguments.GetValue(Language) ?? "",
+            context.Arguments.GetValue(Files) ?? [],
+            context.Arguments.GetValue(Alts) ?? []);
+        await PrivatePosts.PostAsync(context, draft, parent, cancellationToken);
     }
 
     /// <summary>Checks the limits before it uploads anything.</summary>

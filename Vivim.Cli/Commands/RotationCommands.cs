@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -33,6 +34,7 @@ internal static class RotationCommands
         {
             using var key = context.OpenKey();
             var did = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
+            await MailboxCommands.HandOverAsync(context, key, opener: null, cancellationToken);
             return await ReplaceAsync(context, did, key, ForRotation, cancellationToken);
         });
     }
@@ -100,10 +102,14 @@ internal static class RotationCommands
         var person = await context.Client.AsAsync(signer, did, cancellationToken);
         var receipt = await person.ReplaceKeysAsync(previous, key, [.. stronger, key.PublicKey], cancellationToken);
         history = await HistoryAsync();
-        return IsResultOf(history, signer.PublicKey, key.PublicKey)
-            ? Show(context, history, name, receipt)
-            : throw new CommandFailedException(
-                "KEYS_CHANGED", "the node does not show the new key in force; see: vivim id history --prove");
+        if (!IsResultOf(history, signer.PublicKey, key.PublicKey))
+        {
+            throw new CommandFailedException("KEYS_CHANGED", "the node does not show the new key in force; see: vivim id history --prove");
+        }
+
+        var exitCode = Show(context, history, name, receipt);
+        await MailboxCommands.HandOverAsync(context, key, signer, cancellationToken);
+        return exitCode;
 
         async Task<KeyHistory> HistoryAsync() =>
             await context.Client.GetKeyHistoryAsync(did, genesis: null, cancellationToken) ?? throw People.NotRegistered(did);

@@ -281,6 +281,22 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.ResourceExhausted, "the message names the limit of grants, acts or open decisions, and what to do");
     public static readonly ErrorReason ResourceUnknown = Row(
         StatusCode.NotFound, "take an address of the MCP server's lists");
+
+    // Messages
+    public static readonly ErrorReason CircleUnknown =
+        Row(StatusCode.NotFound, "name a public circle, or one that you are in or invited to: vivim circle list");
+    public static readonly ErrorReason CircleExists = Row(StatusCode.AlreadyExists, "read the circle's log, and write to it");
+    public static readonly ErrorReason CircleForbidden =
+        Row(StatusCode.PermissionDenied, "the message names the rule of the circle that forbids this");
+    public static readonly ErrorReason CircleFull = Row(StatusCode.ResourceExhausted, "remove a member or an invitation");
+    public static readonly ErrorReason CircleConflict =
+        Row(StatusCode.Aborted, "another entry came first: read the circle's log, and build the entry again");
+    public static readonly ErrorReason EntryReplayed =
+        Row(StatusCode.FailedPrecondition, "the installation has used this counter: begin a new installation");
+    public static readonly ErrorReason MessageQuotaExceeded =
+        Row(StatusCode.ResourceExhausted, "the message names the quota: wait until it renews, or ask the operator");
+    public static readonly ErrorReason HomeUnreachable =
+        Temporary(StatusCode.Unavailable, "the circle's operator does not answer: send the same entry again later");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -29,6 +29,9 @@ public enum Permission
 
     /// <summary>Label, unlabel, report and appeal.</summary>
     Moderate = 8,
+
+    /// <summary>Read and send private messages. It needs rules-version 3.</summary>
+    Message = 9,
 }
 
 /// <summary>A key that acts for an identity within limits (docs/spec/keys.md).</summary>
@@ -58,6 +61,9 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
 
     /// <summary>Whether the device may still act at a height.</summary>
     public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
+
+    /// <summary>Whether the device may read and send private messages at a height.</summary>
+    public bool MayMessageAt(ulong height) => Permissions.Contains(Permission.Message) && IsValidAt(height);
 
     /// <summary>The protobuf form, with the key as a did:key.</summary>
     public V1.DeviceEntry ToMessage() => new()

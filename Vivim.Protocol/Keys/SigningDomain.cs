@@ -35,6 +35,15 @@ public sealed class SigningDomain
     /// <summary>For an agent's vote on a critical decision (docs/spec/decision-log.md).</summary>
     public static readonly SigningDomain AgentVote = new("vivim/agent-vote/v1");
 
+    /// <summary>For an entry of a circle's log (docs/spec/messages.md).</summary>
+    public static readonly SigningDomain CircleEntry = new("vivim/circle-entry/v1");
+
+    /// <summary>For a key's word that an MLS leaf speaks for it (docs/spec/messages.md).</summary>
+    public static readonly SigningDomain LeafCredential = new("vivim/leaf-credential/v1");
+
+    /// <summary>For a cluster's word that a peer speaks for its circles and mailboxes (docs/spec/messages.md).</summary>
+    public static readonly SigningDomain HomePeer = new("vivim/home-peer/v1");
+
     private SigningDomain(string name) => Name = name;
 
     /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>

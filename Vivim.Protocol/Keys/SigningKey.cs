@@ -71,6 +71,11 @@ public sealed class SigningKey : IConsensusKey, IDisposable
         return new Signature(signature);
     }
 
+    /// <summary>
+    /// Derives the X25519 private key with the same scalar (RFC 8032 §5.1.5), which opens what was sealed to this key.
+    /// </summary>
+    public byte[] DeriveAgreementKey() => SHA512.HashData(key.Export(KeyBlobFormat.RawPrivateKey))[..SeedSize];
+
     /// <summary>Erases the private key from memory. The key cannot sign afterwards.</summary>
     public void Dispose() => key.Dispose();
 }

@@ -8,7 +8,8 @@ namespace Vivim.Social.Content;
 /// <summary>Where a node keeps content, and the threads that may block on these places.</summary>
 /// <param name="claims">Holds the claims: the node's own database, or the cluster's.</param>
 internal sealed class ContentStores(
-    ContentSettings settings, ContentFolder folder, ContentDatabase database, SqlDatabase claims, TimeProvider clock) : IDisposable
+    ContentSettings settings, ContentFolder folder, ContentDatabase database, SqlDatabase claims, TimeProvider clock)
+    : IDiskRoom, IDisposable
 {
     private readonly ClaimTable claimTable = new(claims, clock);
 

@@ -34,7 +34,8 @@ public sealed class ArchitectureTests
     {
         var above = project switch
         {
-            "Vivim.Cli" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage"],
+            "Vivim.Cli" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices"],
+            "Vivim.Mls" => [],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
             _ => Layers.TakeWhile(name => name != project),
@@ -57,6 +58,7 @@ public sealed class ArchitectureTests
     [InlineData("Vivim.Protocol")]
     [InlineData("Vivim.Ledger")]
     [InlineData("Vivim.Client")]
+    [InlineData("Vivim.Devices")]
     [InlineData("Vivim.Cli")]
     [InlineData("Vivim.Faults")]
     public void Nothing_that_runs_outside_a_node_knows_Akka(string project) =>

@@ -54,6 +54,7 @@ internal sealed class HostileNode : IAsyncDisposable
         LogsReflection.Descriptor, PoolReflection.Descriptor, ContentReflection.Descriptor, SocialReflection.Descriptor,
         SupervisionReflection.Descriptor, WorkersReflection.Descriptor, PeersReflection.Descriptor, KeysReflection.Descriptor,
         AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
+        MessagingReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =

@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp cluster clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages cluster clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -33,6 +33,8 @@ system_mcp() {
   prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
   run_system_tests Mcp
 }
+
+system_messages() { run_system_tests Messages; }
 
 system_cluster() {
   install_debian postgresql prometheus

@@ -3,10 +3,10 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Agents.Runtime;
+namespace Vivim.Actors.Supervision;
 
 /// <summary>Repeats a job under supervision. It logs an outage once, and fails on any other exception.</summary>
-internal sealed class PeriodicDuty : ReceiveActor, IWithTimers
+public sealed class PeriodicDuty : ReceiveActor, IWithTimers
 {
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly TimeSpan interval;

@@ -1,0 +1,65 @@
+using System.CommandLine;
+using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
+using Vivim.Devices;
+using Vivim.Devices.Circles;
+using Vivim.Protocol;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Cli.Commands.Messages;
+
+/// <summary>Keeps the messages of each key beside the keys: <c>.messages/KEY/GENESIS.db</c>.</summary>
+internal static class DeviceFolder
+{
+    /// <summary>Whether the key has used messages on this machine. It calls no node.</summary>
+    public static bool Exists(CommandContext context, SigningKey key) => Directory.Exists(PathOf(context, key));
+
+    /// <summary>Opens the key's store for the node's chain. The caller disposes it before the key.</summary>
+    public static async Task<MessageDevice> OpenAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken)
+    {
+        var person = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
+        var genesis = await context.Client.GetGenesisAsync(cancellationToken);
+        var folder = PathOf(context, key);
+        var pin = Path.Combine(folder, "genesis");
+        // A node on this machine is the user's own, whose chain may well have begun anew.
+        var isPinned = !context.Node.IsLoopback && RequirePinned(pin, genesis);
+        var path = Path.Combine(folder, $"{genesis.Hash.ToString()[..32]}.db");
+        var device = await MessageDevice.OpenAsync(new DeviceOptions(context.Client, key, person, genesis), path, cancellationToken);
+        if (!context.Node.IsLoopback && !isPinned)
+        {
+            DurableFile.Create(pin, System.Text.Encoding.ASCII.GetBytes($"{genesis.Hash}\n"), KeyStore.OwnerOnly);
+        }
+
+        return device;
+    }
+
+    /// <summary>Gives a command a body that runs after the device has received its new messages.</summary>
+    public static Command Message(
+        this CommandRunner vivim,
+        Command command,
+        Func<MessageDevice, CommandContext, CancellationToken, Task> body,
+        MailboxClaim claim = MailboxClaim.IfMissing) =>
+        vivim.Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            using var device = await OpenAsync(context, key, cancellationToken);
+            context.Terminal.ShowWarnings(await device.SyncAsync(claim, cancellationToken));
+            await body(device, context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
+    private static string PathOf(CommandContext context, SigningKey key) =>
+        Path.Combine(context.Keys.Folder, ".messages", $"{key.PublicKey}");
+
+    /// <summary>With another genesis, a node could prove any device for anybody.</summary>
+    /// <returns>False if no genesis is pinned yet.</returns>
+    private static bool RequirePinned(string pin, GenesisFile genesis)
+    {
+        if (!File.Exists(pin)) return false;
+        var pinned = RegularFile.ReadText(pin, maxBytes: 256).Trim();
+        return pinned == genesis.Hash.ToString() ? true : throw new CommandFailedException(
+            "GENESIS_CHANGED",
+            $"this key's messages belong to the genesis {pinned}, and the node shows another; if that is right, remove {pin}");
+    }
+}

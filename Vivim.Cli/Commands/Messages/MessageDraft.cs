@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Devices;
+using Vivim.Devices.Events;
+using Vivim.Protocol;
+using Vivim.Protocol.Input;
+using Vivim.Protocol.Media;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Messages;
+
+/// <summary>What the user has given for a message or a private post.</summary>
+internal sealed record MessageDraft(string Text, string Language, FileInfo[] Files, string[] Alts)
+{
+    private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(3_650);
+
+    public static Option<TimeSpan?> Expires { get; } = new("--expires")
+    {
+        Description = "Erase it everywhere after this time, such as 24h. Not for public posts",
+        HelpName = "DURATION",
+        CustomParser = static result =>
+        {
+            var lifetime = Quantity.ParseDuration(result.Tokens[0].Value);
+            if (lifetime >= TimeSpan.FromSeconds(1) && lifetime <= MaxLifetime) return lifetime;
+            result.AddError("--expires is a time from 1s to 3650d, such as 90m or 7d");
+            return null;
+        },
+    };
+
+    /// <summary>The message that this one answers.</summary>
+    public V1.SocialMessage? Parent { get; init; }
+
+    public bool IsPost { get; init; }
+
+    /// <summary>The name of the AI that has written the text, or empty.</summary>
+    public string Ai { get; init; } = "";
+
+    /// <summary>Uploads the files and sends the draft. A refused draft leaves no file behind.</summary>
+    public async Task SendAsync(CommandContext context, MessageDevice device, string conversation, CancellationToken cancellationToken)
+    {
+        var message = Build();
+        Sent sent;
+        try
+        {
+            foreach (var (i, file) in Files.Index())
+            {
+                var attachment = await UploadAsync(context, device, file, cancellationToken);
+                attachment.Alt = Alts.ElementAtOrDefault(i) ?? "";
+                message.Attachments.Add(attachment);
+            }
+
+            if (message.Attachments is [var first, ..]) message.Type = MessageRules.Classify(first.MediaType);
+            sent = await device.SendAsync(conversation, message, context.Arguments.GetValue(Expires), cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or Protocol.Encoding.MalformedException or Client.VivimException { IsTransient: false })
+        {
+            await device.Attachments.ReleaseAsync(message.Attachments, cancellationToken);
+            throw;
+        }
+
+        context.Terminal.ShowSent(sent, IsPost ? "post" : "message");
+    }
+
+    private static async Task<V1.MessageAttachment> UploadAsync(
+        CommandContext context, MessageDevice device, FileInfo file, CancellationToken cancellationToken)
+    {
+        await using var bytes = RegularFile.Open(file.FullName);
+        var cleaned = context.Arguments.GetValue(AttachmentUpload.KeepMetadata) ? null : MetadataRemover.Clean(bytes);
+        if (cleaned?.State == MetadataState.Removed)
+        {
+            context.Terminal.Remark($"Removed the metadata of {file}, such as when and where it was taken.");
+        }
+        else if (cleaned?.State == MetadataState.MayRemain)
+        {
+            context.Terminal.Warn($"{file} cannot be fully cleaned, so it may reveal a GPS position or an author");
+        }
+
+        return await device.Attachments.UploadAsync(cleaned?.Bytes ?? bytes, file.Name, cancellationToken);
+    }
+
+    private V1.SocialMessage Build()
+    {
+        if (Alts.Length > Files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
+        if (Files.Length > MessageRules.MaxAttachments)
+        {
+            throw new CommandFailedException("MALFORMED", $"a message has at most {MessageRules.MaxAttachments} attachments");
+        }
+
+        var content = new V1.MessageContent { Text = Text, Language = Language, Ai = Ai };
+        MessageRules.ValidateTexts(content, Alts);
+        return new V1.SocialMessage
+        {
+            Type = Ai.Length > 0 ? V1.MessageType.AiResponse : V1.MessageType.Text,
+            Content = content,
+            ReplyTo = Parent?.Id ?? "",
+            ThreadId = Parent is null ? "" : MessageCommands.ThreadOf(Parent),
+            IsPost = IsPost,
+        };
+    }
+}

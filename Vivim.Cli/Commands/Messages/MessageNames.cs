@@ -1,0 +1,89 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Devices;
+using Vivim.Devices.Events;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Input;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Messages;
+
+/// <summary>Finds the circle, the conversation or the message that the user means.</summary>
+internal static class MessageNames
+{
+    private const string CirclePrefix = "circle:";
+
+    public static Argument<string> MessageArgument() =>
+        new("MESSAGE") { Description = $"The message's id, or its first {IdArgument.MinPrefixLength} or more digits" };
+
+    public static Argument<string> CircleArgument() => new("CIRCLE") { Description = "The circle's name, or its id" };
+
+    public static bool NamesCircle(string text) => text.TrimStart().StartsWith(CirclePrefix, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a text is a circle's name, its id, or the start of its id.</summary>
+    public static bool Matches(string text, string id, string name)
+    {
+        var bare = StripPrefix(text);
+        return UnicodeText.FoldCase(name) == UnicodeText.FoldCase(bare) || (ParseDigits(bare) is { } digits && id.StartsWith(digits, StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns the whole id that a text is, or null.</summary>
+    public static string? ParseCircleId(string text) => ParseDigits(StripPrefix(text)) is { } id && CircleFields.IsId(id) ? id : null;
+
+    /// <summary>Lists the named circles in which the person has at least a role.</summary>
+    public static IEnumerable<V1.Roster> ListCircles(this MessageDevice device, V1.CircleRole least) =>
+        from known in device.History.ListCircles()
+        let role = known.Roster.RoleOf(device.Person.ToString())
+        where known.Roster.Terms.Kind.IsNamed() && role >= least && known.Status != V1.MailboxStatus.Hidden
+        select known.Roster;
+
+    /// <summary>A joined circle comes first, so that a stranger's invitation cannot take its name.</summary>
+    /// <exception cref="CommandFailedException">No circle has the name, or several have.</exception>
+    public static V1.Roster FindCircle(this MessageDevice device, string text, V1.CircleRole least = V1.CircleRole.Member)
+    {
+        var self = device.Person.ToString();
+        var matches = device.ListCircles(V1.CircleRole.Unspecified).Where(one => Matches(text, one.Circle, one.Terms.Name)).ToList();
+        for (var role = V1.CircleRole.Member; role >= least; role--)
+        {
+            var found = matches.FindAll(one => one.RoleOf(self) >= role);
+            if (found.Count > 0) return RequireOne(text, found, one => one.Circle);
+        }
+
+        throw new CommandFailedException("CIRCLE_UNKNOWN", matches.Exists(one => one.RoleOf(self) == V1.CircleRole.Invited)
+            ? $"you are only invited to '{text}'; accept with: vivim circle join NAME"
+            : $"you are in no circle '{text}'; see: vivim circle list");
+    }
+
+    /// <exception cref="CommandFailedException">CIRCLE_AMBIGUOUS.</exception>
+    public static T RequireOne<T>(string text, List<T> circles, Func<T, string> idOf) => circles is [var only]
+        ? only
+        : throw new CommandFailedException(
+            "CIRCLE_AMBIGUOUS", $"several circles are called '{text}', so give an id: {string.Join(", ", circles.Take(5).Select(idOf))}");
+
+    /// <summary>Finds a person, or <c>circle:NAME</c>, to write to.</summary>
+    public static async Task<string> FindConversationAsync(
+        this MessageDevice device, CommandContext context, string text, CancellationToken cancellationToken) =>
+        NamesCircle(text)
+            ? Conversation.OfCircle(device.FindCircle(text).Circle)
+            : Conversation.With(await context.ResolveAsync(text, cancellationToken));
+
+    /// <exception cref="CommandFailedException">This device has no such message, or several.</exception>
+    public static V1.SocialMessage FindMessage(this MessageDevice device, string text) =>
+        device.FindMessageOrNull(text)
+        ?? throw new CommandFailedException("ID_UNKNOWN", $"this device has no message whose id begins with '{text}'");
+
+    /// <exception cref="CommandFailedException">This device has several such messages.</exception>
+    public static V1.SocialMessage? FindMessageOrNull(this MessageDevice device, string text) =>
+        (ParseDigits(text) is { } digits ? device.History.Find(digits) : []) switch
+        {
+            [] => null,
+            [var only] => only,
+            var several => throw new CommandFailedException(
+                "ID_AMBIGUOUS", $"several messages have such an id: {string.Join(", ", several.Select(one => one.Id))}"),
+        };
+
+    private static string StripPrefix(string text) => PastedText.Trim(NamesCircle(text) ? text.TrimStart()[CirclePrefix.Length..] : text);
+
+    private static string? ParseDigits(string text) =>
+        PastedText.CleanCode(text).TrimEnd('…') is var digits && IdArgument.IsPrefix(digits) ? digits.ToLowerInvariant() : null;
+}

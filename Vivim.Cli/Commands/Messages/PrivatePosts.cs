@@ -1,0 +1,84 @@
+using System.CommandLine;
+using Vivim.Cli.Output;
+using Vivim.Devices;
+using Vivim.Devices.Circles;
+using Vivim.Devices.Events;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Messages;
+
+/// <summary>Lets <c>vivim post|edit|delete|react</c> act on posts for friends and circles.</summary>
+internal static class PrivatePosts
+{
+    private const string Public = "public";
+    private const string Friends = "friends";
+
+    public static Option<string?> Audience { get; } = new("--to")
+    {
+        Description = "Who can read it: public, friends or circle:NAME. By default public, or a reply's own circle",
+        HelpName = "AUDIENCE",
+        CustomParser = static result =>
+        {
+            var text = result.Tokens[0].Value.Trim();
+            if (MessageNames.NamesCircle(text)) return text;
+            if (text.ToLowerInvariant() is Public or Friends) return text.ToLowerInvariant();
+            result.AddError("--to is public, friends or circle:NAME");
+            return null;
+        },
+    };
+
+    /// <summary>Whether the user has named a private audience, or answers a private post.</summary>
+    /// <exception cref="CommandFailedException">A public post would point to a private one.</exception>
+    public static async Task<bool> IsPrivateAsync(
+        CommandContext context, TypedId? parent, TypedId? quoted, CancellationToken cancellationToken)
+    {
+        var audience = context.Arguments.GetValue(Audience);
+        if (audience is not (null or Public)) return true;
+        using var feed = parent is null && quoted is null ? null : await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+        var answersPrivate = parent is not null && feed?.Device.FindMessageOrNull(parent.Digits) is not null;
+        if ((answersPrivate && audience is Public) || (quoted is not null && feed?.Device.FindMessageOrNull(quoted.Digits) is not null))
+        {
+            throw new CommandFailedException("POST_PRIVATE", "a public post cannot answer or quote a private one");
+        }
+
+        return answersPrivate || (context.Arguments.GetValue(MessageDraft.Expires) is null
+            ? false
+            : throw new CommandFailedException("MALFORMED", "a public post cannot expire: add --to friends or --to circle:NAME"));
+    }
+
+    public static async Task PostAsync(CommandContext context, MessageDraft draft, TypedId? parent, CancellationToken cancellationToken)
+    {
+        using var key = context.OpenKey();
+        using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
+        context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken));
+        draft = draft with { IsPost = true, Parent = parent is null ? null : device.FindMessage(parent.Digits) };
+        var conversation = context.Arguments.GetValue(Audience) switch
+        {
+            null => draft.Parent!.Conversation,
+            Friends => Conversation.OfFriends(device.Person),
+            var circle => Conversation.OfCircle(device.FindCircle(circle).Circle),
+        };
+        if (draft.Parent is { IsPost: false })
+        {
+            throw new CommandFailedException("NOT_A_POST", "that is a message; answer it with: vivim message TO TEXT --reply-to MESSAGE");
+        }
+
+        await draft.SendAsync(context, device, conversation, cancellationToken);
+    }
+
+    /// <summary>Changes a post if it is a private one.</summary>
+    /// <param name="noun">Names the change.</param>
+    /// <returns>False if this device has no such post.</returns>
+    public static async Task<bool> TryChangeAsync(
+        CommandContext context,
+        Argument<TypedId> post,
+        string noun,
+        Func<MessageDevice, V1.SocialMessage, Task<Sent>> change,
+        CancellationToken cancellationToken)
+    {
+        using var feed = await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+        if (feed?.Device.FindMessageOrNull(context.Arguments.GetRequiredValue(post).Digits) is not { } found) return false;
+        context.Terminal.ShowSent(await change(feed.Device, found), noun);
+        return true;
+    }
+}

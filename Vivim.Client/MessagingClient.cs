@@ -1,0 +1,78 @@
+using Grpc.Core;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Client;
+
+/// <summary>The calls of messaging.proto, for one person. They carry ciphertext, and nothing here verifies it.</summary>
+public interface IMessagingClient
+{
+    /// <summary>Lists one page of the circles that concern the person.</summary>
+    Task<V1.GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default);
+
+    /// <summary>Signals whenever the mailbox may have changed. It retries an unreachable node for 5 minutes.</summary>
+    IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Accepts or declines a stranger's direct messages.</summary>
+    Task AnswerContactAsync(V1.AnswerContactRequest request, CancellationToken cancellationToken = default);
+
+    /// <summary>Replaces the key package of an installation.</summary>
+    Task PublishKeyPackageAsync(V1.PublishKeyPackageRequest request, CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the key packages of up to 50 persons.</summary>
+    Task<V1.ListKeyPackagesResponse> ListKeyPackagesAsync(
+        V1.ListKeyPackagesRequest request, CancellationToken cancellationToken = default);
+
+    /// <summary>Appends an entry to a circle's log. It is safe to repeat.</summary>
+    Task<V1.AppendEntryResponse> AppendEntryAsync(
+        V1.AppendEntryRequest request, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads one page of a circle's log.</summary>
+    Task<V1.ReadEntriesResponse> ReadEntriesAsync(
+        V1.ReadEntriesRequest request, CancellationToken cancellationToken = default);
+
+    /// <summary>Finds a public circle by its id.</summary>
+    Task<V1.PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default);
+
+    /// <summary>Lists one page of the public circles that the node's operator knows.</summary>
+    Task<V1.ListPublicCirclesResponse> ListPublicCirclesAsync(
+        string pageToken = "", CancellationToken cancellationToken = default);
+}
+
+/// <inheritdoc/>
+internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingClient service, TimeProvider time)
+    : IMessagingClient
+{
+    public Task<V1.GetMailboxResponse> GetMailboxAsync(string pageToken, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.GetMailboxAsync(new() { PageToken = pageToken }, o), cancellationToken);
+
+    public IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken) =>
+        ResumableStream.ReadAsync(OpenSignalsAsync, endless: true, calls.Node, time, cancellationToken);
+
+    public Task AnswerContactAsync(V1.AnswerContactRequest request, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.AnswerContactAsync(request, o), cancellationToken);
+
+    public Task PublishKeyPackageAsync(V1.PublishKeyPackageRequest request, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.PublishKeyPackageAsync(request, o), cancellationToken);
+
+    public Task<V1.ListKeyPackagesResponse> ListKeyPackagesAsync(
+        V1.ListKeyPackagesRequest request, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.ListKeyPackagesAsync(request, o), cancellationToken);
+
+    public Task<V1.AppendEntryResponse> AppendEntryAsync(
+        V1.AppendEntryRequest request, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.AppendEntryAsync(request, o), cancellationToken);
+
+    public Task<V1.ReadEntriesResponse> ReadEntriesAsync(
+        V1.ReadEntriesRequest request, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.ReadEntriesAsync(request, o), cancellationToken);
+
+    public Task<V1.PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.GetPublicCircleAsync(new() { Circle = circle }, o), cancellationToken);
+
+    public Task<V1.ListPublicCirclesResponse> ListPublicCirclesAsync(
+        string pageToken, CancellationToken cancellationToken) =>
+        calls.CallAsync(o => service.ListPublicCirclesAsync(new() { PageToken = pageToken }, o), cancellationToken);
+
+    private async ValueTask<AsyncServerStreamingCall<V1.MailboxSignal>> OpenSignalsAsync(CancellationToken token) =>
+        service.WatchMailbox(new(), await calls.HeadersAsync(token).ConfigureAwait(false), cancellationToken: token);
+}

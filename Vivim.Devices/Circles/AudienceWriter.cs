@@ -1,0 +1,111 @@
+using Google.Protobuf;
+using Vivim.Devices.Crypto;
+using Vivim.Devices.Keys;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>
+/// Encrypts to a person's friends, or to their own archive. One key serves until a holder may no longer have it. That
+/// scales to thousands of readers, and has no forward secrecy.
+/// </summary>
+internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
+{
+    private const int PersonsPerGrant = 100;
+
+    /// <summary>A node deletes old grants with the old posts, so a post must not depend on a much older one.</summary>
+    private static readonly TimeSpan FriendsKeyAge = TimeSpan.FromDays(7);
+
+    public async Task PostAsync(LocalCircle circle, EventRow sent, CancellationToken cancellation)
+    {
+        var options = session.Options;
+        var friends = await Friends.ProveAsync(options.Client, options.Genesis, options.Person, cancellation);
+        var readers = await session.Directory.LoadAsync([session.Self, .. friends], cancellation);
+        await GrantAsync(circle, readers, cancellation);
+        await WriteAsync(circle, sent.Record.Event, new PendingEntry { Event = sent.Record }, sent.Event.ExpiresMs, cancellation);
+    }
+
+    /// <summary>Gives the archive's keys to all of the person's devices and rotation keys, and returns the archive.</summary>
+    public async Task<LocalCircle> ShareArchiveAsync(CancellationToken cancellation)
+    {
+        var circle = await writer.OpenAsync(new CircleTerms { Kind = CircleKind.Archive, Home = session.Home }, cancellation);
+        var self = (await session.Directory.LoadAsync([session.Self], cancellation))[0];
+        var rotationKeys = session.Chain[session.Self].Identity.Identity?.RotationKeys ?? [];
+        await GrantAsync(circle, [self with { Keys = [.. self.Keys.Union(rotationKeys)] }], cancellation);
+        return circle;
+    }
+
+    public Task WriteAsync(LocalCircle circle, ByteString plaintext, PendingEntry effects, long expiresMs, CancellationToken cancellation)
+    {
+        var payload = new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, circle.State.Audience.Key) };
+        return writer.AppendAsync(
+            circle,
+            () => Task.FromResult(new EntryDraft(new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs }, payload, effects)),
+            cancellation);
+    }
+
+    /// <summary>An archive also goes to the keys of the chain, so that a new machine needs no other device.</summary>
+    private static IEnumerable<Target> ListTargets(Addressee reader, CircleKind kind)
+    {
+        foreach (var installed in reader.Installations)
+        {
+            yield return new Target(installed.Id.ToBase64(), reader.Person, installed.Key, installed.Package.InitKey);
+        }
+
+        if (kind == CircleKind.Friends && reader.Installations.Count > 0) yield break;
+        foreach (var key in reader.Keys)
+        {
+            if (KeyDirectory.Convert(key) is { } converted) yield return new Target(key.ToString(), reader.Person, key, converted);
+        }
+    }
+
+    private async Task GrantAsync(LocalCircle circle, List<Addressee> readers, CancellationToken cancellation)
+    {
+        if (NeedsNewKey(circle, readers)) RenewKey(circle);
+        var audience = circle.State.Audience;
+        var keys = new AudienceKeys { Keys = { circle.Kind == CircleKind.Archive ? session.Installation.ArchiveKeys : [audience.Key] } };
+        var missing = readers.SelectMany(reader => ListTargets(reader, circle.Kind))
+            .Where(target => !audience.Holders.TryGetValue(target.Id, out var holder) || !holder.IsConfirmed)
+            .GroupBy(target => target.Person)
+            .ToList();
+        foreach (var persons in missing.Chunk(PersonsPerGrant))
+        {
+            var targets = persons.SelectMany(person => person).ToList();
+            foreach (var target in targets)
+            {
+                audience.Holders[target.Id] = new KeyHolder { Person = target.Person, ChainKey = ByteString.CopyFrom(target.ChainKey.Bytes) };
+            }
+
+            var box = Boxes.Seal(circle.Id, session.Self, keys.ToByteArray(), targets.Select(target => target.SealingKey));
+            var grant = new KeyGrant { Persons = { persons.Select(person => person.Key) } };
+            await writer.AppendAsync(
+                circle,
+                () => Task.FromResult(new EntryDraft(new EntryBody { Grant = grant }, new EntryPayload { Sealed = box })),
+                cancellation);
+            targets.ForEach(target => audience.Holders[target.Id].IsConfirmed = true);
+            session.Save(circle);
+        }
+    }
+
+    private bool NeedsNewKey(LocalCircle circle, List<Addressee> readers)
+    {
+        // A restored store does not know to whom its copy has given the key.
+        if (circle.State.Audience is not { } audience || audience.Installation != session.Installation.Id) return true;
+        if (circle.Kind == CircleKind.Friends && session.NowMs - audience.CreatedMs > FriendsKeyAge.TotalMilliseconds) return true;
+        var allowed = readers.SelectMany(reader => reader.Keys, (reader, key) => (reader.Person, key)).ToHashSet();
+        return audience.Holders.Values.Any(holder => !allowed.Contains((holder.Person, new PublicKey(holder.ChainKey.Span))));
+    }
+
+    private void RenewKey(LocalCircle circle)
+    {
+        var key = Aead.GenerateKey();
+        circle.State.Audience = new AudienceState { Key = key, Installation = session.Installation.Id, CreatedMs = session.NowMs };
+        if (circle.Kind == CircleKind.Archive) session.Installation.AddArchiveKeys([key]);
+    }
+
+    /// <summary>An installation, or a key of the chain, that may hold the key.</summary>
+    private sealed record Target(string Id, string Person, PublicKey ChainKey, byte[] SealingKey);
+}

@@ -1,0 +1,136 @@
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Crypto;
+using Vivim.Devices.Keys;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Mls;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>
+/// Encrypts to a direct or named circle. The same entry first makes the MLS group equal to the roster and the chain, so
+/// nobody who was removed reads it, and nobody who has joined misses it.
+/// </summary>
+internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
+{
+    private const int MaxLeaves = 1_000;
+
+    /// <param name="sent">Null to only renew the group.</param>
+    public Task WriteAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation) =>
+        writer.AppendAsync(circle, () => BuildAsync(circle, sent, cancellation), cancellation);
+
+    /// <summary>Commits all packages, or else those that do not clash with an earlier one, as a malicious one may.</summary>
+    private static StagedCommit Commit(MlsGroup group, List<KeyPackage> adds, List<int> removes)
+    {
+        if (TryCommit(adds) is { } staged) return staged;
+        List<KeyPackage> accepted = [];
+        foreach (var package in adds)
+        {
+            if (TryCommit([.. accepted, package]) is not null) accepted.Add(package);
+        }
+
+        return group.Commit(accepted, removes);
+
+        StagedCommit? TryCommit(List<KeyPackage> packages)
+        {
+            try
+            {
+                return group.Commit(packages, removes);
+            }
+            catch (MlsException)
+            {
+                return null;
+            }
+        }
+    }
+
+    private async Task<EntryDraft> BuildAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation)
+    {
+        var state = circle.State;
+        if (state.Roster is not { } roster || roster.RoleOf(session.Self) < CircleRole.Member)
+        {
+            throw new VivimException(ErrorReason.CircleForbidden.Name, "only the circle's members may write to it");
+        }
+
+        var members = await session.Directory.LoadAsync([.. roster.ListJoined()], cancellation);
+        var packet = new CirclePacket
+        {
+            Epoch = state.Epoch,
+            Recipient = circle.Kind == CircleKind.Direct ? roster.PeerOf(session.Self) : "",
+        };
+        var effects = new PendingEntry { Committer = session.Opening };
+        var group = Reconcile(circle, members, packet, out var leafless);
+        var payload = sent is null ? null : Encrypt(circle, group, sent, leafless);
+        if (ReferenceEquals(group, circle.Group)) circle.IsGroupChanged = true;
+        else effects.NextGroup = ByteString.CopyFrom(group.Serialize());
+
+        var recipients = roster.ListJoined().Where(person => person != session.Self && sent?.Event.Message is not null);
+        if (sent is not null) effects.Event = new ReceivedEvent(sent.Record) { Recipients = { recipients } };
+        return new EntryDraft(new EntryBody { Packet = packet, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);
+    }
+
+    /// <summary>Puts the needed commit or restart into the packet, and returns the group after it.</summary>
+    /// <param name="leafless">The members without a leaf in that group.</param>
+    private MlsGroup Reconcile(LocalCircle circle, List<Addressee> members, CirclePacket packet, out List<Addressee> leafless)
+    {
+        var own = session.Installation;
+        packet.IsRestart = circle.Group is null || !own.Id.Span.SequenceEqual(circle.Group.Self.SignatureKey);
+        var group = packet.IsRestart ? MlsGroup.Create(Convert.FromHexString(circle.Id), own.CreateIdentity()) : circle.Group!;
+
+        // One place is kept for this installation, which need not be among its person's newest.
+        var share = (MaxLeaves - 1) / members.Count;
+        var wanted = members.ToDictionary(one => one.Person, one => one with { Installations = [.. one.Installations.Take(share)] });
+        Dictionary<ByteString, string> kept = new() { [own.Id] = session.Self };
+        List<int> removes = [];
+        foreach (var leaf in group.Members.Where(leaf => leaf.LeafIndex != group.Self.LeafIndex))
+        {
+            if (FindOwner(leaf, wanted) is not { } person || !kept.TryAdd(ByteString.CopyFrom(leaf.SignatureKey), person))
+            {
+                removes.Add(leaf.LeafIndex);
+            }
+        }
+
+        List<KeyPackage> adds = [];
+        foreach (var member in wanted.Values)
+        {
+            adds.AddRange(member.Installations.Where(one => kept.TryAdd(one.Id, member.Person)).Select(one => one.Package));
+        }
+
+        // A store that was restored from a backup would repeat its keys and nonces in any epoch without its own new commit.
+        if (packet.IsRestart || adds.Count > 0 || removes.Count > 0 || circle.State.Committer != session.Opening)
+        {
+            var staged = Commit(group, adds, removes);
+            packet.Commit = packet.IsRestart ? ByteString.Empty : ByteString.CopyFrom(staged.Commit);
+            packet.Welcome = ByteString.CopyFrom(staged.Welcome ?? []);
+            group = staged.Next;
+        }
+
+        var present = group.Members.Select(leaf => kept[ByteString.CopyFrom(leaf.SignatureKey)]).ToHashSet();
+        leafless = members.FindAll(member => !present.Contains(member.Person));
+        return group;
+    }
+
+    /// <summary>Returns the member for whom a leaf may stay, or null.</summary>
+    private string? FindOwner(GroupMember leaf, Dictionary<string, Addressee> members) =>
+        LeafCredential.Verify(leaf.Identity, leaf.SignatureKey, session.ChainId) is { } credential
+        && members.TryGetValue(credential.Person, out var member)
+        && member.Keys.Contains(credential.Key)
+        && (member.IsUnknown || member.Installations.Any(one => one.Id.Span.SequenceEqual(leaf.SignatureKey)))
+            ? member.Person
+            : null;
+
+    /// <summary>Somebody who has never opened their messages has no key package, but keys on the chain.</summary>
+    private EntryPayload Encrypt(LocalCircle circle, MlsGroup group, EventRow sent, List<Addressee> leafless)
+    {
+        var plaintext = sent.Record.Event;
+        var payload = new EntryPayload { PrivateMessage = ByteString.CopyFrom(group.Encrypt(plaintext.Span)) };
+        if (leafless.Count == 0) return payload;
+        var keys = leafless.SelectMany(member => member.Keys).Select(KeyDirectory.Convert).OfType<byte[]>();
+        payload.Sealed = Boxes.Seal(circle.Id, session.Self, plaintext.Span, keys);
+        return payload;
+    }
+}

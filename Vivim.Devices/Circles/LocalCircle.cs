@@ -1,0 +1,57 @@
+using Google.Protobuf;
+using Vivim.Devices.V1;
+using Vivim.Mls;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>A circle as this device knows it.</summary>
+internal sealed class LocalCircle(string id, CircleState state)
+{
+    private Lazy<MlsGroup?> group = Restore(state.Group);
+
+    public string Id => id;
+
+    public CircleState State => state;
+
+    public CircleKind Kind => state.Roster?.Terms.Kind ?? CircleKind.Unspecified;
+
+    /// <summary>Null while this device has no leaf.</summary>
+    public MlsGroup? Group
+    {
+        get => group.Value;
+        set
+        {
+            group = new Lazy<MlsGroup?>(value);
+            IsGroupChanged = true;
+        }
+    }
+
+    /// <summary>Whether the group must be serialized again, as after its ratchet has advanced.</summary>
+    public bool IsGroupChanged { get; set; }
+
+    /// <summary>Takes the group that this device's own commit has led to.</summary>
+    public void Adopt(ByteString next)
+    {
+        state.Group = next;
+        group = Restore(next);
+        IsGroupChanged = false;
+    }
+
+    /// <summary>Drops a group that this device can no longer follow.</summary>
+    public void LoseGroup()
+    {
+        state.NeedsRestart |= Group is not null;
+        Group = null;
+    }
+
+    /// <summary>Returns the state to store.</summary>
+    public CircleState Capture()
+    {
+        if (IsGroupChanged) state.Group = Group is null ? ByteString.Empty : ByteString.CopyFrom(Group.Serialize());
+        IsGroupChanged = false;
+        return state;
+    }
+
+    private static Lazy<MlsGroup?> Restore(ByteString bytes) => new(() => bytes.IsEmpty ? null : MlsGroup.Deserialize(bytes.Span));
+}

@@ -1,0 +1,161 @@
+using System.Security.Cryptography;
+using Vivim.Client;
+using Vivim.Devices.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>An entry before it is signed.</summary>
+/// <param name="Effects">What this device does once the entry is in the log.</param>
+internal sealed record EntryDraft(EntryBody Body, EntryPayload? Payload = null, PendingEntry? Effects = null);
+
+/// <summary>
+/// Appends entries. An entry is durable here before it leaves, and the same bytes are sent until the home has answered.
+/// So a crash neither loses nor repeats one.
+/// </summary>
+internal sealed class LogWriter(DeviceSession session, LogReader reader)
+{
+    private const int MaxAttempts = 30;
+    private const int MaxPauseMs = 400;
+
+    /// <summary>How often to look for an acknowledged entry, which may have to come back from another operator.</summary>
+    private const int MaxPolls = 100;
+
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Whether the node has certainly not stored the entry, and would refuse it again.</summary>
+    public static bool IsFinal(VivimException failure) => !failure.IsTransient && failure.RetryAfter is null;
+
+    /// <summary>Reads a circle that only needs its terms to exist, and creates it if the home lacks it.</summary>
+    public async Task<LocalCircle> OpenAsync(CircleTerms terms, CancellationToken cancellation)
+    {
+        var circle = session.GetCircle(CircleId.Derive(terms, session.Self));
+        if (await SettleAsync(circle, cancellation)) return circle;
+        try
+        {
+            await SignAsync(circle, new EntryDraft(new EntryBody { Create = terms }), terms.Home, cancellation);
+            await SubmitAsync(circle, cancellation);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.CircleExists.Name)
+        {
+            await reader.ReadAsync(circle, cancellation);
+        }
+
+        return circle.State.Roster is null ? throw new VivimException("CIRCLE_HIDDEN", "the node does not show the new circle") : circle;
+    }
+
+    /// <summary>Builds an entry on the head of the log and appends it, again if another entry has come first.</summary>
+    /// <param name="home">Needed only before this device has the circle's roster.</param>
+    public async Task AppendAsync(
+        LocalCircle circle, Func<Task<EntryDraft>> build, CancellationToken cancellation, string? home = null)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            await SettleAsync(circle, cancellation);
+            if (circle.State.Pending is not null)
+            {
+                throw new VivimException(
+                    ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered your last entry here");
+            }
+
+            var draft = await build();
+            await SignAsync(circle, draft, home ?? circle.State.Roster.Terms.Home, cancellation);
+            try
+            {
+                await SubmitAsync(circle, cancellation);
+                return;
+            }
+            catch (VivimException e) when (IsWorthRebuilding(e) && attempt < MaxAttempts)
+            {
+                var pauseMs = RandomNumberGenerator.GetInt32(Math.Min(MaxPauseMs, 20 * attempt));
+                await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), cancellation);
+            }
+        }
+    }
+
+    /// <summary>Reads the log, and learns the fate of an entry that an earlier operation has left open.</summary>
+    /// <returns>False if the node has no such circle for this person.</returns>
+    public async Task<bool> SettleAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        var exists = await reader.ReadAsync(circle, cancellation);
+        if (circle.State.Pending is null) return exists;
+        try
+        {
+            await SubmitAsync(circle, cancellation);
+        }
+        catch (VivimException e) when (circle.State.Pending is null)
+        {
+            // An event is still in the outbox, and will be encrypted anew.
+            if (!IsWorthRebuilding(e)) session.Report.Warnings.Add($"an earlier entry was refused: {e.Message}");
+        }
+
+        return await reader.ReadAsync(circle, cancellation);
+    }
+
+    private static bool IsWorthRebuilding(VivimException failure) =>
+        failure.Reason == ErrorReason.CircleConflict.Name || failure.Reason == ErrorReason.EntryReplayed.Name;
+
+    private async Task SignAsync(LocalCircle circle, EntryDraft draft, string home, CancellationToken cancellation)
+    {
+        // Reading may have renewed the installation, and a leaf without a package would soon be removed.
+        await session.Installation.PublishAsync(session.Service, session.Home, isForced: false, cancellation);
+        var body = draft.Body;
+        body.Circle = circle.Id;
+        body.Sender = session.Self;
+        body.Installation = session.Installation.Id;
+        body.Counter = session.Installation.TakeCounter();
+        body.Height = session.Chain[session.Self].Identity.Height;
+        if (body.Create is null && body.RosterHash.IsEmpty) body.RosterHash = circle.State.Roster.Hash;
+        var signed = CircleEntry.Sign(body, draft.Payload, session.Options.Key, session.ChainId);
+        circle.State.Pending = new PendingEntry(draft.Effects ?? new PendingEntry())
+        {
+            Request = new AppendEntryRequest { Entry = signed, Home = home },
+        };
+        session.Save(circle);
+    }
+
+    private async Task SubmitAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        var state = circle.State;
+        if (state.Pending.Sequence == 0)
+        {
+            try
+            {
+                var answer = await session.Service.AppendEntryAsync(state.Pending.Request, cancellation);
+                PendingEntries.Acknowledge(session, circle, answer.Sequence);
+                session.Save(circle);
+            }
+            catch (VivimException e) when (IsFinal(e))
+            {
+                if (e.Reason == ErrorReason.EntryReplayed.Name) session.Installation.Renew();
+                state.Pending = null;
+                session.Save(circle);
+                throw;
+            }
+        }
+
+        await AwaitEchoAsync(circle, cancellation);
+    }
+
+    private async Task AwaitEchoAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        var state = circle.State;
+        var isLocal = state.Pending.Request.Home == session.Home;
+        for (var poll = 0; poll < MaxPolls; poll++)
+        {
+            await reader.ReadAsync(circle, cancellation);
+            if (state.Pending is null) return;
+            if (isLocal || state.Cursor >= state.Pending.Sequence)
+            {
+                // The home has lost the entry. If it had a commit, the reader has noticed.
+                state.Pending = null;
+                session.Save(circle);
+                return;
+            }
+
+            await Task.Delay(PollPause, cancellation);
+        }
+    }
+}

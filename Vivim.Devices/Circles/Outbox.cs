@@ -1,0 +1,123 @@
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Events;
+using Vivim.Devices.Store;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>Holds a device's own events until their circle's home has them, and sends each conversation's in order.</summary>
+internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWriter groups, AudienceWriter audiences)
+{
+    /// <summary>Sends an event. If the home does not answer, the event waits here for the next synchronisation.</summary>
+    /// <returns>The event's id.</returns>
+    /// <exception cref="VivimException">The event is refused, and is not kept.</exception>
+    public async Task<string> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
+    {
+        await ValidateAsync(conversation, cancellation);
+        sent.Salt = DeviceSession.GenerateSalt();
+        sent.Sender = session.Self;
+        sent.TimestampMs = session.NowMs;
+        MessageRules.Validate(sent, session.Chain[session.Self].Keys[session.Options.Key.PublicKey].IsAgent);
+        var bytes = sent.ToByteString();
+        var waiting = session.Store.Read(EventTable.ListOutbox);
+        var record = new ReceivedEvent
+        {
+            Id = Hash256.Of(bytes.Span).ToString(),
+            Event = bytes,
+            Conversation = conversation,
+            Sequence = Math.Max((ulong)sent.TimestampMs * 1_000, (waiting.LastOrDefault()?.Record.Sequence ?? 0) + 1),
+        };
+        session.Add(record, EventStage.Outbox);
+        session.Store.Commit();
+        try
+        {
+            await FlushAsync(conversation, cancellation);
+        }
+        catch (Exception e) when (e is VivimException or ProofException or MalformedException)
+        {
+            // A caller who gets an error sends again, so only an event that can never arrive may cause one.
+            if (!IsPassing(e) && TryWithdraw(session.Store, record.Id)) throw;
+            session.Report.Warnings.Add(e.Message);
+        }
+
+        return record.Id;
+    }
+
+    /// <summary>Takes an event out of the outbox, unless it may have left.</summary>
+    public static bool TryWithdraw(DeviceStore store, string id)
+    {
+        if (store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox } row) return false;
+        if (store.ListCircles(row.Record.Conversation).Any(circle => store.ReadCircle(circle).Pending?.Event?.Id == id)) return false;
+        store.Stage(sql => EventTable.Remove(sql, id));
+        store.Commit();
+        return true;
+    }
+
+    /// <summary>The conversations that have waiting events.</summary>
+    public List<string> ListConversations() =>
+        [.. session.Store.Read(EventTable.ListOutbox).Select(row => row.Record.Conversation).Distinct()];
+
+    public async Task FlushAsync(string conversation, CancellationToken cancellation)
+    {
+        var circle = await OpenAsync(conversation, cancellation);
+        // Opening has settled the entry of an earlier operation, which may have been one of these.
+        foreach (var row in session.Store.Read(EventTable.ListOutbox).Where(row => row.Record.Conversation == conversation))
+        {
+            if (circle.Kind == CircleKind.Friends) await audiences.PostAsync(circle, row, cancellation);
+            else await groups.WriteAsync(circle, row, cancellation);
+        }
+
+        // The node takes an answer for accepting a request.
+        foreach (var answered in session.Store.ListCircles(conversation).Select(session.GetCircle))
+        {
+            if (answered.State.Status != MailboxStatus.Request) continue;
+            answered.State.Status = MailboxStatus.Active;
+            session.Save(answered);
+        }
+    }
+
+    private static bool IsPassing(Exception failure) =>
+        failure is VivimException refused && (!LogWriter.IsFinal(refused) || refused.Reason == ErrorReason.HomeUnreachable.Name);
+
+    private async Task ValidateAsync(string conversation, CancellationToken cancellation)
+    {
+        if (Conversation.FindCircle(conversation) is not null || conversation == Conversation.OfFriends(session.Options.Person)) return;
+        if (Conversation.IsOfFriends(conversation))
+        {
+            throw new VivimException(
+                ErrorReason.CircleForbidden.Name, "only its author writes to a post for friends: answer with a direct message");
+        }
+
+        if (conversation == session.Self)
+        {
+            throw new VivimException(ErrorReason.InvalidArgument.Name, "a direct message needs another person than yourself");
+        }
+
+        await session.Chain.LoadMissingAsync([conversation], cancellation);
+        if (session.Chain[conversation].Identity.Identity is null)
+        {
+            throw new VivimException(ErrorReason.DidUnknown.Name, $"{conversation} is not registered");
+        }
+    }
+
+    private async Task<LocalCircle> OpenAsync(string conversation, CancellationToken cancellation)
+    {
+        if (Conversation.FindCircle(conversation) is not { } id)
+        {
+            var terms = Conversation.IsOfFriends(conversation)
+                ? new CircleTerms { Kind = CircleKind.Friends, Home = session.Home }
+                : new CircleTerms { Kind = CircleKind.Direct, Home = session.Home, Peer = conversation };
+            return await writer.OpenAsync(terms, cancellation);
+        }
+
+        var circle = session.GetCircle(id);
+        return await writer.SettleAsync(circle, cancellation)
+            ? circle
+            : throw new VivimException(ErrorReason.CircleUnknown.Name, $"this node has no circle {id} that you are in");
+    }
+}

@@ -1,0 +1,118 @@
+using Google.Protobuf;
+using Vivim.Devices.Crypto;
+using Vivim.Devices.Events;
+using Vivim.Devices.Keys;
+using Vivim.Devices.Store;
+using Vivim.Protocol;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>Decrypts the payloads of verified entries, and stages their events and keys.</summary>
+internal sealed class PayloadReader(DeviceSession session)
+{
+    /// <summary>How many keys of a friend's posts a device keeps.</summary>
+    private const int MaxFriendKeys = 64;
+
+    /// <summary>A sender may need this long to notice a new installation.</summary>
+    private const long NoticeMs = 5 * 60 * 1_000;
+
+    /// <exception cref="MalformedException">The payload is refused.</exception>
+    /// <exception cref="Mls.MlsException">The payload is refused.</exception>
+    public void Read(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
+    {
+        var payload = CircleFields.Parse(EntryPayload.Parser, entry.Message.Payload.Span);
+        if (entry.Body.Grant is not null)
+        {
+            ReadGrant(circle, entry.Body, payload.Sealed);
+        }
+        else if (circle.Kind == CircleKind.Archive)
+        {
+            ReadSegment(circle, entry.Body, payload.Keyed);
+        }
+        else if (Decrypt(circle, entry, payload) is { } plaintext)
+        {
+            ReadEvent(circle, entry.Body, plaintext, sequence, standing);
+        }
+        else
+        {
+            session.NoteUnreadable(circle, sequence);
+            // The sender should have known this installation, so its welcome has got lost.
+            circle.State.NeedsRestart |=
+                !circle.Kind.IsAudience() && (long)(sequence / 1_000) > session.Installation.CreatedMs + NoticeMs;
+        }
+    }
+
+    private byte[]? Decrypt(LocalCircle circle, CircleEntry entry, EntryPayload payload)
+    {
+        if (circle.Kind == CircleKind.Friends)
+        {
+            return payload.Keyed is { } keyed ? Boxes.Unlock(entry.Body, keyed, circle.State.Keys) : null;
+        }
+
+        if (circle.Group is { } group && !payload.PrivateMessage.IsEmpty && !GroupFollower.IsSigner(group.Self, entry, session.ChainId))
+        {
+            var (sender, data) = group.Decrypt(payload.PrivateMessage.Span);
+            circle.IsGroupChanged = true;
+            return GroupFollower.IsSigner(sender, entry, session.ChainId)
+                ? data
+                : throw new MalformedException("another leaf has written the message");
+        }
+
+        return payload.Sealed is { } box ? Boxes.Open(entry.Body, box, session.Installation.ListOpeningKeys()) : null;
+    }
+
+    private void ReadEvent(LocalCircle circle, EntryBody entry, byte[] plaintext, ulong sequence, KeyStanding standing)
+    {
+        if (plaintext.Length > MessageRules.MaxEventBytes) throw new MalformedException("the message is too large");
+        var sent = CircleFields.Parse(MessageEvent.Parser, plaintext);
+        if (sent.Sender != entry.Sender) throw new MalformedException("the message names another sender");
+        MessageRules.Validate(sent, standing.IsAgent);
+        var roster = circle.State.Roster;
+        var record = new ReceivedEvent
+        {
+            Id = Hash256.Of(plaintext).ToString(),
+            Event = ByteString.CopyFrom(plaintext),
+            Conversation = Conversation.Of(roster, session.Self),
+            Sequence = sequence,
+            Recipients = { sent.Message is null ? [] : roster.ListJoined().Where(person => person != entry.Sender) },
+            IsByFormerKey = standing.IsFormer,
+        };
+        session.Add(record, EventStage.Delivered);
+    }
+
+    private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)
+    {
+        if (box is null || Boxes.Open(entry, box, session.Installation.ListOpeningKeys()) is not { } plaintext) return;
+        var keys = CircleFields.Parse(AudienceKeys.Parser, plaintext).Keys.Where(key => key.Length == Aead.KeySize);
+        if (circle.Kind == CircleKind.Archive)
+        {
+            session.Installation.AddArchiveKeys(keys);
+            return;
+        }
+
+        var kept = circle.State.Keys;
+        kept.AddRange(keys.Take(MaxFriendKeys).Except(kept).ToList());
+        while (kept.Count > MaxFriendKeys) kept.RemoveAt(0);
+    }
+
+    /// <summary>One of the person's own devices has verified these events.</summary>
+    private void ReadSegment(LocalCircle circle, EntryBody entry, KeyedBox? box)
+    {
+        if (box is null) return;
+        if (Boxes.Unlock(entry, box, session.Installation.ArchiveKeys) is not { } plaintext)
+        {
+            circle.State.HasLockedEntries = true;
+            return;
+        }
+
+        foreach (var record in CircleFields.Parse(ArchiveSegment.Parser, plaintext).Events)
+        {
+            if (record.Id != Hash256.Of(record.Event.Span).ToString()) throw new MalformedException("an archived event has another id");
+            MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);
+            session.Add(record, EventStage.Archived);
+        }
+    }
+}

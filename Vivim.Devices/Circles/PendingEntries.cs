@@ -1,0 +1,32 @@
+using Vivim.Devices.Store;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Circles;
+
+/// <summary>What happens to a device when its own entry has arrived.</summary>
+internal static class PendingEntries
+{
+    /// <summary>The home has the entry, so its event leaves the outbox.</summary>
+    public static void Acknowledge(DeviceSession session, LocalCircle circle, ulong sequence)
+    {
+        var pending = circle.State.Pending;
+        pending.Sequence = sequence;
+        if (pending.Event is { } sent) session.Add(new ReceivedEvent(sent) { Sequence = sequence }, EventStage.Delivered);
+        session.Store.Stage(sql => EventTable.MarkArchived(sql, pending.Archived));
+    }
+
+    /// <summary>The log has come to the entry, so its commit takes effect.</summary>
+    public static void Complete(DeviceSession session, LocalCircle circle, ulong sequence)
+    {
+        var state = circle.State;
+        Acknowledge(session, circle, sequence);
+        if (!state.Pending.NextGroup.IsEmpty)
+        {
+            circle.Adopt(state.Pending.NextGroup);
+            state.Committer = state.Pending.Committer;
+            state.NeedsRestart = false;
+        }
+
+        state.Pending = null;
+    }
+}

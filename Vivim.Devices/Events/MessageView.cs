@@ -1,0 +1,42 @@
+using Vivim.Devices.Store;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Devices.Events;
+
+/// <summary>Derives a message from its event and the later changes.</summary>
+internal static class MessageView
+{
+    public static SocialMessage Read(Sql sql, EventRow row)
+    {
+        var record = row.Record;
+        var message = new SocialMessage(row.Event.Message)
+        {
+            Id = record.Id,
+            Sender = row.Event.Sender,
+            Recipients = { record.Recipients },
+            TimestampMs = row.Event.TimestampMs,
+            ExpiresMs = row.Event.ExpiresMs,
+            Conversation = record.Conversation,
+            IsByFormerKey = record.IsByFormerKey,
+            IsPending = row.Stage == EventStage.Outbox,
+            Sequence = record.Sequence,
+        };
+        message.Content ??= new MessageContent();
+        if (message.IsDeleted || message.Type == MessageType.System) return message;
+
+        var reactions = new OrderedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var change in EventTable.ListChanges(sql, record))
+        {
+            if (change.Event.React is { } react) reactions[change.Event.Sender] = react.Emoji;
+            if (change.Event.Edit is not { } edit || change.Event.Sender != message.Sender) continue;
+            message.EarlierTexts.Add(message.Content.Text);
+            message.Content.Text = edit.Text;
+            message.IsByFormerKey |= change.Record.IsByFormerKey;
+        }
+
+        message.Reactions.AddRange(reactions.Where(one => one.Value.Length > 0)
+            .Select(one => new MessageReaction { Person = one.Key, Emoji = one.Value }));
+        return message;
+    }
+}

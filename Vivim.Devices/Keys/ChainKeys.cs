@@ -1,0 +1,143 @@
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Keys;
+
+/// <summary>What the chain says of a key that has signed for a person.</summary>
+/// <param name="IsFormer">It was the person's, and is no longer.</param>
+internal readonly record struct KeyStanding(bool IsAgent, bool IsFormer);
+
+/// <summary>A person as the chain proves them now.</summary>
+/// <param name="Keys">The keys that may use messages.</param>
+/// <param name="LatestHeight">The node's own height, which may not be certified yet.</param>
+internal sealed record PersonKeys(ProvenIdentity Identity, IReadOnlyDictionary<PublicKey, KeyStanding> Keys, ulong LatestHeight);
+
+/// <summary>
+/// Says which keys speak for a person, for the length of one operation. A key counts only with a proof against the
+/// genesis. To drop one, the node's word is enough, so a removal holds before its block is certified.
+/// </summary>
+internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceStore store)
+{
+    private const int BatchSize = 50;
+
+    private readonly Dictionary<string, PersonKeys> persons = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KnownKeys> known = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Person, PublicKey Key)> disproven = [];
+
+    /// <summary>A person who has been loaded.</summary>
+    public PersonKeys this[string person] => persons[person];
+
+    /// <summary>Reads the persons anew.</summary>
+    public async Task LoadAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        foreach (var batch in names.Select(Did.Parse).Chunk(BatchSize))
+        {
+            var latest = await client.GetIdentitiesAsync(batch, cancellation);
+            var claimed = latest.Identities.Select(ListClaimedKeys).ToList();
+            var proven = await client.ProveIdentitiesAsync(batch, genesis, cancellation);
+            if (proven[0].Height < latest.Height && proven.Zip(claimed).Any(pair => !IsUpToDate(pair.First, pair.Second)))
+            {
+                client.RequireHeight(latest.Height);
+                proven = await client.ProveIdentitiesAsync(batch, genesis, cancellation);
+            }
+
+            foreach (var (i, identity) in proven.Index())
+            {
+                var keys = Remember(identity).Where(key => claimed.ElementAtOrDefault(i)?.Contains(key.Key) == true);
+                persons[identity.Did.ToString()] = new PersonKeys(identity, keys.ToDictionary(), latest.Height);
+            }
+        }
+    }
+
+    /// <summary>Reads the persons that this operation has not read yet.</summary>
+    public Task LoadMissingAsync(IEnumerable<string> names, CancellationToken cancellation) =>
+        LoadAsync([.. names.Distinct().Where(name => !persons.ContainsKey(name))], cancellation);
+
+    /// <summary>Returns null if the entry's key has never been allowed to send for its sender.</summary>
+    /// <exception cref="VivimException">NODE_BEHIND: the node cannot know yet.</exception>
+    public async Task<KeyStanding?> VerifyAsync(CircleEntry entry, CancellationToken cancellation)
+    {
+        var person = entry.Body.Sender;
+        if (!persons.TryGetValue(person, out var loaded) || IsTooOld(loaded)) await LoadAsync([person], cancellation);
+        if (persons[person].Keys.TryGetValue(entry.Key, out var standing)) return standing;
+        if (FindKnown(person, entry.Key) is { } seen) return new KeyStanding(seen.IsAgent, IsFormer: true);
+        if (IsTooOld(persons[person]))
+        {
+            throw new VivimException(ErrorReason.NodeBehind.Name, $"the node has not reached height {entry.Body.Height}");
+        }
+
+        if (disproven.Contains((person, entry.Key))) return null;
+        if (await FormerKeys.ProveAsync(client, genesis, entry.Sender, entry.Key, cancellation) is not { } former)
+        {
+            disproven.Add((person, entry.Key));
+            return null;
+        }
+
+        Add(person, entry.Key, former);
+        store.StageRecord(person, known[person]);
+        return former;
+
+        bool IsTooOld(PersonKeys keys) => keys.LatestHeight < entry.Body.Height && !keys.Keys.ContainsKey(entry.Key);
+    }
+
+    private static HashSet<PublicKey> ListClaimedKeys(GetIdentityResponse identity)
+    {
+        var devices = identity.Devices.Where(device => device.Permissions.Contains(DevicePermission.Message)
+            && (device.LastHeight == 0 || device.LastHeight > identity.Height));
+        HashSet<PublicKey> keys = [];
+        foreach (var text in devices.Select(device => device.Key).Append(identity.SigningKey))
+        {
+            if (Did.TryParseKey(text, out var key)) keys.Add(key);
+        }
+
+        return keys;
+    }
+
+    private static Dictionary<PublicKey, KeyStanding> ListProvenKeys(ProvenIdentity identity)
+    {
+        var keys = identity.Devices.Where(device => device.MayMessageAt(identity.Height + 1))
+            .ToDictionary(device => device.Key, device => new KeyStanding(device.Purpose == Device.AgentPurpose, IsFormer: false));
+        if (identity.Identity is { } record) keys[record.SigningKey] = default;
+        return keys;
+    }
+
+    private static bool IsUpToDate(ProvenIdentity identity, HashSet<PublicKey> claimed) =>
+        claimed.IsSubsetOf(ListProvenKeys(identity).Keys);
+
+    /// <summary>Notes the proven keys, and leaves out those that a later proof has shown to be revoked.</summary>
+    private Dictionary<PublicKey, KeyStanding> Remember(ProvenIdentity identity)
+    {
+        var person = identity.Did.ToString();
+        var keys = ListProvenKeys(identity);
+        var record = ReadKnown(person);
+        var before = record.Clone();
+        foreach (var (key, standing) in keys.Where(one => FindKnown(person, one.Key) is null)) Add(person, key, standing);
+        foreach (var seen in record.Keys)
+        {
+            var key = new PublicKey(seen.Key.Span);
+            if (seen.RevokedHeight > identity.Height) keys.Remove(key);
+            else if (keys.ContainsKey(key)) seen.RevokedHeight = 0;
+            else if (seen.RevokedHeight == 0) seen.RevokedHeight = identity.Height;
+        }
+
+        if (!record.Equals(before)) store.StageRecord(person, record);
+        return keys;
+    }
+
+    private void Add(string person, PublicKey key, KeyStanding standing) =>
+        ReadKnown(person).Keys.Add(new KnownKey { Key = ByteString.CopyFrom(key.Bytes), IsAgent = standing.IsAgent });
+
+    private KnownKey? FindKnown(string person, PublicKey key) =>
+        ReadKnown(person).Keys.FirstOrDefault(seen => seen.Key.Span.SequenceEqual(key.Bytes));
+
+    private KnownKeys ReadKnown(string person) =>
+        known.TryGetValue(person, out var record) ? record : known[person] = store.ReadRecord(person, KnownKeys.Parser);
+}

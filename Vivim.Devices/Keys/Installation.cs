@@ -1,0 +1,132 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Crypto;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Mls;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Keys;
+
+/// <summary>One store's own secrets: the signature key of its leaves, its key packages and the archive's keys.</summary>
+internal sealed class Installation
+{
+    private const string RecordName = "installation";
+
+    private static readonly TimeSpan RotateAfter = TimeSpan.FromDays(7);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
+
+    /// <summary>How long a replaced package still opens welcomes, which another operator may deliver late.</summary>
+    private static readonly TimeSpan KeepReplaced = TimeSpan.FromDays(30);
+
+    private readonly DeviceStore store;
+    private readonly Did person;
+    private readonly SigningKey key;
+    private readonly string chainId;
+    private readonly TimeProvider clock;
+    private readonly InstallationState state;
+
+    public Installation(DeviceStore store, Did person, SigningKey key, string chainId, TimeProvider clock)
+    {
+        this.store = store;
+        this.person = person;
+        this.key = key;
+        this.chainId = chainId;
+        this.clock = clock;
+        state = store.ReadRecord(RecordName, InstallationState.Parser);
+        if (state.Seed.IsEmpty) Renew();
+        else Id = DeriveId();
+    }
+
+    /// <summary>The public signature key of its leaves.</summary>
+    public ByteString Id { get; private set; } = ByteString.Empty;
+
+    public long CreatedMs => state.CreatedMs;
+
+    public IReadOnlyList<ByteString> ArchiveKeys => state.ArchiveKeys;
+
+    /// <summary>A former key or a recovery key that the user has handed over for this operation.</summary>
+    public SigningKey? BorrowedKey { get; set; }
+
+    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public LeafIdentity CreateIdentity() => new(LeafCredential.Issue(person, key, Id.Span, chainId), state.Seed.ToByteArray());
+
+    /// <summary>Newest first, and also those of an identity that <see cref="Renew"/> has replaced.</summary>
+    public IEnumerable<KeyPackageSecrets> ListPackages() =>
+        state.Packages.Select(package => KeyPackageSecrets.Deserialize(package.Secrets.Span));
+
+    public IEnumerable<OpeningKey> ListOpeningKeys() => new[] { key, BorrowedKey }.OfType<SigningKey>()
+        .Select(one => new OpeningKey(EdwardsKeys.ToX25519PublicKey(one.PublicKey.Bytes), one.DeriveAgreementKey()))
+        .Concat(ListPackages().Select(package => new OpeningKey(package.KeyPackage.InitKey, package.InitPrivateKey)));
+
+    /// <summary>Becomes another installation, because a copy of this store has written in its name.</summary>
+    public void Renew()
+    {
+        state.Seed = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SigningKey.SeedSize));
+        state.CreatedMs = NowMs;
+        Id = DeriveId();
+        AddPackage();
+    }
+
+    public ulong TakeCounter()
+    {
+        state.Counter++;
+        Stage();
+        return state.Counter;
+    }
+
+    /// <returns>Whether a key is new.</returns>
+    public bool AddArchiveKeys(IEnumerable<ByteString> keys)
+    {
+        var added = keys.Except(state.ArchiveKeys).ToList();
+        if (added.Count == 0) return false;
+        state.ArchiveKeys.AddRange(added);
+        Stage();
+        return true;
+    }
+
+    /// <summary>Makes sure that the operator has a recent key package. Its secrets are durable before it leaves.</summary>
+    /// <param name="isForced">Whether the operator may have lost it.</param>
+    public async Task PublishAsync(IMessagingClient service, string home, bool isForced, CancellationToken cancellation)
+    {
+        if (NowMs - state.Packages[0].CreatedMs > RotateAfter.TotalMilliseconds) AddPackage();
+        if (state.PublishedAt == home && !isForced) return;
+        store.Commit();
+        var package = ByteString.CopyFrom(ListPackages().First().KeyPackage.Encode());
+        await service.PublishKeyPackageAsync(new PublishKeyPackageRequest { Installation = Id, KeyPackage = package }, cancellation);
+        state.PublishedAt = home;
+        Stage();
+        store.Commit();
+    }
+
+    /// <summary>Erases old packages. Call it only after all logs are read.</summary>
+    public void Prune()
+    {
+        while (state.Packages is [.., var successor, _] && NowMs - successor.CreatedMs > KeepReplaced.TotalMilliseconds)
+        {
+            state.Packages.RemoveAt(state.Packages.Count - 1);
+            Stage();
+        }
+    }
+
+    private void AddPackage()
+    {
+        var now = clock.GetUtcNow();
+        // Other devices' clocks may be behind.
+        var secrets = KeyPackageSecrets.Create(CreateIdentity(), now.AddDays(-1), now + Lifetime);
+        state.Packages.Insert(0, new PackageState { Secrets = ByteString.CopyFrom(secrets.Serialize()), CreatedMs = NowMs });
+        state.PublishedAt = "";
+        Stage();
+    }
+
+    private ByteString DeriveId()
+    {
+        using var leafKey = new SigningKey(state.Seed.Span);
+        return ByteString.CopyFrom(leafKey.PublicKey.Bytes);
+    }
+
+    private void Stage() => store.StageRecord(RecordName, state);
+}

@@ -1,0 +1,76 @@
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Crypto;
+using Vivim.Mls;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Keys;
+
+/// <summary>A verified key package of one installation.</summary>
+/// <param name="Key">The key of the chain that vouches for it.</param>
+internal sealed record Installed(KeyPackage Package, PublicKey Key)
+{
+    public ByteString Id { get; } = ByteString.CopyFrom(Package.SignatureKey);
+}
+
+/// <summary>To whom a message for one person is encrypted.</summary>
+/// <param name="Installations">Newest first.</param>
+/// <param name="IsUnknown">The person's operator has not answered.</param>
+internal sealed record Addressee(string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<Installed> Installations, bool IsUnknown);
+
+/// <summary>Fetches key packages, and keeps only those that a current key of the chain vouches for.</summary>
+internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, string chainId, TimeProvider clock)
+{
+    private const int BatchSize = 50;
+
+    /// <summary>Returns the X25519 form of a key of the chain, or null if the key is no point of the curve.</summary>
+    public static byte[]? Convert(PublicKey key)
+    {
+        try
+        {
+            return EdwardsKeys.ToX25519PublicKey(key.Bytes);
+        }
+        catch (MlsException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reads the persons' keys and packages as they are now.</summary>
+    public async Task<List<Addressee>> LoadAsync(IReadOnlyList<string> persons, CancellationToken cancellation)
+    {
+        List<Addressee> found = [];
+        foreach (var batch in persons.Chunk(BatchSize))
+        {
+            var answer = await service.ListKeyPackagesAsync(new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
+            await chain.LoadAsync(batch, cancellation);
+            foreach (var (i, person) in batch.Index())
+            {
+                var listed = answer.Persons.ElementAtOrDefault(i) ?? new PersonKeyPackages { IsUnknown = true };
+                var installations = listed.KeyPackages.Select(bytes => Verify(person, bytes)).OfType<Installed>();
+                found.Add(new Addressee(person, [.. chain[person].Keys.Keys], [.. installations.DistinctBy(one => one.Id)], listed.IsUnknown));
+            }
+        }
+
+        return found;
+    }
+
+    private Installed? Verify(string person, ByteString bytes)
+    {
+        try
+        {
+            var package = KeyPackage.Decode(bytes.Span);
+            package.Validate(clock.GetUtcNow());
+            return LeafCredential.Verify(package.Identity, package.SignatureKey, chainId) is { } credential
+                && credential.Person == person
+                && chain[person].Keys.ContainsKey(credential.Key)
+                    ? new Installed(package, credential.Key)
+                    : null;
+        }
+        catch (MlsException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,216 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.Circles;
+using Vivim.Devices.Events;
+using Vivim.Devices.Store;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices;
+
+/// <summary>The outcome of sending.</summary>
+/// <param name="Id">The id of the message, or of the change.</param>
+/// <param name="IsDelivered">False if it waits in the outbox, from where the next synchronisation sends it.</param>
+public sealed record Sent(string Id, bool IsDelivered, SyncReport Report);
+
+/// <summary>
+/// One device's end of private messages (docs/spec/messages.md). Its operations take turns, also with other processes.
+/// They throw <see cref="VivimException"/> if they are refused, and <see cref="MalformedException"/> for a bad draft.
+/// </summary>
+public sealed class MessageDevice : IDisposable
+{
+    private readonly DeviceOptions options;
+    private readonly DeviceStore store;
+    private readonly ByteString opening = DeviceSession.GenerateSalt();
+
+    private MessageDevice(DeviceOptions options, DeviceStore store)
+    {
+        this.options = options;
+        this.store = store;
+        History = new MessageHistory(store, options.Person.ToString(), options.Clock);
+        Attachments = new Attachments(options.Client.Content(options.Key), store.Folder);
+    }
+
+    /// <summary>The person for whom the device acts.</summary>
+    public Did Person => options.Person;
+
+    /// <summary>What the device has read so far.</summary>
+    public MessageHistory History { get; }
+
+    /// <summary>The files of messages.</summary>
+    public Attachments Attachments { get; }
+
+    /// <summary>Opens or creates a device's store, which belongs to one key on one chain. It calls no node.</summary>
+    /// <param name="path">A file in a folder of its own. It holds the messages and their keys unencrypted.</param>
+    public static async Task<MessageDevice> OpenAsync(DeviceOptions options, string path, CancellationToken cancellation) =>
+        new(options, await DeviceStore.OpenAsync(path, cancellation));
+
+    /// <summary>Receives all new messages, sends those that wait, erases the expired ones, and updates the archive.</summary>
+    public Task<SyncReport> SyncAsync(MailboxClaim claim, CancellationToken cancellation) => RunAsync(
+        claim,
+        async (session, mailbox) =>
+        {
+            await EraseExpiredAsync(session, cancellation);
+            await mailbox.SyncAsync(cancellation);
+        },
+        cancellation);
+
+    /// <summary>Synchronises whenever the node signals a change, until cancelled. It outlasts a restart of the node.</summary>
+    public async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await foreach (var _ in options.Service.WatchMailboxAsync(cancellation))
+        {
+            SyncReport report;
+            try
+            {
+                report = await SyncAsync(MailboxClaim.None, cancellation);
+            }
+            catch (VivimException e) when (e.IsTransient)
+            {
+                continue;
+            }
+
+            yield return report;
+        }
+    }
+
+    /// <summary>Sends a message or a post.</summary>
+    /// <param name="conversation">See <see cref="Conversation"/>.</param>
+    /// <param name="draft">Without the derived fields.</param>
+    /// <param name="lifetime">After this time, devices and nodes erase it.</param>
+    public Task<Sent> SendAsync(string conversation, SocialMessage draft, TimeSpan? lifetime, CancellationToken cancellation)
+    {
+        var expiresMs = lifetime is { } span ? (options.Clock.GetUtcNow() + span).ToUnixTimeMilliseconds() : 0;
+        return SendAsync(conversation, new MessageEvent { Message = draft, ExpiresMs = expiresMs }, cancellation);
+    }
+
+    /// <summary>Replaces the text of one of the person's messages. Its readers keep the earlier text.</summary>
+    public Task<Sent> EditAsync(SocialMessage message, string text, CancellationToken cancellation)
+    {
+        RequireChangeable(message, isOwnOnly: true);
+        if (string.IsNullOrWhiteSpace(text) && message.Attachments.Count == 0) throw new MalformedException("the text is empty");
+        var edit = new EditMessage { Target = message.Id, Text = text };
+        return SendAsync(message.Conversation, new MessageEvent { Edit = edit, ExpiresMs = message.ExpiresMs }, cancellation);
+    }
+
+    /// <summary>Sets the person's reaction to a message, or takes it back if the emoji is empty.</summary>
+    public Task<Sent> ReactAsync(SocialMessage message, string emoji, CancellationToken cancellation)
+    {
+        RequireChangeable(message, isOwnOnly: false);
+        var react = new ReactToMessage { Target = message.Id, Emoji = emoji };
+        return SendAsync(message.Conversation, new MessageEvent { React = react, ExpiresMs = message.ExpiresMs }, cancellation);
+    }
+
+    /// <summary>Asks all devices to erase one of the person's messages, and frees its files.</summary>
+    public async Task<Sent> DeleteAsync(SocialMessage message, CancellationToken cancellation)
+    {
+        RequireChangeable(message, isOwnOnly: true);
+        var sent = await TryWithdrawAsync(message.Id, cancellation)
+            ? new Sent(message.Id, IsDelivered: true, new SyncReport())
+            : await SendAsync(message.Conversation, new MessageEvent { Delete = new() { Target = message.Id } }, cancellation);
+        await Attachments.ReleaseAsync(message.Attachments, cancellation);
+        return sent;
+    }
+
+    /// <summary>Creates a public, invite or private circle at the called operator, and returns its id.</summary>
+    public async Task<string> CreateCircleAsync(CircleKind kind, string name, string description, CancellationToken cancellation)
+    {
+        var terms = new CircleTerms { Kind = kind, Name = name, Description = description, Salt = DeviceSession.GenerateSalt() };
+        await RunAsync(
+            MailboxClaim.IfMissing,
+            (session, mailbox) =>
+            {
+                terms.Home = session.Home;
+                CircleFields.Validate(terms, session.Self);
+                return mailbox.Writer.OpenAsync(terms, cancellation);
+            },
+            cancellation);
+        return CircleId.Derive(terms, options.Person.ToString());
+    }
+
+    /// <summary>Joins or leaves a circle, or changes its members.</summary>
+    public Task ChangeCircleAsync(string id, RosterChange change, CancellationToken cancellation) => RunAsync(
+        MailboxClaim.IfMissing,
+        (session, mailbox) => RosterWriter.WriteAsync(session, mailbox.Writer, id, change, cancellation),
+        cancellation);
+
+    /// <summary>Accepts or declines a stranger's direct messages, for all of the person's devices.</summary>
+    public async Task<SyncReport> AnswerAsync(Did person, bool isAccepted, CancellationToken cancellation)
+    {
+        var request = new AnswerContactRequest { Person = person.ToString(), IsAccepted = isAccepted };
+        await options.Service.AnswerContactAsync(request, cancellation);
+        return await SyncAsync(MailboxClaim.None, cancellation);
+    }
+
+    /// <summary>Opens the archive with a former key or the recovery key, when no other device is left to do it.</summary>
+    public Task<SyncReport> RestoreAsync(SigningKey key, CancellationToken cancellation) => RunAsync(
+        MailboxClaim.IfMissing,
+        async (session, mailbox) =>
+        {
+            session.Installation.BorrowedKey = key;
+            await mailbox.SyncAsync(cancellation);
+            await mailbox.Archive.UnlockAsync(cancellation);
+        },
+        cancellation);
+
+    /// <summary>Closes the store.</summary>
+    public void Dispose() => store.Dispose();
+
+    private async Task<Sent> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
+    {
+        var id = "";
+        var report = await RunAsync(
+            MailboxClaim.IfMissing,
+            async (_, mailbox) =>
+            {
+                id = await mailbox.Outbox.SendAsync(conversation, sent, cancellation);
+                await mailbox.UpdateArchiveAsync(cancellation);
+            },
+            cancellation);
+        return new Sent(id, store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox }, report);
+    }
+
+    private async Task<SyncReport> RunAsync(
+        MailboxClaim claim, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation)
+    {
+        using var turn = await store.LockAsync(cancellation);
+        var session = new DeviceSession(options, store, opening);
+        var mailbox = new Mailbox(session);
+        await mailbox.ConnectAsync(claim, cancellation);
+        await operation(session, mailbox);
+        var report = session.Finish();
+        store.Purge();
+        return report;
+    }
+
+    private async Task<bool> TryWithdrawAsync(string id, CancellationToken cancellation)
+    {
+        using var turn = await store.LockAsync(cancellation);
+        return Outbox.TryWithdraw(store, id);
+    }
+
+    private async Task EraseExpiredAsync(DeviceSession session, CancellationToken cancellation)
+    {
+        var expired = store.Read(sql => EventTable.ListExpired(sql, session.NowMs));
+        store.Stage(sql => expired.ForEach(row => EventTable.Remove(sql, row.Record.Id)));
+        store.Commit();
+        var own = expired.Where(row => row.Event.Sender == session.Self);
+        await Attachments.ReleaseAsync(own.SelectMany(row => row.Event.Message?.Attachments ?? []), cancellation);
+    }
+
+    private void RequireChangeable(SocialMessage message, bool isOwnOnly)
+    {
+        var problem = message switch
+        {
+            { Type: MessageType.System } => "a system message cannot be changed",
+            { IsDeleted: true } => "the message is deleted",
+            _ when isOwnOnly && message.Sender != options.Person.ToString() => "only its sender may edit or delete a message",
+            _ => null,
+        };
+        if (problem is not null) throw new VivimException(ErrorReason.CircleForbidden.Name, problem);
+    }
+}

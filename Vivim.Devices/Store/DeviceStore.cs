@@ -1,0 +1,124 @@
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Devices.V1;
+using Vivim.Storage.Schemas;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Devices.Store;
+
+/// <summary>
+/// A device's secrets and messages, in one SQLite file. Changes are staged, and become durable together.
+/// Several processes may share the file, and take turns by <see cref="LockAsync"/>.
+/// </summary>
+internal sealed class DeviceStore : IDisposable
+{
+    private const string Tables = """
+        CREATE TABLE record (name TEXT PRIMARY KEY, value BLOB NOT NULL);
+        CREATE TABLE circle (id TEXT PRIMARY KEY, conversation TEXT NOT NULL, status INTEGER NOT NULL, state BLOB NOT NULL);
+        """;
+
+    private static readonly Schema Schema = new(new Migration(1, Tables + EventTable.Schema));
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(20);
+
+    private readonly List<Action<Sql>> staged = [];
+    private readonly DeviceFile database;
+    private readonly string path;
+
+    private DeviceStore(string path)
+    {
+        this.path = path;
+        database = new DeviceFile(path);
+    }
+
+    /// <summary>The folder of the file, which only its owner can read.</summary>
+    public string Folder => Path.GetDirectoryName(path)!;
+
+    public static async Task<DeviceStore> OpenAsync(string path, CancellationToken cancellation)
+    {
+        path = Path.GetFullPath(path);
+        var folder = Path.GetDirectoryName(path)!;
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
+        else Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        using var turn = await TakeLockAsync(path, cancellation);
+        return new DeviceStore(path);
+    }
+
+    /// <summary>Waits for the other users of the file, and drops what a failed operation has staged.</summary>
+    /// <exception cref="VivimException">DEVICE_BUSY.</exception>
+    public async Task<IDisposable> LockAsync(CancellationToken cancellation)
+    {
+        var turn = await TakeLockAsync(path, cancellation);
+        staged.Clear();
+        return turn;
+    }
+
+    public T Read<T>(Func<Sql, T> read) => database.Read(read);
+
+    public void Stage(Action<Sql> change) => staged.Add(change);
+
+    /// <summary>Makes all staged changes durable, or none.</summary>
+    public void Commit()
+    {
+        if (staged.Count == 0) return;
+        database.Transact(sql => staged.ForEach(change => change(sql)));
+        staged.Clear();
+    }
+
+    /// <summary>Removes the copies of erased texts and used keys from the write-ahead log.</summary>
+    public void Purge() => database.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
+
+    /// <summary>Returns an empty record if there is none.</summary>
+    public T ReadRecord<T>(string name, MessageParser<T> parser)
+        where T : IMessage<T> =>
+        parser.ParseFrom(database.Query("SELECT value FROM record WHERE name = @p0", row => (byte[])row[0], name).SingleOrDefault([]));
+
+    public void StageRecord(string name, IMessage record)
+    {
+        var value = record.ToByteArray();
+        Stage(sql => sql.Execute("INSERT OR REPLACE INTO record VALUES (@p0, @p1)", name, value));
+    }
+
+    /// <summary>Returns an empty state for an unknown circle.</summary>
+    public CircleState ReadCircle(string id) => CircleState.Parser.ParseFrom(
+        database.Query("SELECT state FROM circle WHERE id = @p0", row => (byte[])row[0], id).SingleOrDefault([]));
+
+    public List<string> ListCircles() => database.Query("SELECT id FROM circle ORDER BY id", row => row.GetString(0));
+
+    public List<string> ListCircles(string conversation) =>
+        database.Query("SELECT id FROM circle WHERE conversation = @p0", row => row.GetString(0), conversation);
+
+    public void StageCircle(string id, string conversation, CircleState state)
+    {
+        object[] values = [id, conversation, (int)state.Status, state.ToByteArray()];
+        Stage(sql => sql.Execute("INSERT OR REPLACE INTO circle VALUES (@p0, @p1, @p2, @p3)", values));
+    }
+
+    public void Dispose() => database.Dispose();
+
+    private static async Task<FileStream> TakeLockAsync(string path, CancellationToken cancellation)
+    {
+        const int WouldBlock = 11;
+        const int WouldBlockOnMac = 35;
+        const int SharingViolation = unchecked((int)0x80070020);
+        for (var waited = TimeSpan.Zero; waited < LockTimeout; waited += LockPoll)
+        {
+            try
+            {
+                return new FileStream(path + ".lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            }
+            catch (IOException e) when (e.HResult is WouldBlock or WouldBlockOnMac or SharingViolation)
+            {
+                await Task.Delay(LockPoll, cancellation);
+            }
+        }
+
+        throw new VivimException("DEVICE_BUSY", $"another program has been using {path} for two minutes: end it");
+    }
+
+    private sealed class DeviceFile : FileDatabase
+    {
+        public DeviceFile(string path)
+            : base(path, DeviceStore.Schema) => Execute("PRAGMA secure_delete = ON");
+    }
+}

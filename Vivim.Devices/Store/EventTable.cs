@@ -1,0 +1,134 @@
+using System.Data.Common;
+using Google.Protobuf;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Devices.Store;
+
+/// <summary>How far an event has come. It only moves on.</summary>
+internal enum EventStage
+{
+    Outbox,
+    Delivered,
+
+    /// <summary>It is in the archive, or does not belong there.</summary>
+    Archived,
+}
+
+/// <summary>A stored event.</summary>
+internal sealed record EventRow(ReceivedEvent Record, EventStage Stage)
+{
+    public MessageEvent Event { get; } = MessageEvent.Parser.ParseFrom(Record.Event);
+}
+
+/// <summary>
+/// The messages of a device, and their edits, deletions and reactions. Events may come twice and in any order, since
+/// they arrive from logs and from the archive.
+/// </summary>
+internal static class EventTable
+{
+    internal const string Schema = """
+        CREATE TABLE event (
+          id TEXT PRIMARY KEY, conversation TEXT NOT NULL, sequence INTEGER NOT NULL, sender TEXT NOT NULL,
+          action INTEGER NOT NULL, is_post INTEGER NOT NULL, target TEXT NOT NULL, expires_ms INTEGER NOT NULL,
+          stage INTEGER NOT NULL, record BLOB NOT NULL);
+        CREATE INDEX event_order ON event (sequence);
+        CREATE INDEX event_conversation ON event (conversation, sequence);
+        CREATE INDEX event_target ON event (target);
+        CREATE INDEX event_open ON event (stage, sequence) WHERE stage < 2;
+        CREATE INDEX event_expiry ON event (expires_ms) WHERE expires_ms > 0;
+        """;
+
+    private const string Select = "SELECT record, stage FROM event WHERE";
+    private const string IsAccepted = "conversation NOT IN (SELECT conversation FROM circle WHERE status > 1)";
+    private const string IsOwnChange = "target = @p0 AND conversation = @p1 AND sender = @p2 AND action = @p3";
+    private const int Message = (int)MessageEvent.ActionOneofCase.Message;
+    private const int Edit = (int)MessageEvent.ActionOneofCase.Edit;
+    private const int Delete = (int)MessageEvent.ActionOneofCase.Delete;
+
+    /// <summary>The id of the message that an event is, or changes.</summary>
+    public static string TargetOf(EventRow row) =>
+        row.Event.Edit?.Target ?? row.Event.Delete?.Target ?? row.Event.React?.Target ?? row.Record.Id;
+
+    /// <summary>Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.</summary>
+    /// <returns>Whether the event is new.</returns>
+    public static bool Add(Sql sql, EventRow row)
+    {
+        var known = Find(sql, row.Record.Id);
+        if (known is not null && (known.Stage >= row.Stage || known.Record.Conversation != row.Record.Conversation)) return false;
+        if (known is { Stage: EventStage.Delivered }) row = known with { Stage = row.Stage };
+        Write(sql, row);
+
+        object[] owner = [TargetOf(row), row.Record.Conversation, row.Event.Sender];
+        if (sql.Number($"SELECT count(*) FROM event WHERE {IsOwnChange}", [.. owner, Delete]) > 0) Erase(sql, owner);
+        return known is null;
+    }
+
+    public static EventRow? Find(Sql sql, string id) => sql.Query($"{Select} id = @p0", ReadRow, id).SingleOrDefault();
+
+    public static bool Contains(Sql sql, string conversation, ulong sequence) =>
+        sql.Number("SELECT count(*) FROM event WHERE conversation = @p0 AND sequence = @p1", conversation, (long)sequence) > 0;
+
+    public static void Remove(Sql sql, string id) => sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
+
+    public static void MarkArchived(Sql sql, IEnumerable<string> ids) =>
+        sql.ExecuteEach("UPDATE event SET stage = 2 WHERE id = @p0", ids.Select(object[] (id) => [id]));
+
+    /// <summary>Lists a few messages whose ids begin with some hexadecimal digits.</summary>
+    public static List<EventRow> Complete(Sql sql, string prefix) =>
+        sql.Query($"{Select} id >= @p0 AND id < @p1 AND action = {Message} LIMIT 5", ReadRow, prefix, prefix + "g");
+
+    /// <summary>Lists messages before a sequence, newest first.</summary>
+    /// <param name="conversation">Null for all but the requests and the hidden ones.</param>
+    public static List<EventRow> ListMessages(Sql sql, string? conversation, bool onlyPosts, ulong before, int offset, int limit) => sql.Query(
+        $"{Select} action = {Message} AND sequence < @p0 AND is_post >= @p1 "
+            + $"AND {(conversation is null ? IsAccepted : "conversation = @p3")} ORDER BY sequence DESC LIMIT @p2 OFFSET @p4",
+        ReadRow,
+        [(long)Math.Min(before, long.MaxValue), onlyPosts ? 1 : 0, limit, conversation ?? "", offset]);
+
+    /// <summary>Lists the edits, deletions and reactions of a message, oldest first.</summary>
+    public static List<EventRow> ListChanges(Sql sql, ReceivedEvent message) => sql.Query(
+        $"{Select} target = @p0 AND conversation = @p1 AND action <> {Message} ORDER BY sequence",
+        ReadRow,
+        message.Id,
+        message.Conversation);
+
+    public static List<EventRow> ListOutbox(Sql sql) => sql.Query($"{Select} stage < 2 AND stage = 0 ORDER BY sequence", ReadRow);
+
+    /// <summary>Events that expire stay out of the archive, and so do strangers' requests.</summary>
+    public static List<EventRow> ListUnarchived(Sql sql, int limit) => sql.Query(
+        $"{Select} stage < 2 AND stage = 1 AND expires_ms = 0 AND {IsAccepted} ORDER BY sequence LIMIT @p0", ReadRow, limit);
+
+    public static List<EventRow> ListExpired(Sql sql, long nowMs) =>
+        sql.Query($"{Select} expires_ms > 0 AND expires_ms <= @p0", ReadRow, nowMs);
+
+    /// <summary>Leaves a marker in the message's place.</summary>
+    private static void Erase(Sql sql, object[] owner)
+    {
+        sql.Execute($"DELETE FROM event WHERE {IsOwnChange}", [.. owner, Edit]);
+        foreach (var row in sql.Query($"{Select} {IsOwnChange}", ReadRow, [.. owner, Message]))
+        {
+            var message = row.Event.Message;
+            if (message.Type == MessageType.System) continue;
+            row.Event.Message = new SocialMessage
+            {
+                Type = message.Type,
+                ThreadId = message.ThreadId,
+                ReplyTo = message.ReplyTo,
+                IsPost = message.IsPost,
+                IsDeleted = true,
+            };
+            Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
+        }
+    }
+
+    private static void Write(Sql sql, EventRow row) => sql.ExecuteEach(
+        "INSERT OR REPLACE INTO event VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",
+        [[
+            row.Record.Id, row.Record.Conversation, (long)row.Record.Sequence, row.Event.Sender, (int)row.Event.ActionCase,
+            row.Event.Message?.IsPost == true ? 1 : 0, TargetOf(row), row.Event.ExpiresMs, (int)row.Stage, row.Record.ToByteArray(),
+        ]]);
+
+    private static EventRow ReadRow(DbDataReader row) =>
+        new(ReceivedEvent.Parser.ParseFrom((byte[])row[0]), (EventStage)row.GetInt32(1));
+}

@@ -1,0 +1,99 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Mvc;
+using Vivim.Actors.Parts;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Rpc;
+using Vivim.Messaging.Calls;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Gateway.Mailboxes;
+
+/// <summary>Implements the gRPC service vivim.v1.Messaging. messaging.proto documents each call.</summary>
+[ForPersons]
+[SameOrigin]
+internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostApplicationLifetime host)
+    : Protocol.V1.Messaging.MessagingBase
+{
+    private const int MaxMessageBytes = CircleEntry.MaxBytes + (1 << 10);
+
+    public static void Configure(IServiceCollection services) =>
+        services.AddGrpc().AddServiceOptions<MessagingService>(options => options.MaxReceiveMessageSize = MaxMessageBytes);
+
+    /// <summary>JSON carries an entry in base64.</summary>
+    public static void Map(IEndpointRouteBuilder app) =>
+        app.MapGrpcService<MessagingService>().WithMetadata(new RequestSizeLimitAttribute(MaxMessageBytes * 3 / 2));
+
+    public override async Task<GetMailboxResponse> GetMailbox(GetMailboxRequest request, ServerCallContext context)
+    {
+        var reader = Admit(context);
+        await context.TakeBytes(AnswerBytes.PageBytes);
+        return await messaging.Value.GetMailbox(reader, request, context.CancellationToken);
+    }
+
+    public override Task WatchMailbox(
+        WatchMailboxRequest request, IServerStreamWriter<MailboxSignal> responseStream, ServerCallContext context)
+    {
+        var person = Admit(context).Person;
+        return responseStream.Send(
+            token => messaging.Value.WatchMailbox(person, token), signal => signal, context.CancellationToken, host.ApplicationStopping);
+    }
+
+    public override async Task<AnswerContactResponse> AnswerContact(AnswerContactRequest request, ServerCallContext context)
+    {
+        await messaging.Value.AnswerContact(Admit(context).Person, request, context.CancellationToken);
+        return new AnswerContactResponse();
+    }
+
+    public override async Task<PublishKeyPackageResponse> PublishKeyPackage(
+        PublishKeyPackageRequest request, ServerCallContext context)
+    {
+        await messaging.Value.PublishKeyPackage(Admit(context).Person, request, context.CancellationToken);
+        return new PublishKeyPackageResponse();
+    }
+
+    public override async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request, ServerCallContext context)
+    {
+        Admit(context);
+        await context.TakeBytes(2 * AnswerBytes.PageBytes);
+        return await messaging.Value.ListKeyPackages(request, context.CancellationToken);
+    }
+
+    public override Task<AppendEntryResponse> AppendEntry(AppendEntryRequest request, ServerCallContext context) =>
+        messaging.Value.AppendEntry(Admit(context), request, context.CancellationToken);
+
+    public override async Task<ReadEntriesResponse> ReadEntries(ReadEntriesRequest request, ServerCallContext context)
+    {
+        var reader = Admit(context);
+        await context.TakeBytes(NodeMessaging.PageBytes);
+        return await messaging.Value.ReadEntries(reader, request, context.CancellationToken);
+    }
+
+    public override Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, ServerCallContext context)
+    {
+        Admit(context);
+        return messaging.Value.GetPublicCircle(request, context.CancellationToken);
+    }
+
+    public override async Task<ListPublicCirclesResponse> ListPublicCircles(
+        ListPublicCirclesRequest request, ServerCallContext context)
+    {
+        Admit(context);
+        await context.TakeBytes(AnswerBytes.PageBytes);
+        return await messaging.Value.ListPublicCircles(request, context.CancellationToken);
+    }
+
+    /// <summary>A token alone must not reveal whom a person talks to.</summary>
+    private static Reader Admit(ServerCallContext context)
+    {
+        var caller = context.Caller();
+        if (caller is not { Kind: CallerKind.Person, Did: { } person }) throw ErrorReason.NotAPerson.Because();
+        return caller.Device is null || caller.Device.Permissions.Contains(Permission.Message)
+            ? new Reader(person, caller.Origin)
+            : throw ErrorReason.SignerNotAuthorized.Because(
+                "this device may not use messages: remove it, and approve it again with --allow message");
+    }
+}

@@ -1,0 +1,151 @@
+using System.Diagnostics.Metrics;
+using Vivim.Chain.Queries;
+using Vivim.Messaging.Entities;
+using Vivim.Messaging.Operators;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Content;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>What one person, and what one other operator, may store here in a day.</summary>
+internal sealed record Quotas(Usage OfPerson, Usage OfOperator);
+
+/// <summary>Checks and charges each entry before its circle sees it. Thread-safe.</summary>
+internal sealed class EntryIntake(IChain chain, EntityRegions entities, IBlockList blocks, Quotas quotas, TimeProvider clock)
+{
+    /// <summary>Anybody can make operators, so all strangers share one quota, which is this part of one operator's.</summary>
+    private const int StrangersShare = 16;
+
+    /// <summary>Retention goes by the sequence, so a later one could keep an entry for ever.</summary>
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromDays(1);
+
+    /// <summary>The disk that holds the logs, or null if they are in PostgreSQL.</summary>
+    public required IDiskRoom? Disk { get; init; }
+
+    public required Routes Routes { get; init; }
+
+    public required Counter<long> Stored { get; init; }
+
+    /// <inheritdoc cref="CircleEntry.Verify"/>
+    public CircleEntry Verify(SignedEntry? entry) => CircleEntry.Verify(entry, chain.Genesis.ChainId);
+
+    /// <summary>Builds the command that charges a person with one entry.</summary>
+    public MailboxCommand Charge(Did person, int size) =>
+        new() { Owner = person.ToString(), Charge = new Usage { Entries = 1, Bytes = size }, Quota = quotas.OfPerson };
+
+    /// <summary>Appends an entry to a circle of this home.</summary>
+    /// <param name="origin">Whose turn the read of the chain takes.</param>
+    /// <returns>The entry's sequence, once it is durable.</returns>
+    public async Task<ulong> Append(CircleEntry entry, string home, string origin, CancellationToken cancellation)
+    {
+        if (entry.LacksPayload) throw ErrorReason.InvalidArgument.Because("the entry lacks its payload");
+        var body = entry.Body;
+        var size = entry.Message.CalculateSize();
+        Disk?.RequireRoom(size);
+        await RequireKey(entry, origin, cancellation);
+        var command = new CircleCommand { Circle = body.Circle, Home = home, Append = entry.Message };
+        var charge = Charge(entry.Sender, size);
+        charge.Charge.Requests = CountRequests(body);
+        if (FindRecipient(body) is { } recipient)
+        {
+            // The sender is not told, as the entry is stored all the same.
+            if (await blocks.IsBlocked(recipient, entry.Sender, cancellation)) command.Blocked.Add(body.Sender);
+            if (!body.PayloadHash.IsEmpty) charge.Contact = new Contact { Person = recipient.ToString(), IsAccepted = true };
+        }
+
+        await entities.Send(charge, cancellation);
+        var sequence = await entities.Send(command, cancellation);
+        Stored.Add(1);
+        return sequence;
+    }
+
+    /// <summary>Copies a part of another operator's log.</summary>
+    /// <param name="self">This cluster's name.</param>
+    /// <returns>The head of the replica.</returns>
+    /// <exception cref="MalformedException">No honest home sends such a slice.</exception>
+    public async Task<ulong> Replicate(Push push, string self, bool isStranger, CancellationToken cancellation)
+    {
+        var person = CircleFields.ParsePerson(push.Person);
+        var entries = VerifySlice(push);
+        if (push.Slice.Through > CircleCore.SequenceAt((clock.GetUtcNow() + MaxClockSkew).ToUnixTimeMilliseconds()))
+        {
+            throw ErrorReason.InvalidArgument.Because("the home's clock is more than a day ahead");
+        }
+
+        // This node may simply be behind the home's chain.
+        if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
+        {
+            await chain.Blocks.Require(push.Height, cancellation);
+            if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
+            {
+                throw ErrorReason.CircleForbidden.Because($"{person} has no mailbox here");
+            }
+        }
+
+        var size = push.CalculateSize();
+        Disk?.RequireRoom(size);
+        await entities.Send(ChargeOperator(push.Proof.Home, isStranger, size), cancellation);
+        var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
+        foreach (var entry in entries.Where(entry => entry.Body.Packet is not null).DistinctBy(entry => entry.Sender))
+        {
+            if (FindRecipient(entry.Body) is { } recipient && await blocks.IsBlocked(recipient, entry.Sender, cancellation))
+            {
+                command.Blocked.Add(entry.Body.Sender);
+            }
+        }
+
+        return await entities.Send(command, cancellation);
+    }
+
+    private static Did? FindRecipient(EntryBody body) =>
+        Did.TryParse(body.Packet?.Recipient, out var recipient) ? recipient : null;
+
+    private static int CountRequests(EntryBody body) => body switch
+    {
+        { Create.Kind: var kind } when !kind.IsAudience() => 1,
+        { Change.Action: RosterAction.Invite } => body.Change.Persons.Count,
+        _ => 0,
+    };
+
+    private MailboxCommand ChargeOperator(string home, bool isStranger, int size) => new()
+    {
+        Owner = isStranger ? "strangers" : home,
+        Charge = new Usage { Entries = 1, Bytes = size },
+        Quota = new Usage(quotas.OfOperator) { Bytes = quotas.OfOperator.Bytes / (isStranger ? StrangersShare : 1) },
+    };
+
+    private List<CircleEntry> VerifySlice(Push push)
+    {
+        if (push.Slice is not { } slice || !CircleFields.IsId(push.Circle)) throw new MalformedException("a push names no log");
+        List<CircleEntry> entries = [];
+        var previous = slice.After;
+        foreach (var logged in slice.Entries)
+        {
+            var entry = Verify(logged.Entry);
+            if (logged.Sequence <= previous || logged.Sequence > slice.Through || entry.Body.Circle != push.Circle)
+            {
+                throw new MalformedException("a slice holds an entry that is out of order, or of another circle");
+            }
+
+            previous = logged.Sequence;
+            entries.Add(entry);
+        }
+
+        return entries;
+    }
+
+    private async Task RequireKey(CircleEntry entry, string origin, CancellationToken cancellation)
+    {
+        if (entry.Body.Height > chain.State.Height) await chain.Blocks.Require(entry.Body.Height, cancellation);
+        var (identity, height, _) = await chain.Identities.Find(origin, entry.Sender, prove: false, cancellation);
+        if (identity.Record?.SigningKey == entry.Key) return;
+        if (identity.Devices.Any(device => device.Key == entry.Key && device.MayMessageAt(height + 1))) return;
+        throw ErrorReason.SignerNotAuthorized.Because($"{entry.Body.Key} may not send messages for {entry.Sender}");
+    }
+}

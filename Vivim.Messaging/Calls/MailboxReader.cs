@@ -1,0 +1,143 @@
+using Google.Protobuf;
+using Vivim.Chain.Queries;
+using Vivim.Messaging.Tables;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.</summary>
+internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList blocks, TimeProvider clock)
+{
+    private const int MailboxPageSize = 500;
+    private const int PublicPageSize = 50;
+
+    public async Task<GetMailboxResponse> ListMailbox(Reader reader, string after, CancellationToken cancellation)
+    {
+        var person = reader.Person.ToString();
+        var circles = await store.Read(sql => MemberTable.List(sql, person, after, MailboxPageSize), cancellation);
+        var response = new GetMailboxResponse { NextPageToken = circles.Count == MailboxPageSize ? circles[^1].Circle : "" };
+        if (circles.Count == 0) return response;
+
+        var blocked = await blocks.ListBlocked(reader.Person, cancellation);
+        var ties = await ReadTies(reader, circles, cancellation);
+        response.Items.AddRange(circles.Zip(ties, (circle, tie) => new MailboxItem
+        {
+            Circle = circle.Circle,
+            Kind = circle.Kind,
+            Head = circle.Head,
+            Other = circle.Member.Other,
+            Status = Classify(circle, tie, blocked.Contains(circle.Member.Other)),
+        }));
+        return response;
+    }
+
+    public async Task<ReadEntriesResponse> ReadEntries(Reader reader, string circle, ulong after, CancellationToken cancellation)
+    {
+        var person = reader.Person.ToString();
+        var membership = await store.Read(sql => MemberTable.Find(sql, person, circle), cancellation);
+        if (membership is null || !await MayRead(reader, membership, cancellation))
+        {
+            throw ErrorReason.CircleUnknown.Because($"you are in no circle {circle}");
+        }
+
+        var since = membership.Member.Since > 0 ? membership.Member.Since : long.MaxValue;
+        var page = await store.Read(sql => EntryTable.Read(sql, circle, after, membership.Head, since), cancellation);
+        var hasOthers = page.Rows.Exists(row => row.Sender != person);
+        var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var response = new ReadEntriesResponse
+        {
+            Next = page.Through,
+            HasMore = page.Through < membership.Head,
+            Epoch = membership.Position.Epoch,
+        };
+        foreach (var row in page.Rows.Where(row => row.Audience.Length == 0 || row.Audience.Contains(person, StringComparison.Ordinal)))
+        {
+            // The commit of a blocked sender still comes, or the reader would drop out of the group.
+            var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
+            if (isWithheld || (row.ExpiresMs > 0 && row.ExpiresMs <= nowMs)) row.Entry.Payload = ByteString.Empty;
+            response.Entries.Add(new LoggedEntry { Sequence = row.Sequence, Entry = row.Entry });
+        }
+
+        return response;
+    }
+
+    /// <summary>Lists the key packages that persons have published at this operator.</summary>
+    public Task<List<PersonKeyPackages>> ListKeyPackages(IEnumerable<string> persons, CancellationToken cancellation) => store.Read(
+        sql => persons.Select(person => new PersonKeyPackages
+        {
+            Person = person,
+            KeyPackages = { MailboxTable.Read(sql, person).Record.KeyPackages.Select(stored => stored.KeyPackage) },
+        }).ToList(),
+        cancellation);
+
+    public async Task<PublicCircle?> FindPublicCircle(string circle, CancellationToken cancellation) =>
+        await store.Read(sql => CircleTable.FindRoster(sql, circle), cancellation) is { Terms.Kind: CircleKind.Public } roster
+            ? Describe(roster)
+            : null;
+
+    public async Task<ListPublicCirclesResponse> ListPublicCircles(string after, CancellationToken cancellation)
+    {
+        var rosters = await store.Read(sql => CircleTable.ListPublic(sql, after, PublicPageSize), cancellation);
+        return new ListPublicCirclesResponse
+        {
+            Circles = { rosters.Select(Describe).Where(circle => circle.Members > 0) },
+            NextPageToken = rosters.Count == PublicPageSize ? rosters[^1].Circle : "",
+        };
+    }
+
+    private static PublicCircle Describe(Roster roster) => new()
+    {
+        Circle = roster.Circle,
+        Terms = roster.Terms,
+        Creator = roster.Creator,
+        Members = (uint)roster.ListJoined().Count(),
+        RosterHash = roster.Hash,
+    };
+
+    private static MailboxStatus Classify(Membership circle, Tie tie, bool isBlocked)
+    {
+        var member = circle.Member;
+        if (member.Other == member.Person) return MailboxStatus.Active;
+        if (isBlocked) return MailboxStatus.Hidden;
+        return circle.Kind switch
+        {
+            CircleKind.Friends => tie == Tie.Friend ? MailboxStatus.Active : MailboxStatus.Hidden,
+            CircleKind.Direct when circle.IsAccepted is { } isAccepted => isAccepted ? MailboxStatus.Active : MailboxStatus.Hidden,
+            CircleKind.Direct => tie == Tie.None ? MailboxStatus.Request : MailboxStatus.Active,
+            _ => member.Until > 0 ? MailboxStatus.Active : MailboxStatus.Request,
+        };
+    }
+
+    private async Task<bool> MayRead(Reader reader, Membership circle, CancellationToken cancellation) =>
+        circle.Kind != CircleKind.Friends
+        || circle.Member.Other == circle.Member.Person
+        || await ReadTies(reader, [circle], cancellation) is [Tie.Friend];
+
+    private async Task<List<Tie>> ReadTies(Reader reader, List<Membership> circles, CancellationToken cancellation)
+    {
+        var keys = circles.Select(circle => Did.Parse(circle.Member.Other))
+            .SelectMany(other => new[] { SocialKey.Friendship(reader.Person, other), StateKey.Edge(reader.Person, other) });
+        var values = (await chain.State.Get(reader.Origin, [.. keys], cancellation)).Value;
+        return [.. values.Chunk(2).Select(pair => ToTie(pair[0], pair[1]))];
+
+        static Tie ToTie(byte[]? friendship, byte[]? edge)
+        {
+            if (friendship is not null && FriendshipRecord.FromBytes(friendship).IsAccepted) return Tie.Friend;
+            return edge is null ? Tie.None : Tie.Followed;
+        }
+    }
+
+    /// <summary>How the reader stands to the other person of a circle.</summary>
+    private enum Tie
+    {
+        None,
+        Followed,
+        Friend,
+    }
+}

@@ -1,0 +1,157 @@
+using System.Runtime.CompilerServices;
+using Vivim.Messaging.Entities;
+using Vivim.Messaging.Operators;
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>
+/// The calls of messaging.proto, for the gateway. Each refuses by throwing <see cref="CallRefusedException"/>. Thread-safe.
+/// </summary>
+public sealed class NodeMessaging
+{
+    /// <summary>The size of a page of entries, unless one entry is larger.</summary>
+    public const int PageBytes = EntryTable.PageBytes;
+
+    private const int MaxKeyPackageBytes = 1_024;
+    private const int MaxWatchedCircles = 5_000;
+
+    private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SignalSpacing = TimeSpan.FromMilliseconds(100);
+
+    private readonly EntityContext context;
+    private readonly EntityRegions entities;
+    private readonly EntryIntake intake;
+    private readonly MailboxReader mailboxes;
+    private readonly OperatorClient operators;
+    private readonly HomeKey home;
+
+    internal NodeMessaging(
+        EntityContext context,
+        EntityRegions entities,
+        EntryIntake intake,
+        MailboxReader mailboxes,
+        OperatorClient operators,
+        HomeKey home)
+    {
+        this.context = context;
+        this.entities = entities;
+        this.intake = intake;
+        this.mailboxes = mailboxes;
+        this.operators = operators;
+        this.home = home;
+    }
+
+    /// <summary>Lists one page of the reader's circles.</summary>
+    public async Task<GetMailboxResponse> GetMailbox(Reader reader, GetMailboxRequest request, CancellationToken cancellation)
+    {
+        var response = await mailboxes.ListMailbox(reader, ValidatePageToken(request.PageToken), cancellation);
+        response.Home = await home.GetName(cancellation);
+        response.HasPeers = operators.IsEnabled;
+        return response;
+    }
+
+    /// <summary>Signals now, and then whenever the person's mailbox may have changed.</summary>
+    public async IAsyncEnumerable<MailboxSignal> WatchMailbox(Did person, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var name = person.ToString();
+        using var subscription = context.Signals.Subscribe();
+        subscription.Add([name]);
+        while (true)
+        {
+            subscription.Add(await context.Store.Read(sql => MemberTable.ListCircles(sql, name, MaxWatchedCircles), cancellation));
+            yield return new MailboxSignal();
+            await Task.Delay(SignalSpacing, context.Clock, cancellation);
+            await subscription.Wait(KeepAlive, context.Clock, cancellation);
+        }
+    }
+
+    /// <summary>Accepts or declines a stranger.</summary>
+    public async Task AnswerContact(Did person, AnswerContactRequest request, CancellationToken cancellation)
+    {
+        Validate(() => CircleFields.ParsePerson(request.Person));
+        var command = intake.Charge(person, request.CalculateSize());
+        command.Contact = new Contact { Person = request.Person, IsAccepted = request.IsAccepted };
+        await entities.Send(command, cancellation);
+        context.Signals.Publish([command.Owner]);
+    }
+
+    /// <summary>Replaces an installation's key package. Only devices decode it.</summary>
+    public Task PublishKeyPackage(Did person, PublishKeyPackageRequest request, CancellationToken cancellation)
+    {
+        if (request.Installation.Length != PublicKey.Size || request.KeyPackage.Length is 0 or > MaxKeyPackageBytes)
+        {
+            throw ErrorReason.InvalidArgument.Because(
+                $"an installation has {PublicKey.Size} bytes, and a key package 1 to {MaxKeyPackageBytes}");
+        }
+
+        // It costs no quota, so that a person who may send no more can still receive.
+        var package = new StoredKeyPackage { Installation = request.Installation, KeyPackage = request.KeyPackage };
+        return entities.Send(new MailboxCommand { Owner = person.ToString(), Publish = package }, cancellation);
+    }
+
+    /// <summary>Collects key packages from the persons' operators.</summary>
+    public async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request, CancellationToken cancellation)
+    {
+        if (request.Persons.Count is 0 or > PeerServer.MaxPersons)
+        {
+            throw ErrorReason.InvalidArgument.Because($"name 1 to {PeerServer.MaxPersons} persons");
+        }
+
+        Validate(() => request.Persons.Select(CircleFields.ParsePerson).ToList());
+        var found = await operators.ListKeyPackages([.. request.Persons.Distinct()], cancellation);
+        return new ListKeyPackagesResponse { Persons = { request.Persons.Select(person => found[person]) } };
+    }
+
+    /// <summary>Appends the caller's entry here, or at the circle's home.</summary>
+    public async Task<AppendEntryResponse> AppendEntry(Reader caller, AppendEntryRequest request, CancellationToken cancellation)
+    {
+        var entry = Validate(() => intake.Verify(request.Entry));
+        Validate(() => CircleFields.ParseKey(request.Home, "a circle's home"));
+        if (entry.Sender != caller.Person) throw ErrorReason.CircleForbidden.Because("the entry is another person's");
+        var sequence = request.Home == await home.GetName(cancellation)
+            ? await intake.Append(entry, request.Home, caller.Origin, cancellation)
+            : await operators.Append(request, cancellation);
+        return new AppendEntryResponse { Sequence = sequence };
+    }
+
+    /// <summary>Reads one page of a log.</summary>
+    public Task<ReadEntriesResponse> ReadEntries(Reader reader, ReadEntriesRequest request, CancellationToken cancellation) =>
+        mailboxes.ReadEntries(reader, ValidateId(request.Circle), request.After, cancellation);
+
+    /// <summary>Finds a public circle here or at a connected operator.</summary>
+    public async Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation) =>
+        await operators.FindPublicCircle(ValidateId(request.Circle), cancellation)
+        ?? throw ErrorReason.CircleUnknown.Because($"no public circle has the id {request.Circle}, and you are not invited to one");
+
+    /// <summary>Lists one page of the public circles.</summary>
+    public Task<ListPublicCirclesResponse> ListPublicCircles(ListPublicCirclesRequest request, CancellationToken cancellation) =>
+        mailboxes.ListPublicCircles(ValidatePageToken(request.PageToken), cancellation);
+
+    private static string ValidateId(string circle) =>
+        CircleFields.IsId(circle) ? circle : throw ErrorReason.InvalidArgument.Because("a circle's id has 64 hexadecimal digits");
+
+    private static string ValidatePageToken(string token) =>
+        token.Length == 0 || CircleFields.IsId(token)
+            ? token
+            : throw ErrorReason.InvalidArgument.Because("the page token is not one of this list");
+
+    private static T Validate<T>(Func<T> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (MalformedException e)
+        {
+            throw ErrorReason.InvalidArgument.Because(e.Message);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Vivim.Messaging.Entities;
+using Vivim.Messaging.Operators;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>Asks whichever operator is responsible, this one included, for a local caller. Thread-safe.</summary>
+internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes routes, MailboxReader mailboxes)
+{
+    private const int MaxSearchedOperators = 64;
+
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>The refusals of a home that a device acts on. Any other leaves the outcome open.</summary>
+    private static readonly string[] FinalReasons =
+    [
+        .. new[]
+        {
+            ErrorReason.CircleUnknown, ErrorReason.CircleForbidden, ErrorReason.CircleFull, ErrorReason.CircleConflict,
+            ErrorReason.EntryReplayed, ErrorReason.MessageQuotaExceeded, ErrorReason.SignerNotAuthorized,
+        }.Select(reason => reason.Name),
+    ];
+
+    public bool IsEnabled => links.IsEnabled;
+
+    /// <summary>Passes an entry on to its circle's home, and returns its sequence.</summary>
+    public async Task<ulong> Append(AppendEntryRequest request, CancellationToken cancellation) =>
+        await links.Ask(request.Home, new PeerRequest { Append = request }, PeerServer.AppendTimeout, cancellation) switch
+        {
+            { HasSequence: true } answer => answer.Sequence,
+            { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) => throw refusal.ToException(),
+            _ => throw ErrorReason.HomeUnreachable.Because("the operator that orders this circle does not answer"),
+        };
+
+    public async Task<Dictionary<string, PersonKeyPackages>> ListKeyPackages(
+        IReadOnlyList<string> persons, CancellationToken cancellation)
+    {
+        var self = await home.GetName(cancellation);
+        var homes = (await routes.Find(persons, cancellation)).GroupBy(route => route.Value, route => route.Key);
+        var answers = await Task.WhenAll(homes.Select(group => group.Key == self || group.Key.Length == 0
+            ? mailboxes.ListKeyPackages(group, cancellation)
+            : AskForKeyPackages(group.Key, [.. group], cancellation)));
+        return answers.SelectMany(answer => answer).ToDictionary(found => found.Person, StringComparer.Ordinal);
+    }
+
+    /// <summary>Prefers the home's word, since a replica ends when its last member here leaves.</summary>
+    public async Task<PublicCircle?> FindPublicCircle(string circle, CancellationToken cancellation)
+    {
+        var known = await mailboxes.FindPublicCircle(circle, cancellation);
+        if (known?.Terms.Home == await home.GetName(cancellation)) return known;
+
+        var request = new PeerRequest { PublicCircle = new GetPublicCircleRequest { Circle = circle } };
+        var operators = known is null ? links.Operators.Take(MaxSearchedOperators) : [known.Terms.Home];
+        var asked = operators.Select(async name =>
+            (await links.Ask(name, request, LookupTimeout, cancellation))?.PublicCircle is { Terms: not null } found
+            && found.Terms.Home == name
+            && IsCircle(found, circle)
+                ? found
+                : null);
+        await foreach (var answer in Task.WhenEach(asked).WithCancellation(cancellation))
+        {
+            if (await answer is { } found) return found;
+        }
+
+        return known;
+    }
+
+    private static bool IsCircle(PublicCircle found, string circle) =>
+        found.CalculateSize() < 8 << 10 && CircleId.Derive(found.Terms, found.Creator) == circle;
+
+    private async Task<List<PersonKeyPackages>> AskForKeyPackages(
+        string @operator, List<string> persons, CancellationToken cancellation)
+    {
+        var request = new PeerRequest { KeyPackages = new ListKeyPackagesRequest { Persons = { persons } } };
+        var answer = await links.Ask(@operator, request, LookupTimeout, cancellation);
+        return answer?.KeyPackages?.Persons is { } found && found.Select(one => one.Person).SequenceEqual(persons)
+            ? [.. found]
+            : persons.ConvertAll(person => new PersonKeyPackages { Person = person, IsUnknown = true });
+    }
+}

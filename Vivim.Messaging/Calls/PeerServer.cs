@@ -1,0 +1,68 @@
+using Vivim.Messaging.Operators;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Peers;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>Answers other operators from this cluster alone, and passes on the requests of members. Thread-safe.</summary>
+internal sealed class PeerServer(PeerCalls calls, OperatorLinks links, HomeKey home, EntryIntake intake, MailboxReader reader)
+{
+    /// <summary>The most persons in one request for key packages.</summary>
+    public const int MaxPersons = 50;
+
+    /// <summary>How long a node waits for another operator to append an entry.</summary>
+    public static readonly TimeSpan AppendTimeout = TimeSpan.FromSeconds(10);
+
+    public required CancellationToken Stopping { get; init; }
+
+    /// <returns>Null to stay silent.</returns>
+    /// <exception cref="MalformedException">The peer has sent what no honest one sends, and the router penalizes it.</exception>
+    public async Task<PeerAnswer?> Answer(PeerId from, PeerRequest request)
+    {
+        if (from.IsMember)
+        {
+            return await links.AskDirectly(request.PassTo, new PeerRequest(request) { PassTo = "" }, AppendTimeout, Stopping);
+        }
+
+        return request switch
+        {
+            { Identify: not null } => new PeerAnswer { Home = await links.ProveSelf(Stopping) },
+            { Push: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
+            { Append: { } append } => new PeerAnswer { Sequence = await Append(from, append) },
+            { KeyPackages: { } asked } => new PeerAnswer { KeyPackages = await ListKeyPackages(asked) },
+            { PublicCircle: { } asked } => new PeerAnswer { PublicCircle = await GetPublicCircle(asked.Circle) },
+            _ => throw ErrorReason.MethodUnknown.Because("the operator does not know this request"),
+        };
+    }
+
+    private async Task<ulong> Replicate(PeerId from, Push push)
+    {
+        var self = await home.GetName(Stopping);
+        if (home.Verify(push.Proof, from) is not { } sender) throw new MalformedException("a push has no proof of its home");
+        if (sender == self) throw ErrorReason.CircleForbidden.Because("two clusters have one home key");
+        return await intake.Replicate(push, self, calls.IsStranger(from), Stopping);
+    }
+
+    private async Task<ulong> Append(PeerId from, AppendEntryRequest request)
+    {
+        var entry = intake.Verify(request.Entry);
+        if (entry.Body.Create is not null) throw ErrorReason.CircleForbidden.Because("create a circle at your own operator");
+        var origin = calls.IsStranger(from) ? "strangers" : from.Value;
+        return await intake.Append(entry, await home.GetName(Stopping), origin, Stopping);
+    }
+
+    private async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request)
+    {
+        if (request.Persons.Count > MaxPersons) throw new MalformedException("a request names too many persons");
+        var persons = request.Persons.Select(person => CircleFields.ParsePerson(person).ToString()).ToList();
+        return new ListKeyPackagesResponse { Persons = { await reader.ListKeyPackages(persons, Stopping) } };
+    }
+
+    private async Task<PublicCircle> GetPublicCircle(string circle) =>
+        (CircleFields.IsId(circle) ? await reader.FindPublicCircle(circle, Stopping) : null)
+        ?? throw ErrorReason.CircleUnknown.Because();
+}

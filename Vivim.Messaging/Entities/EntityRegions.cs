@@ -1,0 +1,86 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Google.Protobuf;
+using Vivim.Actors.Serialization;
+using Vivim.Actors.Sharding;
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Messaging.Entities;
+
+/// <summary>What all circles and mailboxes of a node share.</summary>
+internal sealed record EntityContext(MessageStore Store, ChangeSignals Signals, long MaxArchiveBytes, TimeProvider Clock)
+{
+    public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
+}
+
+/// <summary>Starts the shard regions of circles and mailboxes, and sends them commands. Thread-safe.</summary>
+internal sealed class EntityRegions(ActorSystem system)
+{
+    private const int Shards = 16;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    public static async Task<EntityRegions> Start(ActorSystem system, EntityContext context)
+    {
+        var sharding = ClusterSharding.Get(system);
+        var settings = ShardRegions.Settings(system).WithPassivateIdleAfter(IdleTimeout);
+        await sharding.StartAsync(
+            CircleActor.Region,
+            id => Props.CreateBy(new Producer<CircleActor>(() => new CircleActor(id, context))),
+            settings,
+            HashCodeMessageExtractor.Create(Shards, message => (message as CircleCommand)?.Circle));
+        await sharding.StartAsync(
+            MailboxActor.Region,
+            owner => Props.CreateBy(new Producer<MailboxActor>(() => new MailboxActor(owner, context))),
+            settings,
+            HashCodeMessageExtractor.Create(Shards, message => (message as MailboxCommand)?.Owner));
+        return new EntityRegions(system);
+    }
+
+    /// <summary>Returns the answer's sequence once the outcome is durable.</summary>
+    /// <exception cref="CallRefusedException">The entity has refused, or NOT_ANSWERED: the outcome is unknown.</exception>
+    public Task<ulong> Send(CircleCommand command, CancellationToken cancellation) => Ask(CircleActor.Region, command, cancellation);
+
+    /// <inheritdoc cref="Send(CircleCommand, CancellationToken)"/>
+    public Task Send(MailboxCommand command, CancellationToken cancellation) => Ask(MailboxActor.Region, command, cancellation);
+
+    private async Task<ulong> Ask(string region, object command, CancellationToken cancellation)
+    {
+        try
+        {
+            var answer = await ShardRegions.WhileRunning(system, region).Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
+            return answer.Refusal is { } refusal ? throw refusal.ToException() : answer.Sequence;
+        }
+        catch (AskTimeoutException)
+        {
+            throw ErrorReason.NotAnswered.Because($"the region {region} does not answer: try again shortly");
+        }
+    }
+
+    /// <summary>Props made from an expression would compile it for each entity.</summary>
+    private sealed class Producer<TActor>(Func<TActor> create) : IIndirectActorProducer
+        where TActor : ActorBase
+    {
+        public Type ActorType => typeof(TActor);
+
+        public ActorBase Produce() => create();
+
+        public void Release(ActorBase actor)
+        {
+        }
+    }
+}
+
+/// <summary>Serializes what a node and the entities send each other.</summary>
+internal sealed class CircleSerializer(ExtendedActorSystem system) : ManifestSerializer(system, SerializerId.Messages, All)
+{
+    public static readonly IReadOnlyList<MessageForm> All =
+    [
+        MessageForm.Of("circle-command/1", command => command.ToByteArray(), bytes => CircleCommand.Parser.ParseFrom(bytes)),
+        MessageForm.Of("mailbox-command/1", command => command.ToByteArray(), bytes => MailboxCommand.Parser.ParseFrom(bytes)),
+        MessageForm.Of("entity-answer/1", answer => answer.ToByteArray(), bytes => EntityAnswer.Parser.ParseFrom(bytes)),
+    ];
+}

@@ -1,0 +1,22 @@
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Entities;
+
+/// <summary>The single writer of one person's mailbox, so that one quota holds on all nodes.</summary>
+internal sealed class MailboxActor(string owner, EntityContext context) : StoredEntity<MailboxCore, MailboxCommand>(context.Store)
+{
+    public const string Region = "mailboxes";
+
+    protected override MailboxCore Load(Sql sql) => new(owner, MailboxTable.Read(sql, owner), MailboxTable.ListContacts(sql, owner));
+
+    protected override ulong Handle(MailboxCore core, MailboxCommand command)
+    {
+        core.Handle(command, context.NowMs);
+        return 0;
+    }
+
+    protected override Task<bool>? Commit(MailboxCore core) =>
+        core.TakeCommit() is { } commit ? context.Store.Commit(sql => MailboxTable.Write(sql, commit)) : null;
+}

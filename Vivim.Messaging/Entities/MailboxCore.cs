@@ -1,0 +1,91 @@
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Messaging.Entities;
+
+/// <summary>One person's key packages, daily quota, and decisions about strangers.</summary>
+internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Contact> contacts)
+{
+    public const int MaxKeyPackages = 8;
+
+    public const int MaxContacts = 50_000;
+
+    private const long DayMs = 24 * 60 * 60 * 1_000;
+
+    /// <summary>Usage is written once in so many charges, so a restart forgives at most this many entries and bytes.</summary>
+    private const int UnsavedEntries = 64;
+
+    private const int UnsavedBytes = 1 << 20;
+
+    private readonly MailboxRecord record = row.Record;
+    private readonly Dictionary<string, bool> contacts = contacts.ToDictionary(one => one.Person, one => one.IsAccepted);
+    private readonly List<Contact> changedContacts = [];
+    private long version = row.Version;
+    private Usage unsaved = new();
+    private bool isChanged;
+
+    /// <exception cref="CallRefusedException">MESSAGE_QUOTA_EXCEEDED. Nothing has changed.</exception>
+    public void Handle(MailboxCommand command, long nowMs)
+    {
+        if (command.Contact is { } added && contacts.Count >= MaxContacts && !contacts.ContainsKey(added.Person))
+        {
+            throw ErrorReason.MessageQuotaExceeded.Because($"a mailbox has at most {MaxContacts} contacts");
+        }
+
+        if (command.Charge is { } charge) Charge(charge, command.Quota, nowMs / DayMs);
+        if (command.Contact is { } contact) Decide(contact);
+        if (command.Publish is { } package) Publish(package);
+    }
+
+    /// <summary>Returns the changes that must be durable before the answers leave, or null.</summary>
+    public MailboxCommit? TakeCommit()
+    {
+        if (!isChanged && unsaved is { Requests: 0, Entries: < UnsavedEntries, Bytes: < UnsavedBytes }) return null;
+        var commit = new MailboxCommit(owner, new MailboxRow(++version, record.Clone()), [.. changedContacts]);
+        changedContacts.Clear();
+        unsaved = new Usage();
+        isChanged = false;
+        return commit;
+    }
+
+    private static Usage Add(Usage one, Usage other) => new()
+    {
+        Entries = one.Entries + other.Entries,
+        Bytes = one.Bytes + other.Bytes,
+        Requests = one.Requests + other.Requests,
+    };
+
+    private static void RequireWithin(long used, long quota, string unit)
+    {
+        if (used <= quota) return;
+        throw ErrorReason.MessageQuotaExceeded.Because($"the quota of {quota} {unit} a day is used up; it renews at 00:00 UTC");
+    }
+
+    private void Charge(Usage charge, Usage quota, long day)
+    {
+        var used = day <= record.Day && record.Usage is { } earlier ? Add(earlier, charge) : charge;
+        RequireWithin(used.Entries, quota.Entries, "messages");
+        RequireWithin(used.Bytes, quota.Bytes, "bytes of messages");
+        if (charge.Requests > 0) RequireWithin(used.Requests, quota.Requests, "new conversations and invitations");
+        record.Day = Math.Max(day, record.Day);
+        record.Usage = used;
+        unsaved = Add(unsaved, charge);
+    }
+
+    private void Decide(Contact contact)
+    {
+        if (contacts.TryGetValue(contact.Person, out var isAccepted) && isAccepted == contact.IsAccepted) return;
+        contacts[contact.Person] = contact.IsAccepted;
+        changedContacts.Add(contact);
+        isChanged = true;
+    }
+
+    private void Publish(StoredKeyPackage package)
+    {
+        var others = record.KeyPackages.Where(one => one.Installation != package.Installation).Take(MaxKeyPackages - 1).ToList();
+        record.KeyPackages.Clear();
+        record.KeyPackages.AddRange([package, .. others]);
+        isChanged = true;
+    }
+}

@@ -1,0 +1,121 @@
+using System.Data.Common;
+using Akka.Actor;
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Entities;
+
+/// <summary>
+/// A sharded entity that recovers its core from its own rows, and answers a command only when its effects are durable.
+/// Commands that arrive during a commit share the next. After a failed commit it restarts, and loads again (ADR 38).
+/// </summary>
+internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : UntypedActor
+    where TCore : class
+{
+    private static readonly EntityAnswer Unavailable = new() { Refusal = ErrorReason.DatabaseUnavailable.Because().ToRefusal() };
+
+    private TCore? core;
+    private List<Reply> waiting = [];
+    private List<Reply>? committing;
+
+    /// <summary>Runs on a thread of the store.</summary>
+    protected abstract TCore Load(Sql sql);
+
+    /// <returns>The answer's sequence.</returns>
+    /// <exception cref="CallRefusedException">The command is refused.</exception>
+    protected abstract ulong Handle(TCore core, TCommand command);
+
+    /// <summary>Starts to write the core's changes, or returns null if there is none.</summary>
+    /// <returns>False if another incarnation has written the rows.</returns>
+    protected abstract Task<bool>? Commit(TCore core);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case TCommand command when core is null:
+                RunTask(() => Recover(command));
+                break;
+            case TCommand command:
+                Execute(core, command);
+                break;
+            case Committed committed when core is not null && ReferenceEquals(committed.Replies, committing):
+                Complete(core, committed);
+                break;
+            case Committed:
+                // An earlier incarnation began this commit.
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private async Task Recover(TCommand first)
+    {
+        try
+        {
+            core = await store.Read(Load, CancellationToken.None);
+        }
+        catch (Exception e) when (e is DbException or CallRefusedException)
+        {
+            Sender.Tell(Unavailable);
+            return;
+        }
+
+        Execute(core, first);
+    }
+
+    private void Execute(TCore loaded, TCommand command)
+    {
+        var answer = new EntityAnswer();
+        try
+        {
+            answer.Sequence = Handle(loaded, command);
+        }
+        catch (CallRefusedException refusal)
+        {
+            answer.Refusal = refusal.ToRefusal();
+        }
+
+        waiting.Add(new Reply(Sender, answer));
+        CommitWaiting(loaded);
+    }
+
+    private void CommitWaiting(TCore loaded)
+    {
+        if (committing is not null || waiting.Count == 0) return;
+        var replies = waiting;
+        waiting = [];
+        if (Commit(loaded) is not { } commit)
+        {
+            replies.ForEach(reply => reply.To.Tell(reply.Answer));
+            return;
+        }
+
+        committing = replies;
+        commit.PipeTo(
+            Self,
+            success: isWritten => new Committed(replies, isWritten ? null : new InvalidOperationException("its rows have changed")),
+            failure: cause => new Committed(replies, cause));
+    }
+
+    private void Complete(TCore loaded, Committed committed)
+    {
+        committing = null;
+        if (committed.Failure is { } failure)
+        {
+            foreach (var reply in committed.Replies.Concat(waiting)) reply.To.Tell(Unavailable);
+            throw new InvalidOperationException($"{Self.Path.Name} cannot be written: {failure.Message}", failure);
+        }
+
+        committed.Replies.ForEach(reply => reply.To.Tell(reply.Answer));
+        CommitWaiting(loaded);
+    }
+
+    private sealed record Reply(IActorRef To, EntityAnswer Answer);
+
+    private sealed record Committed(List<Reply> Replies, Exception? Failure) : INoSerializationVerificationNeeded;
+}

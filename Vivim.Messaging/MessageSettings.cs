@@ -1,0 +1,30 @@
+using Vivim.Actors.Settings;
+using Vivim.Actors.Tasks;
+using Vivim.Messaging.Calls;
+using Vivim.Messaging.V1;
+
+namespace Vivim.Messaging;
+
+/// <summary>The section <c>messages</c> of hocon/vivim.conf.</summary>
+/// <param name="Keep">How long a node keeps a message for devices that are away.</param>
+internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArchiveBytes, Schedule Upkeep)
+{
+    private const long MaxBytes = 1L << 50;
+
+    /// <exception cref="SettingsException">A value is invalid.</exception>
+    public static MessageSettings From(SettingsReader reader)
+    {
+        var ofPerson = new Usage
+        {
+            Entries = reader.Number("messages.daily-entries", 1, 1_000_000_000),
+            Bytes = reader.Bytes("messages.daily-bytes", 1, MaxBytes),
+            Requests = reader.Number("messages.daily-requests", 0, 1_000_000),
+        };
+        var ofOperator = new Usage { Entries = long.MaxValue, Bytes = reader.Bytes("messages.daily-operator-bytes", 1, MaxBytes) };
+        return new MessageSettings(
+            reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650)),
+            new Quotas(ofPerson, ofOperator),
+            reader.Bytes("messages.max-archive-bytes", 0, MaxBytes),
+            new WorkerSection(reader, "gc").ReadSchedule("message-upkeep", "message-schedule"));
+    }
+}

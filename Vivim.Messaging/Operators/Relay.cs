@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Vivim.Messaging.Tables;
+using Vivim.Protocol.Circles;
+
+namespace Vivim.Messaging.Operators;
+
+/// <summary>
+/// Sends the logs of this home to the operators of their members. What is due stands in the tables, so an outage or a
+/// restart loses nothing. Signals only make it prompt.
+/// </summary>
+internal sealed class Relay(MessageStore store, HomeKey home, Routes routes, OperatorLinks links, TimeProvider clock)
+{
+    /// <summary>How often <see cref="Run"/> should be called.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>The node that has written a log sends it first. The others step in if that node has no connection.</summary>
+    private static readonly TimeSpan StandbyDelay = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<string, long> changed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
+    private long lastScan = clock.GetTimestamp();
+
+    /// <summary>Notes that logs have grown. Thread-safe.</summary>
+    public void Notice(IEnumerable<string> topics, bool isWrittenHere)
+    {
+        if (!links.IsEnabled) return;
+        var due = clock.GetTimestamp() + (isWrittenHere ? 0 : (long)(StandbyDelay.TotalSeconds * clock.TimestampFrequency));
+        foreach (var circle in topics.Where(CircleFields.IsId)) changed.TryAdd(circle, due);
+    }
+
+    /// <summary>Hands the due work to one lane for each connected operator, and waits for none of them.</summary>
+    public async Task Run(CancellationToken cancellation)
+    {
+        links.Refresh(cancellation);
+        var self = await home.GetName(cancellation);
+        var operators = links.Operators;
+        foreach (var gone in lanes.Keys.Except(operators).ToList()) lanes.Remove(gone);
+        foreach (var name in operators.Except(lanes.Keys).ToList())
+        {
+            lanes[name] = new RelayLane(self, name, store, links, clock) { Routes = routes };
+        }
+
+        var needsScan = await routes.FollowChain(cancellation);
+        if (clock.GetElapsedTime(lastScan) >= ScanInterval)
+        {
+            await routes.UpdateAll(onlyUnrouted: true, cancellation);
+            lastScan = clock.GetTimestamp();
+            needsScan = true;
+        }
+
+        var now = clock.GetTimestamp();
+        foreach (var (circle, _) in changed.Where(change => change.Value <= now).ToList())
+        {
+            changed.TryRemove(circle, out _);
+            await routes.Complete(circle, cancellation);
+            foreach (var delivery in await store.Read(sql => RouteTable.ListDueOfCircle(sql, self, circle), cancellation))
+            {
+                lanes.GetValueOrDefault(delivery.Operator)?.Add(delivery);
+            }
+        }
+
+        foreach (var lane in lanes.Values) await lane.Continue(needsScan, cancellation);
+    }
+}

@@ -1,0 +1,85 @@
+using Vivim.Chain.Queries;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Messaging.Tables;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Messaging.Operators;
+
+/// <summary>Finds on the chain where persons have their mailboxes, and keeps the table of routes current.</summary>
+internal sealed class Routes(IChain chain, MessageStore store)
+{
+    private const string Caller = "messages";
+
+    private static readonly EventFilter Moves = new([], [LedgerEventType.EndpointsSet]);
+
+    /// <summary>The events from here on are not yet in the table. Null until all routes have been read once.</summary>
+    private EventCursor? next;
+
+    /// <summary>No route is newer than this height. Thread-safe.</summary>
+    public ulong Height => chain.State.Height;
+
+    /// <summary>Returns each person's operator, or an empty text if the person has named none. Thread-safe.</summary>
+    public async Task<Dictionary<string, string>> Find(IReadOnlyList<string> persons, CancellationToken cancellation)
+    {
+        Dictionary<string, string> routes = new(StringComparer.Ordinal);
+        foreach (var batch in persons.Chunk(RouteTable.PageSize))
+        {
+            var found = await chain.Identities.Find(Caller, batch.Select(Did.Parse), prove: false, cancellation);
+            foreach (var (person, identity) in batch.Zip(found.Value)) routes[person] = MailboxEndpoint.Find(identity.Endpoints) ?? "";
+        }
+
+        return routes;
+    }
+
+    /// <summary>Reads the endpoints that have changed.</summary>
+    /// <returns>Whether a route has changed.</returns>
+    public async Task<bool> FollowChain(CancellationToken cancellation)
+    {
+        var height = chain.State.Height;
+        if (next is not { } from)
+        {
+            await UpdateAll(onlyUnrouted: false, cancellation);
+            next = new EventCursor(height + 1, 0);
+            return true;
+        }
+
+        if (from.Height > height) return false;
+        try
+        {
+            var page = await chain.Events.Page(Caller, Moves, from, RouteTable.PageSize, cancellation);
+            await Update([.. page.Events.Select(item => item.Event!.Actor.ToString()).Distinct()], cancellation);
+            next = page.Next;
+            return page.Events.Count > 0;
+        }
+        catch (Exception e) when (e is EventsPrunedException or CursorInFutureException)
+        {
+            next = null;
+            return false;
+        }
+    }
+
+    /// <summary>Looks up the new members of a circle.</summary>
+    public async Task Complete(string circle, CancellationToken cancellation) =>
+        await Update(await store.Read(sql => RouteTable.ListUnrouted(sql, circle), cancellation), cancellation);
+
+    /// <summary>Looks up the members of all circles.</summary>
+    public async Task UpdateAll(bool onlyUnrouted, CancellationToken cancellation)
+    {
+        var after = "";
+        while (await store.Read(sql => RouteTable.ListPersons(sql, after, onlyUnrouted), cancellation) is [.., var last] persons)
+        {
+            await Update(persons, cancellation);
+            after = last;
+        }
+    }
+
+    private async Task Update(List<string> persons, CancellationToken cancellation)
+    {
+        if (persons.Count == 0) return;
+        var routes = await Find(persons, cancellation);
+        await store.Write(sql => RouteTable.Set(sql, routes), cancellation);
+    }
+}

@@ -1,0 +1,65 @@
+using Vivim.Protocol.V1;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>Where a circle's log stands.</summary>
+/// <param name="Head">The last sequence, or 0 before the creation.</param>
+/// <param name="Bytes">The size of all entries so far.</param>
+internal readonly record struct LogPosition(ulong Head, ulong Epoch, long Bytes);
+
+/// <summary>The last entry of one installation.</summary>
+internal sealed record SourceRow(string Source, ulong Counter, string EntryId, ulong Sequence);
+
+/// <summary>How long a node keeps an entry.</summary>
+internal enum EntryClass
+{
+    /// <summary>For ever. Every member reads it, however late they have joined.</summary>
+    Roster,
+
+    /// <summary>Until the operator's retention ends.</summary>
+    Packet,
+
+    /// <summary>For ever.</summary>
+    Archive,
+}
+
+/// <summary>An entry of a log.</summary>
+/// <param name="Audience">For a grant, the persons who may read it. Otherwise empty.</param>
+/// <param name="IsWithheld">Whether the recipient had blocked the sender when it arrived.</param>
+internal sealed record EntryRow(
+    ulong Sequence, string Sender, EntryClass Class, string Audience, long ExpiresMs, bool IsWithheld, SignedEntry Entry);
+
+/// <summary>What a person may read of a circle.</summary>
+/// <param name="Other">The peer, the inviter, or the owner of a circle of friends.</param>
+/// <param name="Since">The sequence at which the person has joined, or 0.</param>
+/// <param name="Until">The sequence at which the person has left, or 0.</param>
+internal sealed record MemberRow(string Person, string Other, ulong Since, ulong Until);
+
+/// <summary>What an entry does to a person's row.</summary>
+internal enum MemberEffect
+{
+    /// <summary>Writes the row anew.</summary>
+    Replace,
+
+    /// <summary>Adds the row unless there is one.</summary>
+    Add,
+
+    /// <summary>Sets only <see cref="MemberRow.Until"/>.</summary>
+    End,
+}
+
+/// <summary>The changes of one circle that become durable together.</summary>
+/// <param name="Before">The head that the database must still have.</param>
+internal sealed record CircleCommit(string Circle, ulong Before)
+{
+    public LogPosition Position { get; set; }
+
+    /// <summary>Null if it is unchanged.</summary>
+    public Roster? Roster { get; set; }
+
+    public List<EntryRow> Entries { get; } = [];
+
+    public Dictionary<string, SourceRow> Sources { get; } = new(StringComparer.Ordinal);
+
+    public List<(MemberEffect Effect, MemberRow Row)> Members { get; } = [];
+}

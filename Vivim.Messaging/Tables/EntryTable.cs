@@ -1,0 +1,94 @@
+using System.Data.Common;
+using Google.Protobuf;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>Some entries in order.</summary>
+/// <param name="Through">The sequence up to which no entry is left out.</param>
+internal sealed record EntryPage(List<EntryRow> Rows, ulong Through);
+
+/// <summary>The logs of all circles.</summary>
+internal static class EntryTable
+{
+    /// <summary>A page has at most this many bytes, or else one entry.</summary>
+    public const int PageBytes = 512 << 10;
+
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS circle_entry (
+          circle TEXT NOT NULL, sequence BIGINT NOT NULL, sender TEXT NOT NULL, class BIGINT NOT NULL,
+          expires_ms BIGINT NOT NULL, is_withheld BIGINT NOT NULL, audience TEXT NOT NULL, signature BYTEA NOT NULL,
+          body BYTEA NOT NULL, payload BYTEA NOT NULL, PRIMARY KEY (circle, sequence));
+        CREATE INDEX IF NOT EXISTS circle_entry_age ON circle_entry (sequence) WHERE class = 1;
+        CREATE INDEX IF NOT EXISTS circle_entry_expiry ON circle_entry (expires_ms) WHERE expires_ms > 0;
+        """;
+
+    private const int PageSize = 500;
+    private const int DeletedAtOnce = 500;
+
+    private const string InRange = "FROM circle_entry WHERE circle = @p0 AND sequence > @p1 AND sequence <= @p2 "
+        + "AND (class = 0 OR sequence >= @p3) ORDER BY sequence";
+
+    public static void Add(Sql sql, string circle, IEnumerable<EntryRow> rows) => sql.ExecuteEach(
+        "INSERT INTO circle_entry VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",
+        rows.Select(object[] (row) =>
+        [
+            circle, (long)row.Sequence, row.Sender, (long)row.Class, row.ExpiresMs, row.IsWithheld ? 1L : 0L, row.Audience,
+            row.Entry.Signature.ToByteArray(), row.Entry.Body.ToByteArray(), row.Entry.Payload.ToByteArray(),
+        ]));
+
+    /// <summary>Reads one page of the entries after a sequence and up to another.</summary>
+    /// <param name="since">Before this sequence, the page has only changes of the roster.</param>
+    public static EntryPage Read(Sql sql, string circle, ulong after, ulong through, ulong since)
+    {
+        if (after >= through) return new EntryPage([], after);
+        var sizes = sql.Query(
+            $"SELECT sequence, length(body) + length(payload) {InRange} LIMIT {PageSize}",
+            row => (Sequence: (ulong)row.GetInt64(0), Bytes: row.GetInt64(1)),
+            [circle, (long)after, (long)through, (long)since]);
+        var count = 0;
+        for (var bytes = 0L; count < sizes.Count && (count == 0 || bytes + sizes[count].Bytes <= PageBytes); count++)
+        {
+            bytes += sizes[count].Bytes;
+        }
+
+        if (count == PageSize || count < sizes.Count) through = sizes[count - 1].Sequence;
+        var rows = sql.Query(
+            $"SELECT sequence, sender, class, audience, expires_ms, is_withheld, signature, body, payload {InRange}",
+            ReadRow,
+            [circle, (long)after, (long)through, (long)since]);
+        return new EntryPage(rows, through);
+    }
+
+    /// <summary>Deletes some of the packets before a sequence, and returns their number.</summary>
+    public static int DeleteBefore(Sql sql, ulong sequence) => sql.Execute(
+        $"""
+        DELETE FROM circle_entry WHERE (circle, sequence) IN
+          (SELECT circle, sequence FROM circle_entry WHERE class = 1 AND sequence < @p0 LIMIT {DeletedAtOnce})
+        """,
+        (long)sequence);
+
+    /// <summary>Drops some of the expired payloads, and returns their number. The commits beside them stay.</summary>
+    public static int DropExpired(Sql sql, long nowMs) => sql.Execute(
+        $"""
+        UPDATE circle_entry SET payload = @p0, expires_ms = 0 WHERE (circle, sequence) IN
+          (SELECT circle, sequence FROM circle_entry WHERE expires_ms > 0 AND expires_ms <= @p1 LIMIT {DeletedAtOnce})
+        """,
+        Array.Empty<byte>(),
+        nowMs);
+
+    private static EntryRow ReadRow(DbDataReader row) => new(
+        (ulong)row.GetInt64(0),
+        row.GetString(1),
+        (EntryClass)row.GetInt64(2),
+        row.GetString(3),
+        row.GetInt64(4),
+        row.GetInt64(5) != 0,
+        new SignedEntry
+        {
+            Signature = UnsafeByteOperations.UnsafeWrap((byte[])row[6]),
+            Body = UnsafeByteOperations.UnsafeWrap((byte[])row[7]),
+            Payload = UnsafeByteOperations.UnsafeWrap((byte[])row[8]),
+        });
+}

@@ -1,0 +1,51 @@
+using Google.Protobuf;
+using Vivim.Messaging.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>A mailbox's record.</summary>
+/// <param name="Version">Grows with each write. It is 0 before the first.</param>
+internal sealed record MailboxRow(long Version, MailboxRecord Record);
+
+/// <summary>The changes of one mailbox that become durable together.</summary>
+internal sealed record MailboxCommit(string Owner, MailboxRow Row, IReadOnlyList<Contact> Contacts);
+
+/// <summary>Each person's key packages, use of the quota, and decisions about strangers.</summary>
+internal static class MailboxTable
+{
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS mailbox (owner TEXT PRIMARY KEY, version BIGINT NOT NULL, record BYTEA NOT NULL);
+        CREATE TABLE IF NOT EXISTS mailbox_contact (
+          owner TEXT NOT NULL, person TEXT NOT NULL, is_accepted BIGINT NOT NULL, PRIMARY KEY (owner, person));
+        """;
+
+    public static MailboxRow Read(Sql sql, string owner) => sql.Query(
+        "SELECT version, record FROM mailbox WHERE owner = @p0",
+        row => new MailboxRow(row.GetInt64(0), MailboxRecord.Parser.ParseFrom((byte[])row[1])),
+        owner).SingleOrDefault() ?? new MailboxRow(0, new MailboxRecord());
+
+    public static List<Contact> ListContacts(Sql sql, string owner) => sql.Query(
+        "SELECT person, is_accepted FROM mailbox_contact WHERE owner = @p0",
+        row => new Contact { Person = row.GetString(0), IsAccepted = row.GetInt64(1) != 0 },
+        owner);
+
+    /// <returns>False if another incarnation has written the mailbox. Nothing is written then.</returns>
+    public static bool Write(Sql sql, MailboxCommit commit)
+    {
+        var changed = sql.ExecuteEach(
+            """
+            INSERT INTO mailbox VALUES (@p0, @p1, @p2) ON CONFLICT (owner)
+            DO UPDATE SET version = excluded.version, record = excluded.record WHERE mailbox.version = excluded.version - 1
+            """,
+            [[commit.Owner, commit.Row.Version, commit.Row.Record.ToByteArray()]]);
+        if (changed == 0) return false;
+        sql.ExecuteEach(
+            """
+            INSERT INTO mailbox_contact VALUES (@p0, @p1, @p2) ON CONFLICT (owner, person)
+            DO UPDATE SET is_accepted = excluded.is_accepted
+            """,
+            commit.Contacts.Select(object[] (contact) => [commit.Owner, contact.Person, contact.IsAccepted ? 1L : 0L]));
+        return true;
+    }
+}

@@ -1,0 +1,59 @@
+using System.Data.Common;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>A circle as one person's mailbox lists it.</summary>
+/// <param name="IsAccepted">What the person has decided about the other one, or null.</param>
+internal sealed record Membership(string Circle, CircleKind Kind, LogPosition Position, MemberRow Member, bool? IsAccepted)
+{
+    /// <summary>The last sequence that the person may read.</summary>
+    public ulong Head => Member.Until > 0 ? Member.Until : Position.Head;
+}
+
+/// <summary>Who may read which part of which log. A message is stored once, and not in each member's mailbox.</summary>
+internal static class MemberTable
+{
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS circle_member (
+          person TEXT NOT NULL, circle TEXT NOT NULL, other TEXT NOT NULL, since BIGINT NOT NULL, until BIGINT NOT NULL,
+          PRIMARY KEY (person, circle));
+        CREATE INDEX IF NOT EXISTS circle_member_circle ON circle_member (circle);
+        """;
+
+    private const string Insert = "INSERT INTO circle_member VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (person, circle)";
+
+    private const string SelectOfPerson = """
+        SELECT c.id, c.kind, c.head, c.epoch, c.bytes, m.person, m.other, m.since, m.until, k.is_accepted
+        FROM circle_member m JOIN circle c ON c.id = m.circle
+        LEFT JOIN mailbox_contact k ON k.owner = m.person AND k.person = m.other
+        WHERE m.person = @p0
+        """;
+
+    public static void Write(Sql sql, string circle, MemberEffect effect, MemberRow row) => sql.ExecuteEach(
+        effect switch
+        {
+            MemberEffect.Add => $"{Insert} DO NOTHING",
+            MemberEffect.End => $"{Insert} DO UPDATE SET until = excluded.until",
+            _ => $"{Insert} DO UPDATE SET other = excluded.other, since = excluded.since, until = excluded.until",
+        },
+        [[row.Person, circle, row.Other, (long)row.Since, (long)row.Until]]);
+
+    public static Membership? Find(Sql sql, string person, string circle) =>
+        sql.Query($"{SelectOfPerson} AND m.circle = @p1", ReadRow, person, circle).SingleOrDefault();
+
+    public static List<Membership> List(Sql sql, string person, string after, int limit) =>
+        sql.Query($"{SelectOfPerson} AND m.circle > @p1 ORDER BY m.circle LIMIT @p2", ReadRow, person, after, limit);
+
+    /// <summary>Lists some of the circles that a person has not left.</summary>
+    public static List<string> ListCircles(Sql sql, string person, int limit) => sql.Query(
+        "SELECT circle FROM circle_member WHERE person = @p0 AND until = 0 LIMIT @p1", row => row.GetString(0), person, limit);
+
+    private static Membership ReadRow(DbDataReader row) => new(
+        row.GetString(0),
+        (CircleKind)row.GetInt64(1),
+        new LogPosition((ulong)row.GetInt64(2), (ulong)row.GetInt64(3), row.GetInt64(4)),
+        new MemberRow(row.GetString(5), row.GetString(6), (ulong)row.GetInt64(7), (ulong)row.GetInt64(8)),
+        row.IsDBNull(9) ? null : row.GetInt64(9) != 0);
+}

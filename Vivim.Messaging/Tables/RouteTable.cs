@@ -1,0 +1,72 @@
+using System.Data.Common;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>A log of this home that another operator lacks a part of.</summary>
+/// <param name="Person">One of the members at that operator.</param>
+/// <param name="Delivered">The head that the operator has reported last.</param>
+internal sealed record Delivery(string Circle, string Operator, string Person, ulong Delivered);
+
+/// <summary>Where the members have their mailboxes, and how far those operators have each log.</summary>
+internal static class RouteTable
+{
+    public const int PageSize = 200;
+
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS circle_route (person TEXT PRIMARY KEY, operator TEXT NOT NULL);
+        CREATE INDEX IF NOT EXISTS circle_route_operator ON circle_route (operator);
+        CREATE TABLE IF NOT EXISTS circle_delivery (
+          circle TEXT NOT NULL, operator TEXT NOT NULL, delivered BIGINT NOT NULL, PRIMARY KEY (circle, operator));
+        """;
+
+    private const string SelectDue = """
+        SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0)
+        FROM circle c JOIN circle_member m ON m.circle = c.id JOIN circle_route r ON r.person = m.person
+        LEFT JOIN circle_delivery d ON d.circle = c.id AND d.operator = r.operator
+        WHERE c.home = @p0 AND r.operator <> @p0 AND r.operator <> ''
+          AND coalesce(d.delivered, 0) < CASE WHEN m.until > 0 THEN m.until ELSE c.head END
+        """;
+
+    private const string HasNoRoute = "NOT EXISTS (SELECT 1 FROM circle_route r WHERE r.person = m.person)";
+
+    /// <summary>Lists one page of the members of all circles.</summary>
+    public static List<string> ListPersons(Sql sql, string after, bool onlyUnrouted) => sql.Query(
+        $"SELECT DISTINCT person FROM circle_member m WHERE person > @p0 {(onlyUnrouted ? $"AND {HasNoRoute}" : "")} "
+            + $"ORDER BY person LIMIT {PageSize}",
+        row => row.GetString(0),
+        after);
+
+    public static List<string> ListUnrouted(Sql sql, string circle) => sql.Query(
+        $"SELECT person FROM circle_member m WHERE circle = @p0 AND {HasNoRoute}", row => row.GetString(0), circle);
+
+    /// <summary>Sets each person's operator, which is empty if the person has named none.</summary>
+    public static int Set(Sql sql, IReadOnlyDictionary<string, string> routes) => sql.ExecuteEach(
+        """
+        INSERT INTO circle_route VALUES (@p0, @p1) ON CONFLICT (person)
+        DO UPDATE SET operator = excluded.operator WHERE circle_route.operator <> excluded.operator
+        """,
+        // One order on all nodes, so that their transactions cannot deadlock.
+        routes.OrderBy(route => route.Key, StringComparer.Ordinal).Select(object[] (route) => [route.Key, route.Value]));
+
+    public static List<Delivery> ListDueOfCircle(Sql sql, string home, string circle) =>
+        sql.Query($"{SelectDue} AND c.id = @p1 GROUP BY c.id, r.operator", ReadRow, home, circle);
+
+    /// <summary>Lists one page of what an operator lacks, ascending by circle.</summary>
+    public static List<Delivery> ListDueOfOperator(Sql sql, string home, string @operator, string after) => sql.Query(
+        $"{SelectDue} AND r.operator = @p1 AND c.id > @p2 GROUP BY c.id, r.operator ORDER BY c.id LIMIT {PageSize}",
+        ReadRow,
+        home,
+        @operator,
+        after);
+
+    public static int Record(Sql sql, Delivery delivery) => sql.ExecuteEach(
+        """
+        INSERT INTO circle_delivery VALUES (@p0, @p1, @p2) ON CONFLICT (circle, operator)
+        DO UPDATE SET delivered = excluded.delivered
+        """,
+        [[delivery.Circle, delivery.Operator, (long)delivery.Delivered]]);
+
+    private static Delivery ReadRow(DbDataReader row) =>
+        new(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3));
+}

@@ -1,0 +1,58 @@
+using Vivim.Client;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Messages;
+
+/// <summary>Passes a device's calls to a real node, and lets a test change the answers as an operator could.</summary>
+internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
+{
+    public IMessagingClient Honest { get; set; } = node;
+
+    public Action<ReadEntriesRequest, ReadEntriesResponse> OnRead { get; set; } = (_, _) => { };
+
+    public Action<ListKeyPackagesResponse> OnKeyPackages { get; set; } = _ => { };
+
+    /// <summary>Gets the request, and the way to the node.</summary>
+    public Func<AppendEntryRequest, Func<Task<AppendEntryResponse>>, Task<AppendEntryResponse>> OnAppend { get; set; } =
+        (_, append) => append();
+
+    public List<SignedEntry> Appended { get; } = [];
+
+    public Task<GetMailboxResponse> GetMailboxAsync(string pageToken, CancellationToken cancellationToken) =>
+        Honest.GetMailboxAsync(pageToken, cancellationToken);
+
+    public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken) =>
+        Honest.WatchMailboxAsync(cancellationToken);
+
+    public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken) =>
+        Honest.AnswerContactAsync(request, cancellationToken);
+
+    public Task PublishKeyPackageAsync(PublishKeyPackageRequest request, CancellationToken cancellationToken) =>
+        Honest.PublishKeyPackageAsync(request, cancellationToken);
+
+    public async Task<ListKeyPackagesResponse> ListKeyPackagesAsync(ListKeyPackagesRequest request, CancellationToken cancellationToken)
+    {
+        var answer = await Honest.ListKeyPackagesAsync(request, cancellationToken);
+        OnKeyPackages(answer);
+        return answer;
+    }
+
+    public Task<AppendEntryResponse> AppendEntryAsync(AppendEntryRequest request, CancellationToken cancellationToken)
+    {
+        Appended.Add(request.Entry);
+        return OnAppend(request, () => Honest.AppendEntryAsync(request, cancellationToken));
+    }
+
+    public async Task<ReadEntriesResponse> ReadEntriesAsync(ReadEntriesRequest request, CancellationToken cancellationToken)
+    {
+        var answer = await Honest.ReadEntriesAsync(request, cancellationToken);
+        OnRead(request, answer);
+        return answer;
+    }
+
+    public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken) =>
+        Honest.GetPublicCircleAsync(circle, cancellationToken);
+
+    public Task<ListPublicCirclesResponse> ListPublicCirclesAsync(string pageToken, CancellationToken cancellationToken) =>
+        Honest.ListPublicCirclesAsync(pageToken, cancellationToken);
+}

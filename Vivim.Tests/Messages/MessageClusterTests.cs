@@ -1,0 +1,101 @@
+using System.Text;
+using Npgsql;
+using Vivim.Client;
+using Vivim.Faults.Network;
+using Vivim.Protocol.V1;
+using Vivim.Tests.Gateway;
+using Vivim.Tests.Gateway.Clustering;
+
+namespace Vivim.Tests.Messages;
+
+/// <summary>Three processes on PostgreSQL.</summary>
+[Collection(ClusterCollection.Name)]
+[SystemTest(SystemPart.Cluster)]
+public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
+{
+    private const int MessagesEach = 20;
+
+    [PostgresFact]
+    public async Task A_killed_node_loses_and_repeats_no_message_and_the_cluster_holds_no_text()
+    {
+        using var folder = new TemporaryFolder();
+        using NodeFiles firstFiles = new(), secondFiles = new(), thirdFiles = new();
+        var seed = FreePort.Next();
+        var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\", log-level = DEBUG";
+        await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
+        await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        await using var third = await NodeProcess.StartAsync(prepared.Node(thirdFiles, "node3", FreePort.Next(), more: joining));
+        using var alice = await TestDevice.Register(first.Client, folder);
+        using var bob = await TestDevice.Register(third.Client, folder);
+        await Eventually.Async(async () => (await first.Client.GetIdentityAsync(bob.Did)).Found);
+        // With this many circles, the killed node has some of their entities.
+        List<string> circles = [];
+        for (var i = 0; i < 5; i++) circles.Add(await alice.CreateCircle(CircleKind.Invite, bob));
+
+        // Bob's node dies right after it has stored one of his entries, and he never gets the answer.
+        var appends = 0;
+        bob.Node.OnAppend = async (_, append) =>
+        {
+            var answer = await append();
+            if (++appends != MessagesEach / 2) return answer;
+            await third.KillAsync();
+            return await append();
+        };
+        await Task.WhenAll(SendAll(alice, "alice", circles, first.Client), SendAll(bob, "bob", circles, second.Client));
+        await Eventually.Async(async () => (await alice.Sync()).Warnings.Count + (await bob.Sync()).Warnings.Count == 0);
+
+        string[] sent = [.. from name in (string[])["alice", "bob"] from i in Enumerable.Range(0, MessagesEach) select $"secret {name} {i}"];
+        await alice.Sync();
+        Assert.Equal(sent.Order(), circles.SelectMany(alice.Texts).Order());
+        Assert.Equal(circles.SelectMany(alice.Texts), circles.SelectMany(bob.Texts));
+        Assert.DoesNotContain(first.Output.Concat(second.Output).Concat(third.Output), line => line.Contains("secret ", StringComparison.Ordinal));
+        var tables = await DumpTables();
+        Assert.Contains(Convert.ToHexStringLower(alice.Node.Appended[^1].Signature.Span), tables, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret ", tables, StringComparison.Ordinal);
+        Assert.DoesNotContain(Convert.ToHexStringLower("secret "u8), tables, StringComparison.Ordinal);
+    }
+
+    /// <summary>Repeats a message only if the device has not taken it, as a user would.</summary>
+    private static async Task SendAll(TestDevice device, string name, List<string> circles, VivimClient fallback)
+    {
+        for (var i = 0; i < MessagesEach; i++)
+        {
+            var draft = TestDevice.Text($"secret {name} {i}");
+            var circle = circles[i % circles.Count];
+            await Eventually.Async(async () =>
+            {
+                try
+                {
+                    await device.Device.SendAsync(circle, draft, null, default);
+                    return true;
+                }
+                catch (VivimException e) when (e.IsTransient)
+                {
+                    await device.Open(fallback);
+                    return false;
+                }
+            });
+        }
+    }
+
+    private async Task<string> DumpTables()
+    {
+        await using var source = NpgsqlDataSource.Create(prepared.Settings.ConnectionString);
+        var dump = new StringBuilder();
+        foreach (var table in await Query("SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema()"))
+        {
+            dump.AppendJoin('\n', await Query($"SELECT t::text FROM {table} t"));
+        }
+
+        return dump.ToString();
+
+        async Task<List<string>> Query(string sql)
+        {
+            await using var command = source.CreateCommand(sql);
+            await using var rows = await command.ExecuteReaderAsync();
+            List<string> values = [];
+            while (await rows.ReadAsync()) values.Add(rows.GetString(0));
+            return values;
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using System.Text.Json.Nodes;
+using Vivim.Cli;
+using Vivim.Cli.Keys;
+using Vivim.Storage.Sqlite;
+using Vivim.Tests.Gateway;
+
+namespace Vivim.Tests.Messages;
+
+/// <summary>Messages, circles and private posts by the command line, against a whole node.</summary>
+[SystemTest(SystemPart.Messages)]
+public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
+{
+    private readonly TemporaryFolder folder = new();
+    private InnerGateway gateway = null!;
+
+    public async Task InitializeAsync()
+    {
+        await StartAsync();
+        await Task.WhenAll(((string[])["alice", "bob", "carol"]).Select(async name =>
+        {
+            await RunAsync($"key new {name}");
+            await RunAsync($"id register --recovery {folder.PathOf(name)} --key {name}");
+        }));
+    }
+
+    public async Task DisposeAsync() => await gateway.DisposeAsync();
+
+    public void Dispose() => folder.Dispose();
+
+    [Fact]
+    public async Task A_strangers_first_message_shows_as_a_request_and_a_conversation_follows()
+    {
+        var first = await IdAsync("message bob hi --key alice");
+        var shown = await ShowAsync("messages --key bob");
+        Assert.Contains("Requests: 1", shown, StringComparison.Ordinal);
+        Assert.Contains("| hi", shown, StringComparison.Ordinal);
+
+        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var reply = await IdAsync($"message alice look --reply-to {first[..8]} --attach {photo} --alt view --key bob");
+        await RunAsync("message alice unrelated --ai model --key bob");
+        await RunAsync($"messages edit {reply} looked --key bob");
+        await RunAsync($"messages react {reply} --key alice");
+        Assert.Equal(["hi", "looked"], await TextsAsync($"messages --thread {reply} --key alice"));
+        Assert.Equal(["looked"], await TextsAsync("messages bob --search VIEW --key alice"));
+        shown = await ShowAsync("messages --key bob");
+        Assert.All(["edited", "image 1", "1 × 👍", "written by the AI model"], part => Assert.Contains(part, shown, StringComparison.Ordinal));
+
+        await RunAsync($"messages save {reply} -o {folder.PathOf("saved")} --key alice");
+        Assert.InRange(new FileInfo(folder.PathOf("saved")).Length, 100, new FileInfo(photo).Length - 1);
+        Assert.Equal("CIRCLE_FORBIDDEN", await ReasonAsync($"messages delete {reply} --key alice"));
+        Assert.Equal("INVALID_ARGUMENT", await ReasonAsync("message alice myself --key alice"));
+        await RunAsync("messages decline bob --key alice");
+        Assert.Empty(await TextsAsync("messages --key alice"));
+    }
+
+    [Fact]
+    public async Task Private_posts_merge_into_the_feed_and_the_search_of_their_audience_only()
+    {
+        await RunAsync("friend request bob --key alice");
+        await RunAsync("friend accept alice --key bob");
+        await RunAsync("follow alice --key bob");
+        await RunAsync("circle create Family --key alice");
+        await RunAsync("circle invite family bob --key alice");
+        Assert.Equal("CIRCLE_UNKNOWN", await ReasonAsync("circle join family --key carol"));
+        await RunAsync("circle join family --key bob");
+        string[] audiences = ["public", "circle:family", "friends", "public", "public", "circle:family"];
+        foreach (var (i, audience) in audiences.Index()) await RunAsync($"post word-{i} --to {audience} --key alice");
+
+        List<string> paged = [];
+        for (var page = ""; page is not null;)
+        {
+            var answer = await RunAsync($"feed -n 2 --key bob{page}");
+            paged.AddRange(answer["posts"]!.AsArray().Select(post => $"{post!["text"]}"));
+            page = answer["nextPage"] is { } next ? $" --page {next}" : null;
+        }
+
+        Assert.Equal(["word-5", "word-4", "word-3", "word-2", "word-1", "word-0"], paged);
+        Assert.Equal(["word-4", "word-3", "word-0"], await TextsAsync("search word --key carol"));
+        Assert.Equal(paged, await TextsAsync("search word --key bob"));
+
+        var post = $"{(await RunAsync("feed circle:family --key bob"))["posts"]![0]!["id"]}";
+        await RunAsync($"post answer --reply-to {post} --key bob");
+        Assert.Equal("POST_PRIVATE", await ReasonAsync($"post leak --quote {post} --key bob"));
+        await RunAsync($"edit {post} edited --key alice");
+        Assert.Equal(["edited", "answer"], await TextsAsync($"thread {post} --key alice"));
+        await RunAsync($"delete {post} --key alice");
+        Assert.Equal(["answer", "word-1"], await TextsAsync("feed circle:family --key bob"));
+        await RunAsync("mute alice --key bob");
+        Assert.Equal(["answer"], await TextsAsync("feed --key bob"));
+    }
+
+    [Fact]
+    public async Task The_history_follows_a_new_device_a_rotation_and_a_recovery()
+    {
+        await RunAsync("message bob first --key alice");
+        var request = (await RunAsync("device add phone --for alice"))["request"];
+        await RunAsync($"device approve phone {request} --allow message --key alice");
+        Assert.Equal(["first"], await TextsAsync("messages --key phone"));
+
+        await RunAsync("message alice second --key bob");
+        await RunAsync("id rotate rotated --key alice");
+        Assert.Equal(["first", "second"], await TextsAsync("messages --key rotated"));
+
+        Directory.Delete(folder.PathOf("keys/.messages"), recursive: true);
+        await RunAsync($"id recover recovered --recovery {folder.PathOf("alice")}");
+        await RunAsync("message recovered third --key bob");
+        Assert.Equal(["first", "second", "third"], await TextsAsync("messages --key recovered"));
+    }
+
+    [Fact]
+    public async Task Conversations_go_on_after_the_node_is_put_back_to_a_backup()
+    {
+        await RunAsync("messages accept alice --key bob");
+        await RunAsync("message bob saved --key alice");
+        await RunAsync($"backup create --key {folder.PathOf("data/keys/operator.key")}");
+        await RunAsync("message bob lost --key alice");
+        await RunAsync("message carol lost --key alice");
+        Assert.Equal(["lost"], await TextsAsync("messages alice --key carol"));
+
+        await gateway.DisposeAsync();
+        SqliteDatabase.Delete(folder.PathOf("data/messages.db"));
+        var export = Assert.Single(Directory.GetFiles(folder.PathOf("backups"), "messages.export.db", SearchOption.AllDirectories));
+        File.Copy(export, folder.PathOf("data/messages.export.db"));
+        await StartAsync();
+
+        await RunAsync("message bob later --key alice");
+        await RunAsync("message carol later --key alice");
+        Assert.Equal(["saved", "later"], await TextsAsync("messages --key bob"));
+        Assert.Equal(["lost", "later"], await TextsAsync("messages alice --key carol"));
+    }
+
+    private async Task StartAsync() =>
+        gateway = await InnerGateway.StartAsync(
+            folder.PathOf("data"),
+            [],
+            [.. MessageNode.Settings, ("feeds.patience", "10s"), ("workers.backup.directory", folder.PathOf("backups"))]);
+
+    private async Task<(int ExitCode, string Output, string Error)> InvokeAsync(string command)
+    {
+        using var output = new StringWriter();
+        using var error = new StringWriter();
+        var vivim = new VivimCommand(new KeyStore(folder.PathOf("keys")), output, error);
+        var exitCode = await vivim.RunAsync([.. command.Split(' '), "--node", gateway.Grpc.OriginalString]);
+        return (exitCode, output.ToString(), error.ToString());
+    }
+
+    private async Task<string> ShowAsync(string command)
+    {
+        var (exitCode, output, error) = await InvokeAsync(command);
+        Assert.True(exitCode == 0, $"{command}: {error}");
+        return output;
+    }
+
+    private async Task<JsonNode> RunAsync(string command) => JsonNode.Parse(await ShowAsync($"{command} --json"))!;
+
+    private async Task<string> IdAsync(string command) => $"{(await RunAsync(command))["id"]}";
+
+    private async Task<string> ReasonAsync(string command) =>
+        $"{JsonNode.Parse((await InvokeAsync($"{command} --json")).Error)!["error"]!["reason"]}";
+
+    private async Task<List<string>> TextsAsync(string command)
+    {
+        var answer = await RunAsync(command);
+        return [.. (answer["posts"] ?? answer["messages"])!.AsArray().Select(item => $"{item!["text"] ?? item["content"]!["text"]}")];
+    }
+}

@@ -1,0 +1,120 @@
+using Vivim.Client;
+using Vivim.Devices.Circles;
+using Vivim.Devices.Events;
+using Vivim.Faults.Network;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Tests.Gateway;
+
+namespace Vivim.Tests.Messages;
+
+/// <summary>Alice and Bob at two operators, whose nodes are connected by libp2p. Alice's has the validator.</summary>
+[SystemTest(SystemPart.Messages)]
+public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
+{
+    private readonly TemporaryFolder folder = new();
+    private readonly int peerPort = FreePort.Next();
+    private readonly InnerGateway?[] nodes = new InnerGateway?[2];
+    private readonly List<VivimClient> clients = [];
+    private string address = "";
+    private TestDevice alice = null!;
+    private TestDevice bob = null!;
+
+    public async Task InitializeAsync()
+    {
+        var first = await Start(0);
+        address = (await first.OperatePeers(nodes[0]!.OperatorKey).ListAsync()).OwnAddresses[0];
+        Directory.CreateDirectory(folder.PathOf("node1/keys"));
+        File.Copy(folder.PathOf("node0/genesis"), folder.PathOf("node1/genesis"));
+        using var key = SigningKey.Generate();
+        key.WriteTo(folder.PathOf("node1/keys/operator.key"));
+        var second = await Start(1);
+        alice = await TestDevice.Register(first, folder);
+        bob = await TestDevice.Register(first, folder);
+        await Eventually.Async(async () => (await second.GetIdentityAsync(bob.Did)).Found);
+        await bob.Open(second);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Stop(1);
+        await Stop(0);
+    }
+
+    public void Dispose()
+    {
+        alice.Dispose();
+        bob.Dispose();
+        clients.ForEach(client => client.Dispose());
+        folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Messages_circles_files_and_posts_cross_operators_also_after_an_outage_of_either()
+    {
+        // Bob has not yet said where his mailbox is.
+        await alice.Send(bob, "one");
+        await Receives(bob, $"{alice.Did}", "one");
+        await bob.Send(alice, "two");
+        await Receives(alice, $"{bob.Did}", "one", "two");
+        var circle = await alice.CreateCircle(CircleKind.Public);
+        await bob.Change(circle, RosterAction.Join);
+        var file = await bob.Device.Attachments.UploadAsync(new MemoryStream([1, 2, 3]), "file", default);
+        var draft = new SocialMessage(TestDevice.Text("joined")) { Attachments = { file } };
+        await bob.Device.SendAsync(circle, draft, null, default);
+        await Receives(alice, circle, "joined");
+        using var copy = new MemoryStream();
+        await alice.Device.Attachments.DownloadAsync(file, copy, default);
+        Assert.Equal([1, 2, 3], copy.ToArray());
+        await alice.Befriend(bob);
+
+        await Stop(1);
+        await alice.Send(bob, "three");
+        await alice.Send(Conversation.OfFriends(alice.Did), "for friends");
+        await bob.Open(await Start(1));
+        await Receives(bob, $"{alice.Did}", "one", "two", "three");
+        await Receives(bob, Conversation.OfFriends(alice.Did), "for friends");
+
+        await Stop(0);
+        await bob.Send(alice, "four");
+        Assert.False((await bob.Device.SendAsync(circle, TestDevice.Text("queued"), null, default)).IsDelivered);
+        await alice.Open(await Start(0));
+        await Receives(alice, $"{bob.Did}", "one", "two", "three", "four");
+        await Eventually.Async(async () => (await bob.Sync()).Warnings.Count == 0);
+        await Receives(alice, circle, "joined", "queued");
+        Assert.Equal(["joined", "queued"], bob.Texts(circle));
+    }
+
+    [Fact]
+    public async Task A_mailbox_moves_only_on_request_and_its_history_follows()
+    {
+        await bob.Sync();
+        await alice.Send(bob, "before");
+        await Receives(bob, $"{alice.Did}", "before");
+        await bob.Device.AnswerAsync(alice.Did, isAccepted: true, default);
+        using var laptop = await new TestDevice(alice.Client, bob.Key, bob.Did, bob.Path + ".laptop").Open();
+
+        Assert.Equal("MAILBOX_ELSEWHERE", (await Assert.ThrowsAsync<VivimException>(laptop.Sync)).Reason);
+        await laptop.Device.SyncAsync(MailboxClaim.Move, default);
+        await alice.Send(bob, "after");
+
+        await Receives(laptop, $"{alice.Did}", "before", "after");
+    }
+
+    private static Task<List<string>> Receives(TestDevice device, string conversation, params string[] texts) =>
+        Eventually.ValueAsync(() => device.Read(conversation), read => read.SequenceEqual(texts), read => string.Join(", ", read));
+
+    private async Task<VivimClient> Start(int number)
+    {
+        var peers = number == 0 ? ("peers.listen", $"/ip4/127.0.0.1/tcp/{peerPort}") : ("peers.connect", address);
+        nodes[number] = await InnerGateway.StartAsync(folder.PathOf($"node{number}"), [], [.. MessageNode.Settings, peers]);
+        clients.Add(VivimClient.Connect(nodes[number]!.Grpc));
+        return clients[^1];
+    }
+
+    private async Task Stop(int number)
+    {
+        if (nodes[number] is { } node) await node.DisposeAsync();
+        nodes[number] = null;
+    }
+}

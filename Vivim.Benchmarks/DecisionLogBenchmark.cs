@@ -80,7 +80,7 @@ internal static class DecisionLogBenchmark
         if (decision.State == DecisionState.Refused) throw new InvalidOperationException(decision.Note);
     }
 
-    private static async Task<long> MeasureJournal(string path, int writers, byte[] entry)
+    public static async Task<long> MeasureJournal(string path, int writers, byte[] entry)
     {
         await using var file = SqliteDatabase.OpenWriter(path, SqliteJournal.Schema);
         var settings = ConfigurationFactory.ParseString($$"""
@@ -101,7 +101,7 @@ internal static class DecisionLogBenchmark
     }
 
     /// <summary>Warms up for one period, and counts the writes of the next.</summary>
-    private static async Task<long> MeasureRate(int writers, Func<int, Task> write)
+    public static async Task<long> MeasureRate(int writers, Func<int, Task> write)
     {
         var clock = Stopwatch.StartNew();
         var count = 0L;

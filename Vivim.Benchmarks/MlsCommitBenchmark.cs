@@ -27,7 +27,10 @@ internal static class MlsCommitBenchmark
     public static async Task<object> Run()
     {
         if (!File.Exists(Node))
+        {
             throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+        }
+
         using var tsMls = new PeerProcess(Node, "tests/interop/mls.mjs");
         var ours = await CreateGroup(tsMls);
         var sparse = await Compare("sparse: one commit has added everyone", ours, tsMls);
@@ -84,7 +87,10 @@ internal static class MlsCommitBenchmark
         var ours = await Measure(() => Task.FromResult(TimeOurs(members[OurCommitter], members[OurReceiver])));
         var theirs = await Measure(() => TimeTheirs(tsMls));
         if (ours.Ciphertexts != theirs.Ciphertexts)
+        {
             throw new InvalidOperationException("the two commits do not have the same shape");
+        }
+
         return new
         {
             tree,
@@ -127,7 +133,8 @@ internal static class MlsCommitBenchmark
     }
 
     private static int CountCiphertexts(byte[] commit) =>
-        ((Commit)PublicMessage.Decode(commit).Signed.Content.Body).Path!.Nodes.Sum(node => node.EncryptedPathSecrets.Length);
+        ((Commit)PublicMessage.Decode(commit).Signed.Content.Body).Path!.Nodes.Sum(
+            node => node.EncryptedPathSecrets.Length);
 
     /// <param name="Ciphertexts">The encrypted path secrets in the commit.</param>
     private sealed record Timing(double CreateMs, double ProcessMs, int Ciphertexts);

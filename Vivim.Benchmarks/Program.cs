@@ -29,6 +29,7 @@ object? report = args switch
 {
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
+    ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
     ["mcp"] => await McpBenchmark.Run(),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
     ["chain"] => await ChainBenchmark.Run(null, CancellationToken.None),
@@ -56,7 +57,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|mcp|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
+        + "agents|mcp|messages|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

@@ -105,7 +105,8 @@ public sealed partial class VivimClient
         IReadOnlyList<Did> dids, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
         var request = new V1.BatchGetIdentitiesRequest { Dids = { TextsOf(dids) }, Prove = true, MinHeight = MinHeight };
-        var answer = await CallAsync(o => identity.BatchGetIdentitiesAsync(request, o), cancellationToken).ConfigureAwait(false);
+        var answer = await CallAsync(o => identity.BatchGetIdentitiesAsync(request, o), cancellationToken)
+            .ConfigureAwait(false);
         var state = Verify(answer.Proof, genesis, request.MinHeight);
         return [.. dids.Select(did => ReadIdentity(state, did, answer.Proof))];
     }
@@ -177,10 +178,15 @@ public sealed partial class VivimClient
 
     private static ProvenIdentity ReadIdentity(ProvenFacts state, Did did, ByteString proof)
     {
-        if (state.ValueOf(StateKey.Identity(did)) is not { } record) return new ProvenIdentity(did, null, [], [], state.Height, proof.Memory);
+        if (state.ValueOf(StateKey.Identity(did)) is not { } record)
+        {
+            return new ProvenIdentity(did, null, [], [], state.Height, proof.Memory);
+        }
+
         var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
         var endpoints = ServiceEndpoint.FromState(state.ValueOf(StateKey.Endpoints(did))?.ToArray());
-        return new ProvenIdentity(did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, proof.Memory);
+        return new ProvenIdentity(
+            did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, proof.Memory);
     }
 
     private static AccountRecord Account(ProvenFacts state, Did did) =>

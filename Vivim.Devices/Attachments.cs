@@ -5,7 +5,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Devices;
 
-/// <summary>Stores and fetches the files of messages. Nodes get only ciphertext, under the sender's storage quota.</summary>
+/// <summary>
+/// Stores and fetches the files of messages. Nodes get only ciphertext, under the sender's storage quota.
+/// </summary>
 public sealed class Attachments
 {
     private const string PinReason = "message";
@@ -42,7 +44,9 @@ public sealed class Attachments
     }
 
     /// <summary>Fetches and decrypts a file.</summary>
-    /// <exception cref="Protocol.Encoding.MalformedException">The file does not match its key. Discard the target.</exception>
+    /// <exception cref="Protocol.Encoding.MalformedException">
+    /// The file does not match its key. Discard the target.
+    /// </exception>
     public async Task DownloadAsync(MessageAttachment attachment, Stream target, CancellationToken cancellation)
     {
         await using var ciphertext = CreateScratchFile();
@@ -54,7 +58,10 @@ public sealed class Attachments
     /// <summary>Unpins this person's files, so that the nodes free them.</summary>
     public async Task ReleaseAsync(IEnumerable<MessageAttachment> attachments, CancellationToken cancellation)
     {
-        foreach (var attachment in attachments) await content.UnpinAsync(Cid.Parse(attachment.Cid), cancellationToken: cancellation);
+        foreach (var attachment in attachments)
+        {
+            await content.UnpinAsync(Cid.Parse(attachment.Cid), cancellationToken: cancellation);
+        }
     }
 
     private FileStream CreateScratchFile() => new(

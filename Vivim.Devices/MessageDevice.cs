@@ -49,7 +49,9 @@ public sealed class MessageDevice : IDisposable
     public static async Task<MessageDevice> OpenAsync(DeviceOptions options, string path, CancellationToken cancellation) =>
         new(options, await DeviceStore.OpenAsync(path, cancellation));
 
-    /// <summary>Receives all new messages, sends those that wait, erases the expired ones, and updates the archive.</summary>
+    /// <summary>
+    /// Receives all new messages, sends those that wait, erases the expired ones, and updates the archive.
+    /// </summary>
     public Task<SyncReport> SyncAsync(MailboxClaim claim, CancellationToken cancellation) => RunAsync(
         claim,
         async (session, mailbox) =>
@@ -59,7 +61,9 @@ public sealed class MessageDevice : IDisposable
         },
         cancellation);
 
-    /// <summary>Synchronises whenever the node signals a change, until cancelled. It outlasts a restart of the node.</summary>
+    /// <summary>
+    /// Synchronises whenever the node signals a change, until cancelled. It outlasts a restart of the node.
+    /// </summary>
     public async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         await foreach (var _ in options.Service.WatchMailboxAsync(cancellation))
@@ -82,7 +86,8 @@ public sealed class MessageDevice : IDisposable
     /// <param name="conversation">See <see cref="Conversation"/>.</param>
     /// <param name="draft">Without the derived fields.</param>
     /// <param name="lifetime">After this time, devices and nodes erase it.</param>
-    public Task<Sent> SendAsync(string conversation, SocialMessage draft, TimeSpan? lifetime, CancellationToken cancellation)
+    public Task<Sent> SendAsync(
+        string conversation, SocialMessage draft, TimeSpan? lifetime, CancellationToken cancellation)
     {
         var expiresMs = lifetime is { } span ? (options.Clock.GetUtcNow() + span).ToUnixTimeMilliseconds() : 0;
         return SendAsync(conversation, new MessageEvent { Message = draft, ExpiresMs = expiresMs }, cancellation);
@@ -92,9 +97,14 @@ public sealed class MessageDevice : IDisposable
     public Task<Sent> EditAsync(SocialMessage message, string text, CancellationToken cancellation)
     {
         RequireChangeable(message, isOwnOnly: true);
-        if (string.IsNullOrWhiteSpace(text) && message.Attachments.Count == 0) throw new MalformedException("the text is empty");
+        if (string.IsNullOrWhiteSpace(text) && message.Attachments.Count == 0)
+        {
+            throw new MalformedException("the text is empty");
+        }
+
         var edit = new EditMessage { Target = message.Id, Text = text };
-        return SendAsync(message.Conversation, new MessageEvent { Edit = edit, ExpiresMs = message.ExpiresMs }, cancellation);
+        return SendAsync(
+            message.Conversation, new MessageEvent { Edit = edit, ExpiresMs = message.ExpiresMs }, cancellation);
     }
 
     /// <summary>Sets the person's reaction to a message, or takes it back if the emoji is empty.</summary>
@@ -102,7 +112,8 @@ public sealed class MessageDevice : IDisposable
     {
         RequireChangeable(message, isOwnOnly: false);
         var react = new ReactToMessage { Target = message.Id, Emoji = emoji };
-        return SendAsync(message.Conversation, new MessageEvent { React = react, ExpiresMs = message.ExpiresMs }, cancellation);
+        return SendAsync(
+            message.Conversation, new MessageEvent { React = react, ExpiresMs = message.ExpiresMs }, cancellation);
     }
 
     /// <summary>Asks all devices to erase one of the person's messages, and frees its files.</summary>
@@ -111,15 +122,18 @@ public sealed class MessageDevice : IDisposable
         RequireChangeable(message, isOwnOnly: true);
         var sent = await TryWithdrawAsync(message.Id, cancellation)
             ? new Sent(message.Id, IsDelivered: true, new SyncReport())
-            : await SendAsync(message.Conversation, new MessageEvent { Delete = new() { Target = message.Id } }, cancellation);
+            : await SendAsync(
+                message.Conversation, new MessageEvent { Delete = new() { Target = message.Id } }, cancellation);
         await Attachments.ReleaseAsync(message.Attachments, cancellation);
         return sent;
     }
 
     /// <summary>Creates a public, invite or private circle at the called operator, and returns its id.</summary>
-    public async Task<string> CreateCircleAsync(CircleKind kind, string name, string description, CancellationToken cancellation)
+    public async Task<string> CreateCircleAsync(
+        CircleKind kind, string name, string description, CancellationToken cancellation)
     {
-        var terms = new CircleTerms { Kind = kind, Name = name, Description = description, Salt = DeviceSession.GenerateSalt() };
+        var terms =
+            new CircleTerms { Kind = kind, Name = name, Description = description, Salt = DeviceSession.GenerateSalt() };
         await RunAsync(
             MailboxClaim.IfMissing,
             (session, mailbox) =>
@@ -208,7 +222,8 @@ public sealed class MessageDevice : IDisposable
         {
             { Type: MessageType.System } => "a system message cannot be changed",
             { IsDeleted: true } => "the message is deleted",
-            _ when isOwnOnly && message.Sender != options.Person.ToString() => "only its sender may edit or delete a message",
+            _ when isOwnOnly && message.Sender != options.Person.ToString() =>
+                "only its sender may edit or delete a message",
             _ => null,
         };
         if (problem is not null) throw new VivimException(ErrorReason.CircleForbidden.Name, problem);

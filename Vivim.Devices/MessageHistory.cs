@@ -45,7 +45,8 @@ public sealed class MessageHistory
     {
         for (var offset = 0; ; offset += PageSize)
         {
-            var rows = store.Read(sql => EventTable.ListMessages(sql, query.Conversation, query.OnlyPosts, query.Before, offset, PageSize));
+            var rows = store.Read(
+                sql => EventTable.ListMessages(sql, query.Conversation, query.OnlyPosts, query.Before, offset, PageSize));
             foreach (var message in View(rows)) yield return message;
             if (rows.Count < PageSize) yield break;
         }

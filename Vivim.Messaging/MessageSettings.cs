@@ -20,7 +20,11 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
             Bytes = reader.Bytes("messages.daily-bytes", 1, MaxBytes),
             Requests = reader.Number("messages.daily-requests", 0, 1_000_000),
         };
-        var ofOperator = new Usage { Entries = long.MaxValue, Bytes = reader.Bytes("messages.daily-operator-bytes", 1, MaxBytes) };
+        var ofOperator = new Usage
+        {
+            Entries = long.MaxValue,
+            Bytes = reader.Bytes("messages.daily-operator-bytes", 1, MaxBytes),
+        };
         return new MessageSettings(
             reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650)),
             new Quotas(ofPerson, ofOperator),

@@ -14,7 +14,9 @@ using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging;
 
-/// <summary>Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>.</summary>
+/// <summary>
+/// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>.
+/// </summary>
 public sealed class MessagingPart : INodePart
 {
     /// <inheritdoc/>
@@ -30,7 +32,8 @@ public sealed class MessagingPart : INodePart
     public void CheckSettings(SettingsReader settings) => MessageSettings.From(settings);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<NodeStage> Start(
+        PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var settings = MessageSettings.From(node.Settings);
 

@@ -17,6 +17,11 @@ internal static class DeviceCommands
     /// <summary>A request is the device's key and its consent, in base64url. The prefix keeps it from looking like an option.</summary>
     private const string RequestPrefix = "device:";
 
+    /// <summary>The chain records this right as a purpose, since its released rules know no such permission.</summary>
+    private const string MessageWord = "message";
+
+    private const string DefaultPurpose = "device";
+
     private static readonly int RequestLength =
         RequestPrefix.Length + Base64Url.GetEncodedLength(PublicKey.Size + Signature.Size);
 
@@ -69,20 +74,28 @@ internal static class DeviceCommands
         var allowed = new Option<string[]>(
             "--allow")
         { Description = "What the device may do; repeat it for more. 'post' needs 'token' too, and 'message' includes it", Required = true };
-        allowed.AcceptOnlyFromAmong([.. words.Keys]);
-        var purpose = new Option<string>("--purpose") { Description = "What holds the key", DefaultValueFactory = static _ => "device" };
+        allowed.AcceptOnlyFromAmong([.. words.Keys, MessageWord]);
+        var purpose = new Option<string>("--purpose")
+        {
+            Description = "What holds the key",
+            DefaultValueFactory = static _ => DefaultPurpose,
+        };
         var last = new Option<ulong>("--last-height") { Description = "The last height at which the device may act", HelpName = "N" };
         var command = new Command("approve", "With your signing key: let a device act for you") { name, request, allowed, purpose, last };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var (key, consent) = ParseRequest(arguments.GetRequiredValue(request));
-            SortedSet<Permission> permissions = [.. arguments.GetRequiredValue(allowed).Select(word => words[word])];
-            if (permissions.Contains(Permission.Message)) permissions.Add(Permission.Token);
-            var device =
-                new Device(key, arguments.GetRequiredValue(name), arguments.GetValue(purpose)!, [.. permissions], arguments.GetValue(last));
+            var chosen = arguments.GetRequiredValue(allowed);
+            var permissions = chosen.Select(word => word == MessageWord ? Permission.Token : words[word]).Distinct()
+                .Order();
+            var recorded = chosen.Contains(MessageWord)
+                ? WithMessages(arguments.GetValue(purpose)!)
+                : arguments.GetValue(purpose)!;
+            var device = new Device(
+                key, arguments.GetRequiredValue(name), recorded, [.. permissions], arguments.GetValue(last));
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
-            if (!permissions.Contains(Permission.Message)) return;
+            if (!device.UsesMessages) return;
             using var own = context.OpenKey();
             await MailboxCommands.HandOverAsync(context, own, opener: null, cancellationToken);
         });
@@ -105,6 +118,14 @@ internal static class DeviceCommands
             ShowChange(context.Terminal, "removed", key, await person.RemoveDeviceAsync(key, cancellationToken));
         });
     }
+
+    private static string WithMessages(string purpose) => purpose switch
+    {
+        DefaultPurpose or Device.MessagesPurpose => Device.MessagesPurpose,
+        Device.AgentPurpose or Device.AgentMessagesPurpose => Device.AgentMessagesPurpose,
+        _ => throw new CommandFailedException(
+            "MALFORMED", "--allow message sets the purpose, so --purpose can only be agent"),
+    };
 
     private static (PublicKey Key, Signature Consent) ParseRequest(string text)
     {

@@ -3,10 +3,7 @@ using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Devices;
-using Vivim.Devices.Events;
 using Vivim.Protocol;
-using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -16,9 +13,9 @@ internal static class FeedCommands
 {
     private const int LargestPage = 50;
 
-    private static readonly Option<int> Limit = LimitOption.Of($"Items a page, 1 to {LargestPage}", usual: 20, LargestPage);
+    public static readonly Option<int> Limit = LimitOption.Of($"Items a page, 1 to {LargestPage}", usual: 20, LargestPage);
 
-    private static readonly Option<string> Token = new("--page")
+    public static readonly Option<string> Token = new("--page")
     {
         Description = "The next page, as the last one named it. Any node accepts it",
         HelpName = "TOKEN",
@@ -27,27 +24,34 @@ internal static class FeedCommands
 
     public static Command Feed(CommandRunner vivim)
     {
-        var author = new Argument<string?>("WHO") { Description = "Only this person's posts, or those of circle:NAME", Arity = ArgumentArity.ZeroOrOne };
+        var author = new Argument<string?>("WHO")
+        {
+            Description = "Only this person's posts, or those of circle:NAME",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var everybody = new Option<bool>("--public") { Description = "Everybody's posts" };
         var watch = new Option<bool>("--watch") { Description = "Show new posts as they come" };
         var command =
-            new Command("feed", "List your posts and those of whom you follow, your friends and circles") { author, everybody, watch, Limit, Token };
+            new Command("feed", "List your posts and those of whom you follow, your friends and circles")
+            {
+                author, everybody, watch, Limit, Token,
+            };
         return vivim.Read(command, IsPublic, async (feeds, context, cancellationToken) =>
         {
             var who = context.Arguments.GetValue(author);
             var isWatched = context.Arguments.GetValue(watch);
             if (who is not null && MessageNames.NamesCircle(who))
             {
-                await ListCircleAsync(context, who, isWatched, cancellationToken);
+                await MergedFeeds.ListCircleAsync(context, who, isWatched, cancellationToken);
                 return;
             }
 
             var (kind, subject) = who is not null
                 ? (V1.FeedKind.Profile, $"{await context.ResolveForReadingAsync(who, cancellationToken)}")
                 : (context.Arguments.GetValue(everybody) ? V1.FeedKind.Public : V1.FeedKind.Home, "");
-            if (isWatched) await WatchAsync(feeds, context, kind, subject, cancellationToken);
+            if (isWatched) await MergedFeeds.WatchAsync(feeds, context, kind, subject, cancellationToken);
             else if (kind == V1.FeedKind.Public) await ListAsync(feeds, context, kind, subject, cancellationToken);
-            else Show(context, await MergeAsync(feeds, context, kind, subject, cancellationToken));
+            else MergedFeeds.Show(context, await MergedFeeds.MergeAsync(feeds, context, kind, subject, cancellationToken));
         });
 
         bool IsPublic(ParseResult arguments) =>
@@ -60,7 +64,11 @@ internal static class FeedCommands
         var command = new Command("thread", "List the conversation that a post belongs to, oldest first") { post, Limit, Token };
         return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
         {
-            if (await TryListPrivateThreadAsync(context, context.Arguments.GetRequiredValue(post), cancellationToken)) return;
+            if (await MergedFeeds.TryListPrivateThreadAsync(context, context.Arguments.GetRequiredValue(post), cancellationToken))
+            {
+                return;
+            }
+
             var id = await context.ResolveIdAsync(post, cancellationToken);
             await ListAsync(feeds, context, V1.FeedKind.Thread, $"{id}", cancellationToken);
         });
@@ -78,7 +86,7 @@ internal static class FeedCommands
         {
             var query = string.Join(' ', context.Arguments.GetRequiredValue(words));
             var token = context.Arguments.GetValue(Token)!;
-            var posts = await MergeAsync(feeds, context, V1.FeedKind.Search, query, cancellationToken);
+            var posts = await MergedFeeds.MergeAsync(feeds, context, V1.FeedKind.Search, query, cancellationToken);
             var people = token.Length == 0 ? await PeopleCommand.PreviewAsync(context, query, cancellationToken) : [];
             context.Terminal.Show(new { posts = posts.ToJson(), nextPage = NextOf(posts.Next), people }, page =>
             {
@@ -141,81 +149,15 @@ internal static class FeedCommands
         });
     }
 
-    /// <summary>Whether a private post belongs to the home feed, a profile's feed or a search.</summary>
-    private static bool Belongs(V1.SocialMessage post, V1.FeedKind kind, string subject) => kind switch
-    {
-        V1.FeedKind.Profile => post.Sender == subject,
-        V1.FeedKind.Search => MessageCommands.HasWords(post, subject),
-        _ => true,
-    };
+    public static string? NextOf(string token) => token.Length > 0 ? token : null;
 
-    private static Task<MergedPage> MergeAsync(
-        FeedClient feeds, CommandContext context, V1.FeedKind kind, string subject, CancellationToken cancellationToken)
-    {
-        var limit = context.Arguments.GetValue(Limit);
-        return MergedPage.ReadAsync(
-            context,
-            (context.Arguments.GetValue(Token)!, limit),
-            token => feeds.ListAsync(kind, subject, token, (uint)limit, cancellationToken),
-            (feed, query) => feed.List(query).Where(post => Belongs(post, kind, subject)),
-            cancellationToken);
-    }
-
-    private static async Task ListCircleAsync(CommandContext context, string name, bool isWatched, CancellationToken cancellationToken)
-    {
-        using var feed = await PrivateFeed.TryOpenAsync(context, cancellationToken)
-            ?? throw new CommandFailedException("CIRCLE_UNKNOWN", $"you are in no circle '{name}'; see: vivim circle list");
-        var conversation = Conversation.OfCircle(feed.Device.FindCircle(name, V1.CircleRole.Unspecified).Circle);
-        if (isWatched)
-        {
-            await context.ShowAsync(
-                reading => feed.Watch(context, conversation, _ => true, reading), show => show(), isEndless: true, cancellationToken);
-            return;
-        }
-
-        var query = new MessageQuery { Conversation = conversation, Before = MergedToken.Parse(context.Arguments.GetValue(Token)!).Before };
-        Show(context, await MergedPage.CreateAsync(context, feed.Device, feed.List(query), context.Arguments.GetValue(Limit), cancellationToken));
-    }
-
-    private static async Task<bool> TryListPrivateThreadAsync(CommandContext context, TypedId id, CancellationToken cancellationToken)
-    {
-        using var feed = await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
-        if (feed?.Device.FindMessageOrNull(id.Digits) is not { } found) return false;
-        var thread = feed.Device.History.List(new MessageQuery { Conversation = found.Conversation })
-            .Where(post => MessageCommands.ThreadOf(post) == MessageCommands.ThreadOf(found));
-        Show(context, await MergedPage.CreateAsync(context, feed.Device, thread.Reverse(), int.MaxValue - 1, cancellationToken));
-        return true;
-    }
-
-    private static async Task WatchAsync(
-        FeedClient feeds, CommandContext context, V1.FeedKind kind, string subject, CancellationToken cancellationToken)
-    {
-        var next = new EventCursor((await context.Client.GetStatusAsync(cancellationToken)).Height + 1, 0);
-        using var feed = kind == V1.FeedKind.Public ? null : await PrivateFeed.TryOpenAsync(context, cancellationToken);
-        var streams = new List<Func<CancellationToken, IAsyncEnumerable<Action>>> { WatchPublic };
-        if (feed is not null) streams.Add(reading => feed.Watch(context, null, post => Belongs(post, kind, subject), reading));
-        await context.ShowAsync(reading => StreamMerger.Merge(streams, reading), show => show(), isEndless: true, cancellationToken);
-
-        IAsyncEnumerable<Action> WatchPublic(CancellationToken reading) => feeds.StreamAsync(kind, subject, next, watch: true, reading)
-            .Select(Action (post) => () => context.Terminal.Show(post, page => Write(page, post)));
-    }
-
-    private static void Show(CommandContext context, MergedPage posts) =>
-        context.Terminal.Show(new { posts = posts.ToJson(), nextPage = NextOf(posts.Next) }, page =>
-        {
-            posts.Write(page, Write);
-            WriteEnd(page, posts.Count, posts.Next);
-        });
-
-    private static string? NextOf(string token) => token.Length > 0 ? token : null;
-
-    private static void WriteEnd(Page page, int count, string token)
+    public static void WriteEnd(Page page, int count, string token)
     {
         if (token.Length > 0) page.Line($"more: --page {token}");
         else if (count == 0) page.Line($"Nothing.");
     }
 
-    private static void Write(Page page, V1.FeedPost post)
+    public static void Write(Page page, V1.FeedPost post)
     {
         page.Line($"post {post.Id}");
         var through = post.Through.Length > 0 ? $", through {post.Through}," : "";

@@ -19,7 +19,8 @@ internal static class PostCommands
 
     public static readonly Option<string> Language =
         new("--language") { Description = "The text's language, such as ja", HelpName = "TAG" };
-    public static readonly Option<string[]> Alts = new("--alt") { Description = "Describes each file, in their order", HelpName = "TEXT" };
+    public static readonly Option<string[]> Alts =
+        new("--alt") { Description = "Describes each file, in their order", HelpName = "TEXT" };
     private static readonly Option<FileInfo[]> Files = new("--attach") { Description = "A file; up to 4 times", HelpName = "FILE" };
 
     public static Argument<string> EmojiArgument() => new("EMOJI")
@@ -57,7 +58,8 @@ internal static class PostCommands
                     throw new CommandFailedException("MALFORMED", "--mention and --quote are only for public posts");
                 }
 
-                await PostPrivatelyAsync(context, arguments.GetValue(text) ?? "", arguments.GetValue(replyTo), cancellationToken);
+                await PostPrivatelyAsync(
+                    context, arguments.GetValue(text) ?? "", arguments.GetValue(replyTo), cancellationToken);
                 return;
             }
 
@@ -116,7 +118,8 @@ internal static class PostCommands
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var isPrivate = await PrivatePosts.TryChangeAsync(
-                context, post, "deletion", (device, found) => device.DeleteAsync(found, cancellationToken), cancellationToken);
+                context, post, "deletion", (device, found) =>
+                    device.DeleteAsync(found, cancellationToken), cancellationToken);
             if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(await person.DeleteAsync(id, cancellationToken));
@@ -131,7 +134,8 @@ internal static class PostCommands
         {
             var chosen = context.Arguments.GetValue(undo) ? "" : context.Arguments.GetValue(emoji)!.Trim();
             var isPrivate = await PrivatePosts.TryChangeAsync(
-                context, post, "reaction", (device, found) => device.ReactAsync(found, chosen, cancellationToken), cancellationToken);
+                context, post, "reaction", (device, found) =>
+                    device.ReactAsync(found, chosen, cancellationToken), cancellationToken);
             if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(context.Arguments.GetValue(undo)
@@ -140,7 +144,8 @@ internal static class PostCommands
         });
     }
 
-    private static async Task PostPrivatelyAsync(CommandContext context, string text, TypedId? parent, CancellationToken cancellationToken)
+    private static async Task PostPrivatelyAsync(
+        CommandContext context, string text, TypedId? parent, CancellationToken cancellationToken)
     {
         var draft = new MessageDraft(
             await context.ReadTextAsync(text, cancellationToken),

@@ -104,7 +104,8 @@ internal static class RotationCommands
         history = await HistoryAsync();
         if (!IsResultOf(history, signer.PublicKey, key.PublicKey))
         {
-            throw new CommandFailedException("KEYS_CHANGED", "the node does not show the new key in force; see: vivim id history --prove");
+            throw new CommandFailedException(
+                "KEYS_CHANGED", "the node does not show the new key in force; see: vivim id history --prove");
         }
 
         var exitCode = Show(context, history, name, receipt);

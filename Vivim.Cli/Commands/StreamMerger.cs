@@ -8,7 +8,8 @@ internal static class StreamMerger
 {
     /// <summary>Yields the items as they come. The first stream that ends or fails ends all.</summary>
     public static async IAsyncEnumerable<T> Merge<T>(
-        IEnumerable<Func<CancellationToken, IAsyncEnumerable<T>>> streams, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IEnumerable<Func<CancellationToken, IAsyncEnumerable<T>>> streams,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var items = Channel.CreateBounded<T>(1);
@@ -24,7 +25,8 @@ internal static class StreamMerger
         }
     }
 
-    private static async Task PumpAsync<T>(IAsyncEnumerable<T> stream, ChannelWriter<T> items, CancellationToken cancellationToken)
+    private static async Task PumpAsync<T>(
+        IAsyncEnumerable<T> stream, ChannelWriter<T> items, CancellationToken cancellationToken)
     {
         try
         {

@@ -89,9 +89,13 @@ public sealed class Terminal
         if (!IsJson) error.WriteLine(sentence.ToString());
     }
 
-    /// <summary>A problem that does not end the command, on standard error. With <c>--json</c> it is a line of JSON.</summary>
+    /// <summary>
+    /// A problem that does not end the command, on standard error. With <c>--json</c> it is a line of JSON.
+    /// </summary>
     public void Warn(string warning) => error.WriteLine(
-        IsJson ? JsonOf(new { warning }) : $"Warning: {PrintableText.Of(warning, PrintableText.MaxFieldLength).TrimEnd('.')}.");
+        IsJson
+            ? JsonOf(new { warning })
+            : $"Warning: {PrintableText.Of(warning, PrintableText.MaxFieldLength).TrimEnd('.')}.");
 
     /// <summary>Asks on standard error, even with <c>--json</c>. Only a yes is true.</summary>
     public async Task<bool> ConfirmAsync(PrintableLine question, CancellationToken cancellationToken)

@@ -25,25 +25,32 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         var friends = await Friends.ProveAsync(options.Client, options.Genesis, options.Person, cancellation);
         var readers = await session.Directory.LoadAsync([session.Self, .. friends], cancellation);
         await GrantAsync(circle, readers, cancellation);
-        await WriteAsync(circle, sent.Record.Event, new PendingEntry { Event = sent.Record }, sent.Event.ExpiresMs, cancellation);
+        await WriteAsync(
+            circle, sent.Record.Event, new PendingEntry { Event = sent.Record }, sent.Event.ExpiresMs, cancellation);
     }
 
-    /// <summary>Gives the archive's keys to all of the person's devices and rotation keys, and returns the archive.</summary>
+    /// <summary>
+    /// Gives the archive's keys to all of the person's devices and rotation keys, and returns the archive.
+    /// </summary>
     public async Task<LocalCircle> ShareArchiveAsync(CancellationToken cancellation)
     {
-        var circle = await writer.OpenAsync(new CircleTerms { Kind = CircleKind.Archive, Home = session.Home }, cancellation);
+        var circle = await writer.OpenAsync(
+            new CircleTerms { Kind = CircleKind.Archive, Home = session.Home }, cancellation);
         var self = (await session.Directory.LoadAsync([session.Self], cancellation))[0];
         var rotationKeys = session.Chain[session.Self].Identity.Identity?.RotationKeys ?? [];
         await GrantAsync(circle, [self with { Keys = [.. self.Keys.Union(rotationKeys)] }], cancellation);
         return circle;
     }
 
-    public Task WriteAsync(LocalCircle circle, ByteString plaintext, PendingEntry effects, long expiresMs, CancellationToken cancellation)
+    public Task WriteAsync(
+        LocalCircle circle, ByteString plaintext, PendingEntry effects, long expiresMs, CancellationToken cancellation)
     {
-        var payload = new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, circle.State.Audience.Key) };
+        var payload =
+            new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, circle.State.Audience.Key) };
         return writer.AppendAsync(
             circle,
-            () => Task.FromResult(new EntryDraft(new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs }, payload, effects)),
+            () => Task.FromResult(
+                new EntryDraft(new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs }, payload, effects)),
             cancellation);
     }
 
@@ -58,7 +65,10 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         if (kind == CircleKind.Friends && reader.Installations.Count > 0) yield break;
         foreach (var key in reader.Keys)
         {
-            if (KeyDirectory.Convert(key) is { } converted) yield return new Target(key.ToString(), reader.Person, key, converted);
+            if (KeyDirectory.Convert(key) is { } converted)
+            {
+                yield return new Target(key.ToString(), reader.Person, key, converted);
+            }
         }
     }
 
@@ -66,7 +76,10 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
     {
         if (NeedsNewKey(circle, readers)) RenewKey(circle);
         var audience = circle.State.Audience;
-        var keys = new AudienceKeys { Keys = { circle.Kind == CircleKind.Archive ? session.Installation.ArchiveKeys : [audience.Key] } };
+        var keys = new AudienceKeys
+        {
+            Keys = { circle.Kind == CircleKind.Archive ? session.Installation.ArchiveKeys : [audience.Key] },
+        };
         var missing = readers.SelectMany(reader => ListTargets(reader, circle.Kind))
             .Where(target => !audience.Holders.TryGetValue(target.Id, out var holder) || !holder.IsConfirmed)
             .GroupBy(target => target.Person)
@@ -76,7 +89,8 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
             var targets = persons.SelectMany(person => person).ToList();
             foreach (var target in targets)
             {
-                audience.Holders[target.Id] = new KeyHolder { Person = target.Person, ChainKey = ByteString.CopyFrom(target.ChainKey.Bytes) };
+                audience.Holders[target.Id] =
+                    new KeyHolder { Person = target.Person, ChainKey = ByteString.CopyFrom(target.ChainKey.Bytes) };
             }
 
             var box = Boxes.Seal(circle.Id, session.Self, keys.ToByteArray(), targets.Select(target => target.SealingKey));
@@ -94,15 +108,21 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
     {
         // A restored store does not know to whom its copy has given the key.
         if (circle.State.Audience is not { } audience || audience.Installation != session.Installation.Id) return true;
-        if (circle.Kind == CircleKind.Friends && session.NowMs - audience.CreatedMs > FriendsKeyAge.TotalMilliseconds) return true;
+        if (circle.Kind == CircleKind.Friends && session.NowMs - audience.CreatedMs > FriendsKeyAge.TotalMilliseconds)
+        {
+            return true;
+        }
+
         var allowed = readers.SelectMany(reader => reader.Keys, (reader, key) => (reader.Person, key)).ToHashSet();
-        return audience.Holders.Values.Any(holder => !allowed.Contains((holder.Person, new PublicKey(holder.ChainKey.Span))));
+        return audience.Holders.Values.Any(
+            holder => !allowed.Contains((holder.Person, new PublicKey(holder.ChainKey.Span))));
     }
 
     private void RenewKey(LocalCircle circle)
     {
         var key = Aead.GenerateKey();
-        circle.State.Audience = new AudienceState { Key = key, Installation = session.Installation.Id, CreatedMs = session.NowMs };
+        circle.State.Audience =
+            new AudienceState { Key = key, Installation = session.Installation.Id, CreatedMs = session.NowMs };
         if (circle.Kind == CircleKind.Archive) session.Installation.AddArchiveKeys([key]);
     }
 

@@ -12,7 +12,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Circles;
 
 /// <summary>Who a device is, and which node it calls. The caller keeps the client and the key alive.</summary>
-/// <param name="Key">The person's signing key, or a device's key with the permission to message.</param>
+/// <param name="Key">The person's signing key, or the key of a device that uses messages.</param>
 /// <param name="Genesis">The only thing that the device trusts.</param>
 public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Person, GenesisFile Genesis)
 {

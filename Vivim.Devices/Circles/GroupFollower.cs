@@ -33,7 +33,8 @@ internal static class GroupFollower
         }
         catch (MlsException e)
         {
-            session.Report.Warnings.Add($"a commit of {entry.Sender} to the circle {circle.Id[..12]} is refused: {e.Message}");
+            session.Report.Warnings.Add(
+                $"a commit of {entry.Sender} to the circle {circle.Id[..12]} is refused: {e.Message}");
             circle.Group = null;
             state.NeedsRestart = true;
         }
@@ -42,17 +43,23 @@ internal static class GroupFollower
     /// <summary>Whether a leaf is the one that has signed an entry.</summary>
     public static bool IsSigner(GroupMember leaf, CircleEntry entry, string chainId) =>
         entry.Body.Installation.Span.SequenceEqual(leaf.SignatureKey)
-        && LeafCredential.Verify(leaf.Identity, leaf.SignatureKey, chainId) == new LeafCredential(entry.Body.Sender, entry.Key);
+        && LeafCredential.Verify(leaf.Identity, leaf.SignatureKey, chainId) == new LeafCredential(
+            entry.Body.Sender, entry.Key);
 
     /// <summary>A leaf of a replaced installation still reads, until the new one is welcomed.</summary>
     private static bool TryJoin(DeviceSession session, LocalCircle circle, CirclePacket packet)
     {
-        if (packet.Welcome.IsEmpty || MlsGroup.Join(packet.Welcome.Span, session.Installation.ListPackages()) is not { } joined)
+        if (packet.Welcome.IsEmpty
+            || MlsGroup.Join(packet.Welcome.Span, session.Installation.ListPackages()) is not { } joined)
         {
             return false;
         }
 
-        if (Convert.ToHexStringLower(joined.GroupId) != circle.Id) throw new MlsException("the welcome is for another circle");
+        if (Convert.ToHexStringLower(joined.GroupId) != circle.Id)
+        {
+            throw new MlsException("the welcome is for another circle");
+        }
+
         circle.Group = joined;
         circle.State.NeedsRestart = false;
         circle.State.Committer = ByteString.Empty;

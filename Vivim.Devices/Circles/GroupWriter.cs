@@ -23,7 +23,9 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
     public Task WriteAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation) =>
         writer.AppendAsync(circle, () => BuildAsync(circle, sent, cancellation), cancellation);
 
-    /// <summary>Commits all packages, or else those that do not clash with an earlier one, as a malicious one may.</summary>
+    /// <summary>
+    /// Commits all packages, or else those that do not clash with an earlier one, as a malicious one may.
+    /// </summary>
     private static StagedCommit Commit(MlsGroup group, List<KeyPackage> adds, List<int> removes)
     {
         if (TryCommit(adds) is { } staged) return staged;
@@ -75,15 +77,19 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
 
     /// <summary>Puts the needed commit or restart into the packet, and returns the group after it.</summary>
     /// <param name="leafless">The members without a leaf in that group.</param>
-    private MlsGroup Reconcile(LocalCircle circle, List<Addressee> members, CirclePacket packet, out List<Addressee> leafless)
+    private MlsGroup Reconcile(
+        LocalCircle circle, List<Addressee> members, CirclePacket packet, out List<Addressee> leafless)
     {
         var own = session.Installation;
         packet.IsRestart = circle.Group is null || !own.Id.Span.SequenceEqual(circle.Group.Self.SignatureKey);
-        var group = packet.IsRestart ? MlsGroup.Create(Convert.FromHexString(circle.Id), own.CreateIdentity()) : circle.Group!;
+        var group = packet.IsRestart
+            ? MlsGroup.Create(Convert.FromHexString(circle.Id), own.CreateIdentity())
+            : circle.Group!;
 
         // One place is kept for this installation, which need not be among its person's newest.
         var share = (MaxLeaves - 1) / members.Count;
-        var wanted = members.ToDictionary(one => one.Person, one => one with { Installations = [.. one.Installations.Take(share)] });
+        var wanted = members.ToDictionary(
+            one => one.Person, one => one with { Installations = [.. one.Installations.Take(share)] });
         Dictionary<ByteString, string> kept = new() { [own.Id] = session.Self };
         List<int> removes = [];
         foreach (var leaf in group.Members.Where(leaf => leaf.LeafIndex != group.Self.LeafIndex))

@@ -53,5 +53,6 @@ internal sealed class LocalCircle(string id, CircleState state)
         return state;
     }
 
-    private static Lazy<MlsGroup?> Restore(ByteString bytes) => new(() => bytes.IsEmpty ? null : MlsGroup.Deserialize(bytes.Span));
+    private static Lazy<MlsGroup?> Restore(ByteString bytes) =>
+        new(() => bytes.IsEmpty ? null : MlsGroup.Deserialize(bytes.Span));
 }

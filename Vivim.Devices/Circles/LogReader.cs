@@ -10,7 +10,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
 
-/// <summary>Follows a circle's log, and trusts no entry because a node has sent it. Each page is applied atomically.</summary>
+/// <summary>
+/// Follows a circle's log, and trusts no entry because a node has sent it. Each page is applied atomically.
+/// </summary>
 internal sealed class LogReader(DeviceSession session)
 {
     /// <summary>Twice what a node remembers. MLS and the ids of events still stop the replay of a forgotten one.</summary>
@@ -60,7 +62,8 @@ internal sealed class LogReader(DeviceSession session)
         {
             foreach (var (sequence, entry) in await DecodePageAsync(circle, page, cancellation))
             {
-                if (entry.Body.Sender == session.Self && await session.Chain.VerifyAsync(entry, cancellation) is { } standing)
+                if (entry.Body.Sender == session.Self
+                    && await session.Chain.VerifyAsync(entry, cancellation) is { } standing)
                 {
                     ReadPayload(circle, entry, sequence, standing);
                 }
@@ -76,7 +79,8 @@ internal sealed class LogReader(DeviceSession session)
     {
         try
         {
-            return await session.Service.ReadEntriesAsync(new ReadEntriesRequest { Circle = circle.Id, After = after }, cancellation);
+            return await session.Service.ReadEntriesAsync(
+                new ReadEntriesRequest { Circle = circle.Id, After = after }, cancellation);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.CircleUnknown.Name)
         {
@@ -120,7 +124,11 @@ internal sealed class LogReader(DeviceSession session)
         {
             var problem = $"{entry.Body.Key} is no key of {entry.Sender}";
             // Nothing that follows could be checked, and another node may have the proof.
-            if (entry.ChangesRoster) throw new VivimException("ROSTER_UNPROVEN", $"its members cannot be verified: {problem}");
+            if (entry.ChangesRoster)
+            {
+                throw new VivimException("ROSTER_UNPROVEN", $"its members cannot be verified: {problem}");
+            }
+
             Refuse(circle, problem);
             return;
         }

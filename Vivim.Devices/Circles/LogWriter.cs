@@ -43,7 +43,9 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             await reader.ReadAsync(circle, cancellation);
         }
 
-        return circle.State.Roster is null ? throw new VivimException("CIRCLE_HIDDEN", "the node does not show the new circle") : circle;
+        return circle.State.Roster is null
+            ? throw new VivimException("CIRCLE_HIDDEN", "the node does not show the new circle")
+            : circle;
     }
 
     /// <summary>Builds an entry on the head of the log and appends it, again if another entry has come first.</summary>

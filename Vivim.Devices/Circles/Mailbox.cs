@@ -60,7 +60,8 @@ internal sealed class Mailbox
         var self = session.Chain[session.Self];
         if (!self.Keys.ContainsKey(session.Options.Key.PublicKey))
         {
-            throw new VivimException(ErrorReason.SignerNotAuthorized.Name, $"this key may not use the messages of {session.Self}");
+            throw new VivimException(
+                ErrorReason.SignerNotAuthorized.Name, $"this key may not use the messages of {session.Self}");
         }
 
         var named = MailboxEndpoint.Find(self.Identity.Endpoints);
@@ -82,7 +83,8 @@ internal sealed class Mailbox
         var isComplete = true;
         foreach (var item in await ListAsync(cancellation))
         {
-            isComplete &= await TryAsync($"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
+            isComplete &= await TryAsync(
+                $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
         }
 
         if (session.Installation.ArchiveKeys.Count > keys) await Archive.UnlockAsync(cancellation);
@@ -92,7 +94,8 @@ internal sealed class Mailbox
             await TryAsync("a message still waits in the outbox", () => Outbox.FlushAsync(conversation, cancellation));
         }
 
-        var broken = session.ListCircles().FindAll(circle => circle.State is { NeedsRestart: true, Status: MailboxStatus.Active });
+        var broken = session.ListCircles()
+            .FindAll(circle => circle.State is { NeedsRestart: true, Status: MailboxStatus.Active });
         await session.Installation.PublishAsync(session.Service, session.Home, isForced: broken.Count > 0, cancellation);
         foreach (var circle in broken)
         {
@@ -120,7 +123,8 @@ internal sealed class Mailbox
         var options = session.Options;
         if (identity.Identity?.SigningKey != options.Key.PublicKey)
         {
-            session.Report.Warnings.Add("people at other operators cannot reach you until you run 'vivim messages' with your signing key");
+            session.Report.Warnings.Add(
+                "people at other operators cannot reach you until you run 'vivim messages' with your signing key");
             return;
         }
 

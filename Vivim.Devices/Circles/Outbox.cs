@@ -10,7 +10,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
 
-/// <summary>Holds a device's own events until their circle's home has them, and sends each conversation's in order.</summary>
+/// <summary>
+/// Holds a device's own events until their circle's home has them, and sends each conversation's in order.
+/// </summary>
 internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWriter groups, AudienceWriter audiences)
 {
     /// <summary>Sends an event. If the home does not answer, the event waits here for the next synchronisation.</summary>
@@ -52,7 +54,11 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     public static bool TryWithdraw(DeviceStore store, string id)
     {
         if (store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox } row) return false;
-        if (store.ListCircles(row.Record.Conversation).Any(circle => store.ReadCircle(circle).Pending?.Event?.Id == id)) return false;
+        if (store.ListCircles(row.Record.Conversation).Any(circle => store.ReadCircle(circle).Pending?.Event?.Id == id))
+        {
+            return false;
+        }
+
         store.Stage(sql => EventTable.Remove(sql, id));
         store.Commit();
         return true;
@@ -82,7 +88,8 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     }
 
     private static bool IsPassing(Exception failure) =>
-        failure is VivimException refused && (!LogWriter.IsFinal(refused) || refused.Reason == ErrorReason.HomeUnreachable.Name);
+        failure is VivimException refused
+            && (!LogWriter.IsFinal(refused) || refused.Reason == ErrorReason.HomeUnreachable.Name);
 
     private async Task ValidateAsync(string conversation, CancellationToken cancellation)
     {
@@ -95,7 +102,8 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
 
         if (conversation == session.Self)
         {
-            throw new VivimException(ErrorReason.InvalidArgument.Name, "a direct message needs another person than yourself");
+            throw new VivimException(
+                ErrorReason.InvalidArgument.Name, "a direct message needs another person than yourself");
         }
 
         await session.Chain.LoadMissingAsync([conversation], cancellation);

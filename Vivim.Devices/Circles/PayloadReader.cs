@@ -52,7 +52,8 @@ internal sealed class PayloadReader(DeviceSession session)
             return payload.Keyed is { } keyed ? Boxes.Unlock(entry.Body, keyed, circle.State.Keys) : null;
         }
 
-        if (circle.Group is { } group && !payload.PrivateMessage.IsEmpty && !GroupFollower.IsSigner(group.Self, entry, session.ChainId))
+        if (circle.Group is { } group && !payload.PrivateMessage.IsEmpty
+            && !GroupFollower.IsSigner(group.Self, entry, session.ChainId))
         {
             var (sender, data) = group.Decrypt(payload.PrivateMessage.Span);
             circle.IsGroupChanged = true;
@@ -110,7 +111,11 @@ internal sealed class PayloadReader(DeviceSession session)
 
         foreach (var record in CircleFields.Parse(ArchiveSegment.Parser, plaintext).Events)
         {
-            if (record.Id != Hash256.Of(record.Event.Span).ToString()) throw new MalformedException("an archived event has another id");
+            if (record.Id != Hash256.Of(record.Event.Span).ToString())
+            {
+                throw new MalformedException("an archived event has another id");
+            }
+
             MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);
             session.Add(record, EventStage.Archived);
         }

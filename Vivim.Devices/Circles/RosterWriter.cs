@@ -16,15 +16,21 @@ internal static class RosterWriter
         await writer.SettleAsync(circle, cancellation);
         if (circle.State.Roster is { } roster && roster.RoleOf(session.Self) != CircleRole.Unspecified)
         {
-            await writer.AppendAsync(circle, () => Task.FromResult(new EntryDraft(new EntryBody { Change = change })), cancellation);
+            await writer.AppendAsync(
+                circle, () => Task.FromResult(new EntryDraft(new EntryBody { Change = change })), cancellation);
             return;
         }
 
-        if (change.Action != RosterAction.Join) throw new VivimException(ErrorReason.CircleUnknown.Name, "you are not in the circle");
+        if (change.Action != RosterAction.Join)
+        {
+            throw new VivimException(ErrorReason.CircleUnknown.Name, "you are not in the circle");
+        }
+
         var home = (await FindPublicAsync()).Terms.Home;
         await writer.AppendAsync(
             circle,
-            async () => new EntryDraft(new EntryBody { Change = change, RosterHash = (await FindPublicAsync()).RosterHash }),
+            async () =>
+                new EntryDraft(new EntryBody { Change = change, RosterHash = (await FindPublicAsync()).RosterHash }),
             cancellation,
             home);
 
@@ -32,13 +38,16 @@ internal static class RosterWriter
         async Task<PublicCircle> FindPublicAsync()
         {
             var found = await session.Service.GetPublicCircleAsync(id, cancellation);
-            return found is { Terms: not null, RosterHash.IsEmpty: false } && CircleId.Derive(found.Terms, found.Creator) == id
+            return found is { Terms: not null, RosterHash.IsEmpty: false }
+                && CircleId.Derive(found.Terms, found.Creator) == id
                 ? found
-                : throw new VivimException(ErrorReason.CircleUnknown.Name, "the node describes another circle than you have named");
+                : throw new VivimException(
+                    ErrorReason.CircleUnknown.Name, "the node describes another circle than you have named");
         }
     }
 
-    private static async Task RequireRegisteredAsync(DeviceSession session, IReadOnlyList<string> persons, CancellationToken cancellation)
+    private static async Task RequireRegisteredAsync(
+        DeviceSession session, IReadOnlyList<string> persons, CancellationToken cancellation)
     {
         await session.Chain.LoadMissingAsync(persons, cancellation);
         if (persons.FirstOrDefault(person => session.Chain[person].Identity.Identity is null) is { } unknown)

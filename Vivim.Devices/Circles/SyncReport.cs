@@ -11,6 +11,8 @@ public sealed class SyncReport
     /// <summary>Why entries were refused, and what could not be done.</summary>
     public List<string> Warnings { get; } = [];
 
-    /// <summary>The number of messages that were not encrypted to this device, and that the archive has not brought.</summary>
+    /// <summary>
+    /// The number of messages that were not encrypted to this device, and that the archive has not brought.
+    /// </summary>
     public int Unreadable { get; internal set; }
 }

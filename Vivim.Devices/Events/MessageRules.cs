@@ -48,7 +48,7 @@ public static class MessageRules
         foreach (var alt in alts) RequireSize(alt, MaxAltBytes, "an alt text");
     }
 
-    /// <param name="isByAgent">Whether a device with the purpose "agent" has signed it.</param>
+    /// <param name="isByAgent">Whether an AI's device has signed it.</param>
     /// <exception cref="MalformedException">The message names the rule.</exception>
     internal static void Validate(MessageEvent sent, bool isByAgent)
     {

@@ -18,7 +18,8 @@ internal readonly record struct KeyStanding(bool IsAgent, bool IsFormer);
 /// <summary>A person as the chain proves them now.</summary>
 /// <param name="Keys">The keys that may use messages.</param>
 /// <param name="LatestHeight">The node's own height, which may not be certified yet.</param>
-internal sealed record PersonKeys(ProvenIdentity Identity, IReadOnlyDictionary<PublicKey, KeyStanding> Keys, ulong LatestHeight);
+internal sealed record PersonKeys(
+    ProvenIdentity Identity, IReadOnlyDictionary<PublicKey, KeyStanding> Keys, ulong LatestHeight);
 
 /// <summary>
 /// Says which keys speak for a person, for the length of one operation. A key counts only with a proof against the
@@ -90,7 +91,7 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
 
     private static HashSet<PublicKey> ListClaimedKeys(GetIdentityResponse identity)
     {
-        var devices = identity.Devices.Where(device => device.Permissions.Contains(DevicePermission.Message)
+        var devices = identity.Devices.Where(device => device.Purpose is Device.MessagesPurpose or Device.AgentMessagesPurpose
             && (device.LastHeight == 0 || device.LastHeight > identity.Height));
         HashSet<PublicKey> keys = [];
         foreach (var text in devices.Select(device => device.Key).Append(identity.SigningKey))
@@ -103,8 +104,8 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
 
     private static Dictionary<PublicKey, KeyStanding> ListProvenKeys(ProvenIdentity identity)
     {
-        var keys = identity.Devices.Where(device => device.MayMessageAt(identity.Height + 1))
-            .ToDictionary(device => device.Key, device => new KeyStanding(device.Purpose == Device.AgentPurpose, IsFormer: false));
+        var keys = identity.Devices.Where(device => device.UsesMessages && device.IsValidAt(identity.Height + 1))
+            .ToDictionary(device => device.Key, device => new KeyStanding(device.IsAgent, IsFormer: false));
         if (identity.Identity is { } record) keys[record.SigningKey] = default;
         return keys;
     }

@@ -2,7 +2,6 @@ using Vivim.Client;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -17,7 +16,10 @@ internal static class FormerKeys
         VivimClient client, GenesisFile genesis, Did person, PublicKey key, CancellationToken cancellation)
     {
         var history = await client.GetKeyHistoryAsync(person, genesis, cancellation);
-        if (history?.Entries.Any(entry => entry.Keys.SigningKey == key) == true) return new KeyStanding(IsAgent: false, IsFormer: true);
+        if (history?.Entries.Any(entry => entry.Keys.SigningKey == key) == true)
+        {
+            return new KeyStanding(IsAgent: false, IsFormer: true);
+        }
 
         var from = default(EventCursor);
         try
@@ -32,7 +34,8 @@ internal static class FormerKeys
 
         async Task<KeyStanding?> ProveDeviceAsync()
         {
-            var events = client.EventsAsync(from, types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
+            var events = client.EventsAsync(
+                from, types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
             await foreach (var added in events)
             {
                 var block = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);
@@ -49,9 +52,9 @@ internal static class FormerKeys
         async Task<KeyStanding?> ProveAdditionAsync(Transaction transaction) =>
             transaction.Action is AddDeviceAction { Device: var device }
             && device.Key == key
-            && device.Permissions.Contains(Permission.Message)
+            && device.UsesMessages
             && (await client.ProveReceiptAsync(transaction.Id, genesis, cancellation)).Receipt.Code == ReceiptCode.Ok
-                ? new KeyStanding(device.Purpose == Device.AgentPurpose, IsFormer: true)
+                ? new KeyStanding(device.IsAgent, IsFormer: true)
                 : null;
     }
 

@@ -30,10 +30,12 @@ internal static class Friends
         List<string> friends = [];
         foreach (var batch in listed.Chunk(ProofBatchSize))
         {
-            var facts = await client.ProveFactsAsync(batch.Select(friend => SocialKey.Friendship(person, friend)), genesis, cancellation);
+            var facts = await client.ProveFactsAsync(
+                batch.Select(friend => SocialKey.Friendship(person, friend)), genesis, cancellation);
             friends.AddRange(
                 from friend in batch
-                where facts.ValueOf(SocialKey.Friendship(person, friend)) is { } value && FriendshipRecord.FromBytes(value.Span).IsAccepted
+                where facts.ValueOf(SocialKey.Friendship(person, friend)) is { } value
+                    && FriendshipRecord.FromBytes(value.Span).IsAccepted
                 select friend.ToString());
         }
 

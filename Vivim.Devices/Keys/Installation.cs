@@ -52,7 +52,8 @@ internal sealed class Installation
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public LeafIdentity CreateIdentity() => new(LeafCredential.Issue(person, key, Id.Span, chainId), state.Seed.ToByteArray());
+    public LeafIdentity CreateIdentity() =>
+        new(LeafCredential.Issue(person, key, Id.Span, chainId), state.Seed.ToByteArray());
 
     /// <summary>Newest first, and also those of an identity that <see cref="Renew"/> has replaced.</summary>
     public IEnumerable<KeyPackageSecrets> ListPackages() =>
@@ -96,7 +97,8 @@ internal sealed class Installation
         if (state.PublishedAt == home && !isForced) return;
         store.Commit();
         var package = ByteString.CopyFrom(ListPackages().First().KeyPackage.Encode());
-        await service.PublishKeyPackageAsync(new PublishKeyPackageRequest { Installation = Id, KeyPackage = package }, cancellation);
+        await service.PublishKeyPackageAsync(
+            new PublishKeyPackageRequest { Installation = Id, KeyPackage = package }, cancellation);
         state.PublishedAt = home;
         Stage();
         store.Commit();
@@ -117,7 +119,8 @@ internal sealed class Installation
         var now = clock.GetUtcNow();
         // Other devices' clocks may be behind.
         var secrets = KeyPackageSecrets.Create(CreateIdentity(), now.AddDays(-1), now + Lifetime);
-        state.Packages.Insert(0, new PackageState { Secrets = ByteString.CopyFrom(secrets.Serialize()), CreatedMs = NowMs });
+        state.Packages.Insert(
+            0, new PackageState { Secrets = ByteString.CopyFrom(secrets.Serialize()), CreatedMs = NowMs });
         state.PublishedAt = "";
         Stage();
     }

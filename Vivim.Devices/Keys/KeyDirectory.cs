@@ -17,7 +17,8 @@ internal sealed record Installed(KeyPackage Package, PublicKey Key)
 /// <summary>To whom a message for one person is encrypted.</summary>
 /// <param name="Installations">Newest first.</param>
 /// <param name="IsUnknown">The person's operator has not answered.</param>
-internal sealed record Addressee(string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<Installed> Installations, bool IsUnknown);
+internal sealed record Addressee(
+    string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<Installed> Installations, bool IsUnknown);
 
 /// <summary>Fetches key packages, and keeps only those that a current key of the chain vouches for.</summary>
 internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, string chainId, TimeProvider clock)
@@ -43,7 +44,8 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
         List<Addressee> found = [];
         foreach (var batch in persons.Chunk(BatchSize))
         {
-            var answer = await service.ListKeyPackagesAsync(new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
+            var answer = await service.ListKeyPackagesAsync(
+                new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
             await chain.LoadAsync(batch, cancellation);
             foreach (var (i, person) in batch.Index())
             {

@@ -71,7 +71,8 @@ internal sealed class DeviceStore : IDisposable
     /// <summary>Returns an empty record if there is none.</summary>
     public T ReadRecord<T>(string name, MessageParser<T> parser)
         where T : IMessage<T> =>
-        parser.ParseFrom(database.Query("SELECT value FROM record WHERE name = @p0", row => (byte[])row[0], name).SingleOrDefault([]));
+        parser.ParseFrom(
+            database.Query("SELECT value FROM record WHERE name = @p0", row => (byte[])row[0], name).SingleOrDefault([]));
 
     public void StageRecord(string name, IMessage record)
     {

@@ -50,12 +50,18 @@ internal static class EventTable
     public static string TargetOf(EventRow row) =>
         row.Event.Edit?.Target ?? row.Event.Delete?.Target ?? row.Event.React?.Target ?? row.Record.Id;
 
-    /// <summary>Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.</summary>
+    /// <summary>
+    /// Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.
+    /// </summary>
     /// <returns>Whether the event is new.</returns>
     public static bool Add(Sql sql, EventRow row)
     {
         var known = Find(sql, row.Record.Id);
-        if (known is not null && (known.Stage >= row.Stage || known.Record.Conversation != row.Record.Conversation)) return false;
+        if (known is not null && (known.Stage >= row.Stage || known.Record.Conversation != row.Record.Conversation))
+        {
+            return false;
+        }
+
         if (known is { Stage: EventStage.Delivered }) row = known with { Stage = row.Stage };
         Write(sql, row);
 
@@ -93,7 +99,8 @@ internal static class EventTable
         message.Id,
         message.Conversation);
 
-    public static List<EventRow> ListOutbox(Sql sql) => sql.Query($"{Select} stage < 2 AND stage = 0 ORDER BY sequence", ReadRow);
+    public static List<EventRow> ListOutbox(Sql sql) =>
+        sql.Query($"{Select} stage < 2 AND stage = 0 ORDER BY sequence", ReadRow);
 
     /// <summary>Events that expire stay out of the archive, and so do strangers' requests.</summary>
     public static List<EventRow> ListUnarchived(Sql sql, int limit) => sql.Query(
@@ -118,7 +125,8 @@ internal static class EventTable
                 IsPost = message.IsPost,
                 IsDeleted = true,
             };
-            Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
+            Write(
+                sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
         }
     }
 
@@ -126,7 +134,9 @@ internal static class EventTable
         "INSERT OR REPLACE INTO event VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",
         [[
             row.Record.Id, row.Record.Conversation, (long)row.Record.Sequence, row.Event.Sender, (int)row.Event.ActionCase,
-            row.Event.Message?.IsPost == true ? 1 : 0, TargetOf(row), row.Event.ExpiresMs, (int)row.Stage, row.Record.ToByteArray(),
+            row.Event.Message?.IsPost == true
+                ? 1
+                : 0, TargetOf(row), row.Event.ExpiresMs, (int)row.Stage, row.Record.ToByteArray(),
         ]]);
 
     private static EventRow ReadRow(DbDataReader row) =>

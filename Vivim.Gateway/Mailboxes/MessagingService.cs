@@ -6,7 +6,6 @@ using Vivim.Gateway.Rpc;
 using Vivim.Messaging.Calls;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
@@ -39,7 +38,8 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
     {
         var person = Admit(context).Person;
         return responseStream.Send(
-            token => messaging.Value.WatchMailbox(person, token), signal => signal, context.CancellationToken, host.ApplicationStopping);
+            token => messaging.Value.WatchMailbox(
+                person, token), signal => signal, context.CancellationToken, host.ApplicationStopping);
     }
 
     public override async Task<AnswerContactResponse> AnswerContact(AnswerContactRequest request, ServerCallContext context)
@@ -55,7 +55,8 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
         return new PublishKeyPackageResponse();
     }
 
-    public override async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request, ServerCallContext context)
+    public override async Task<ListKeyPackagesResponse> ListKeyPackages(
+        ListKeyPackagesRequest request, ServerCallContext context)
     {
         Admit(context);
         await context.TakeBytes(2 * AnswerBytes.PageBytes);
@@ -91,7 +92,7 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
     {
         var caller = context.Caller();
         if (caller is not { Kind: CallerKind.Person, Did: { } person }) throw ErrorReason.NotAPerson.Because();
-        return caller.Device is null || caller.Device.Permissions.Contains(Permission.Message)
+        return caller.Device is null or { UsesMessages: true }
             ? new Reader(person, caller.Origin)
             : throw ErrorReason.SignerNotAuthorized.Because(
                 "this device may not use messages: remove it, and approve it again with --allow message");

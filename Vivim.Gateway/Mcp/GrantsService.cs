@@ -57,7 +57,7 @@ internal sealed class GrantsService(Offered<GrantControl> control, Offered<Grant
     /// Another cluster may hold the key of an agent's device, and must not approve anything with it here.
     /// </summary>
     private static Did RequireOwner(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, Device: not { Purpose: Device.AgentPurpose }, Did: { } person }
+        context.Caller() is { Kind: CallerKind.Person, Device: not { IsAgent: true }, Did: { } person }
             ? person
             : throw ErrorReason.NotAPerson.Because(
                 "only a person manages grants, and not with an operator's key or an agent's");

@@ -57,7 +57,6 @@ public sealed record ExecutionRules
     {
         Version = 3,
         HasLongReactions = true,
-        HasMessagePermission = true,
     };
 
     // Versions 1 and 2 are released, and therefore frozen. New actions go into version 3.
@@ -77,9 +76,6 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a reaction may be as long as the longest emoji.</summary>
     internal bool HasLongReactions { get; private init; }
-
-    /// <summary>Whether a device may have the permission to message.</summary>
-    internal bool HasMessagePermission { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }

@@ -17,9 +17,12 @@ namespace Vivim.Messaging.Calls;
 internal sealed record Quotas(Usage OfPerson, Usage OfOperator);
 
 /// <summary>Checks and charges each entry before its circle sees it. Thread-safe.</summary>
-internal sealed class EntryIntake(IChain chain, EntityRegions entities, IBlockList blocks, Quotas quotas, TimeProvider clock)
+internal sealed class EntryIntake(
+    IChain chain, EntityRegions entities, IBlockList blocks, Quotas quotas, TimeProvider clock)
 {
-    /// <summary>Anybody can make operators, so all strangers share one quota, which is this part of one operator's.</summary>
+    /// <summary>
+    /// Anybody can make operators, so all strangers share one quota, which is this part of one operator's.
+    /// </summary>
     private const int StrangersShare = 16;
 
     /// <summary>Retention goes by the sequence, so a later one could keep an entry for ever.</summary>
@@ -56,7 +59,10 @@ internal sealed class EntryIntake(IChain chain, EntityRegions entities, IBlockLi
         {
             // The sender is not told, as the entry is stored all the same.
             if (await blocks.IsBlocked(recipient, entry.Sender, cancellation)) command.Blocked.Add(body.Sender);
-            if (!body.PayloadHash.IsEmpty) charge.Contact = new Contact { Person = recipient.ToString(), IsAccepted = true };
+            if (!body.PayloadHash.IsEmpty)
+            {
+                charge.Contact = new Contact { Person = recipient.ToString(), IsAccepted = true };
+            }
         }
 
         await entities.Send(charge, cancellation);
@@ -122,7 +128,11 @@ internal sealed class EntryIntake(IChain chain, EntityRegions entities, IBlockLi
 
     private List<CircleEntry> VerifySlice(Push push)
     {
-        if (push.Slice is not { } slice || !CircleFields.IsId(push.Circle)) throw new MalformedException("a push names no log");
+        if (push.Slice is not { } slice || !CircleFields.IsId(push.Circle))
+        {
+            throw new MalformedException("a push names no log");
+        }
+
         List<CircleEntry> entries = [];
         var previous = slice.After;
         foreach (var logged in slice.Entries)
@@ -145,7 +155,11 @@ internal sealed class EntryIntake(IChain chain, EntityRegions entities, IBlockLi
         if (entry.Body.Height > chain.State.Height) await chain.Blocks.Require(entry.Body.Height, cancellation);
         var (identity, height, _) = await chain.Identities.Find(origin, entry.Sender, prove: false, cancellation);
         if (identity.Record?.SigningKey == entry.Key) return;
-        if (identity.Devices.Any(device => device.Key == entry.Key && device.MayMessageAt(height + 1))) return;
+        if (identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1)))
+        {
+            return;
+        }
+
         throw ErrorReason.SignerNotAuthorized.Because($"{entry.Body.Key} may not send messages for {entry.Sender}");
     }
 }

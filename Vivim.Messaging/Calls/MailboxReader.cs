@@ -10,7 +10,9 @@ using Vivim.Social.Feeds;
 
 namespace Vivim.Messaging.Calls;
 
-/// <summary>Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.</summary>
+/// <summary>
+/// Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.
+/// </summary>
 internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList blocks, TimeProvider clock)
 {
     private const int MailboxPageSize = 500;
@@ -20,7 +22,10 @@ internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList
     {
         var person = reader.Person.ToString();
         var circles = await store.Read(sql => MemberTable.List(sql, person, after, MailboxPageSize), cancellation);
-        var response = new GetMailboxResponse { NextPageToken = circles.Count == MailboxPageSize ? circles[^1].Circle : "" };
+        var response = new GetMailboxResponse
+        {
+            NextPageToken = circles.Count == MailboxPageSize ? circles[^1].Circle : "",
+        };
         if (circles.Count == 0) return response;
 
         var blocked = await blocks.ListBlocked(reader.Person, cancellation);
@@ -36,7 +41,8 @@ internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList
         return response;
     }
 
-    public async Task<ReadEntriesResponse> ReadEntries(Reader reader, string circle, ulong after, CancellationToken cancellation)
+    public async Task<ReadEntriesResponse> ReadEntries(
+        Reader reader, string circle, ulong after, CancellationToken cancellation)
     {
         var person = reader.Person.ToString();
         var membership = await store.Read(sql => MemberTable.Find(sql, person, circle), cancellation);
@@ -68,7 +74,8 @@ internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList
     }
 
     /// <summary>Lists the key packages that persons have published at this operator.</summary>
-    public Task<List<PersonKeyPackages>> ListKeyPackages(IEnumerable<string> persons, CancellationToken cancellation) => store.Read(
+    public Task<List<PersonKeyPackages>> ListKeyPackages(IEnumerable<string> persons, CancellationToken cancellation) =>
+        store.Read(
         sql => persons.Select(person => new PersonKeyPackages
         {
             Person = person,
@@ -108,7 +115,8 @@ internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList
         return circle.Kind switch
         {
             CircleKind.Friends => tie == Tie.Friend ? MailboxStatus.Active : MailboxStatus.Hidden,
-            CircleKind.Direct when circle.IsAccepted is { } isAccepted => isAccepted ? MailboxStatus.Active : MailboxStatus.Hidden,
+            CircleKind.Direct when circle.IsAccepted is { } isAccepted =>
+                isAccepted ? MailboxStatus.Active : MailboxStatus.Hidden,
             CircleKind.Direct => tie == Tie.None ? MailboxStatus.Request : MailboxStatus.Active,
             _ => member.Until > 0 ? MailboxStatus.Active : MailboxStatus.Request,
         };

@@ -50,7 +50,8 @@ public sealed class NodeMessaging
     }
 
     /// <summary>Lists one page of the reader's circles.</summary>
-    public async Task<GetMailboxResponse> GetMailbox(Reader reader, GetMailboxRequest request, CancellationToken cancellation)
+    public async Task<GetMailboxResponse> GetMailbox(
+        Reader reader, GetMailboxRequest request, CancellationToken cancellation)
     {
         var response = await mailboxes.ListMailbox(reader, ValidatePageToken(request.PageToken), cancellation);
         response.Home = await home.GetName(cancellation);
@@ -59,14 +60,16 @@ public sealed class NodeMessaging
     }
 
     /// <summary>Signals now, and then whenever the person's mailbox may have changed.</summary>
-    public async IAsyncEnumerable<MailboxSignal> WatchMailbox(Did person, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<MailboxSignal> WatchMailbox(
+        Did person, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var name = person.ToString();
         using var subscription = context.Signals.Subscribe();
         subscription.Add([name]);
         while (true)
         {
-            subscription.Add(await context.Store.Read(sql => MemberTable.ListCircles(sql, name, MaxWatchedCircles), cancellation));
+            subscription.Add(
+                await context.Store.Read(sql => MemberTable.ListCircles(sql, name, MaxWatchedCircles), cancellation));
             yield return new MailboxSignal();
             await Task.Delay(SignalSpacing, context.Clock, cancellation);
             await subscription.Wait(KeepAlive, context.Clock, cancellation);
@@ -98,7 +101,8 @@ public sealed class NodeMessaging
     }
 
     /// <summary>Collects key packages from the persons' operators.</summary>
-    public async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request, CancellationToken cancellation)
+    public async Task<ListKeyPackagesResponse> ListKeyPackages(
+        ListKeyPackagesRequest request, CancellationToken cancellation)
     {
         if (request.Persons.Count is 0 or > PeerServer.MaxPersons)
         {
@@ -111,7 +115,8 @@ public sealed class NodeMessaging
     }
 
     /// <summary>Appends the caller's entry here, or at the circle's home.</summary>
-    public async Task<AppendEntryResponse> AppendEntry(Reader caller, AppendEntryRequest request, CancellationToken cancellation)
+    public async Task<AppendEntryResponse> AppendEntry(
+        Reader caller, AppendEntryRequest request, CancellationToken cancellation)
     {
         var entry = Validate(() => intake.Verify(request.Entry));
         Validate(() => CircleFields.ParseKey(request.Home, "a circle's home"));
@@ -123,20 +128,25 @@ public sealed class NodeMessaging
     }
 
     /// <summary>Reads one page of a log.</summary>
-    public Task<ReadEntriesResponse> ReadEntries(Reader reader, ReadEntriesRequest request, CancellationToken cancellation) =>
+    public Task<ReadEntriesResponse> ReadEntries(
+        Reader reader, ReadEntriesRequest request, CancellationToken cancellation) =>
         mailboxes.ReadEntries(reader, ValidateId(request.Circle), request.After, cancellation);
 
     /// <summary>Finds a public circle here or at a connected operator.</summary>
     public async Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation) =>
         await operators.FindPublicCircle(ValidateId(request.Circle), cancellation)
-        ?? throw ErrorReason.CircleUnknown.Because($"no public circle has the id {request.Circle}, and you are not invited to one");
+        ?? throw ErrorReason.CircleUnknown.Because(
+            $"no public circle has the id {request.Circle}, and you are not invited to one");
 
     /// <summary>Lists one page of the public circles.</summary>
-    public Task<ListPublicCirclesResponse> ListPublicCircles(ListPublicCirclesRequest request, CancellationToken cancellation) =>
+    public Task<ListPublicCirclesResponse> ListPublicCircles(
+        ListPublicCirclesRequest request, CancellationToken cancellation) =>
         mailboxes.ListPublicCircles(ValidatePageToken(request.PageToken), cancellation);
 
     private static string ValidateId(string circle) =>
-        CircleFields.IsId(circle) ? circle : throw ErrorReason.InvalidArgument.Because("a circle's id has 64 hexadecimal digits");
+        CircleFields.IsId(circle)
+            ? circle
+            : throw ErrorReason.InvalidArgument.Because("a circle's id has 64 hexadecimal digits");
 
     private static string ValidatePageToken(string token) =>
         token.Length == 0 || CircleFields.IsId(token)

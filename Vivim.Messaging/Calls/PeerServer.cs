@@ -9,7 +9,8 @@ using Vivim.Protocol.V1;
 namespace Vivim.Messaging.Calls;
 
 /// <summary>Answers other operators from this cluster alone, and passes on the requests of members. Thread-safe.</summary>
-internal sealed class PeerServer(PeerCalls calls, OperatorLinks links, HomeKey home, EntryIntake intake, MailboxReader reader)
+internal sealed class PeerServer(
+    PeerCalls calls, OperatorLinks links, HomeKey home, EntryIntake intake, MailboxReader reader)
 {
     /// <summary>The most persons in one request for key packages.</summary>
     public const int MaxPersons = 50;
@@ -20,12 +21,15 @@ internal sealed class PeerServer(PeerCalls calls, OperatorLinks links, HomeKey h
     public required CancellationToken Stopping { get; init; }
 
     /// <returns>Null to stay silent.</returns>
-    /// <exception cref="MalformedException">The peer has sent what no honest one sends, and the router penalizes it.</exception>
+    /// <exception cref="MalformedException">
+    /// The peer has sent what no honest one sends, and the router penalizes it.
+    /// </exception>
     public async Task<PeerAnswer?> Answer(PeerId from, PeerRequest request)
     {
         if (from.IsMember)
         {
-            return await links.AskDirectly(request.PassTo, new PeerRequest(request) { PassTo = "" }, AppendTimeout, Stopping);
+            return await links.AskDirectly(
+                request.PassTo, new PeerRequest(request) { PassTo = "" }, AppendTimeout, Stopping);
         }
 
         return request switch
@@ -42,7 +46,11 @@ internal sealed class PeerServer(PeerCalls calls, OperatorLinks links, HomeKey h
     private async Task<ulong> Replicate(PeerId from, Push push)
     {
         var self = await home.GetName(Stopping);
-        if (home.Verify(push.Proof, from) is not { } sender) throw new MalformedException("a push has no proof of its home");
+        if (home.Verify(push.Proof, from) is not { } sender)
+        {
+            throw new MalformedException("a push has no proof of its home");
+        }
+
         if (sender == self) throw ErrorReason.CircleForbidden.Because("two clusters have one home key");
         return await intake.Replicate(push, self, calls.IsStranger(from), Stopping);
     }
@@ -50,7 +58,11 @@ internal sealed class PeerServer(PeerCalls calls, OperatorLinks links, HomeKey h
     private async Task<ulong> Append(PeerId from, AppendEntryRequest request)
     {
         var entry = intake.Verify(request.Entry);
-        if (entry.Body.Create is not null) throw ErrorReason.CircleForbidden.Because("create a circle at your own operator");
+        if (entry.Body.Create is not null)
+        {
+            throw ErrorReason.CircleForbidden.Because("create a circle at your own operator");
+        }
+
         var origin = calls.IsStranger(from) ? "strangers" : from.Value;
         return await intake.Append(entry, await home.GetName(Stopping), origin, Stopping);
     }

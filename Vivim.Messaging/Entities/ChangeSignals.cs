@@ -26,7 +26,10 @@ internal sealed class ChangeSignals
     {
         lock (gate)
         {
-            foreach (var subscription in topics.SelectMany(topic => watchers.GetValueOrDefault(topic) ?? [])) subscription.Wake();
+            foreach (var subscription in topics.SelectMany(topic => watchers.GetValueOrDefault(topic) ?? []))
+            {
+                subscription.Wake();
+            }
         }
     }
 

@@ -5,7 +5,8 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one circle's log.</summary>
-internal sealed class CircleActor(string circle, EntityContext context) : StoredEntity<CircleCore, CircleCommand>(context.Store)
+internal sealed class CircleActor(string circle, EntityContext context) : StoredEntity<CircleCore, CircleCommand>(
+    context.Store)
 {
     public const string Region = "circles";
 

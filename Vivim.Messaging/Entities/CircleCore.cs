@@ -6,14 +6,17 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Messaging.Entities;
 
-/// <summary>Orders one circle's log at its home, or copies it at another operator. It admits one commit per epoch.</summary>
+/// <summary>
+/// Orders one circle's log at its home, or copies it at another operator. It admits one commit per epoch.
+/// </summary>
 internal sealed class CircleCore(
     string circle, LogPosition position, Roster? roster, IEnumerable<SourceRow> sources, long maxArchiveBytes)
 {
     /// <summary>How many installations a circle remembers: twice its leaves.</summary>
     public const int MaxSources = 2_000;
 
-    private readonly Dictionary<string, SourceRow> sources = sources.ToDictionary(row => row.Source, StringComparer.Ordinal);
+    private readonly Dictionary<string, SourceRow> sources = sources.ToDictionary(
+        row => row.Source, StringComparer.Ordinal);
     private CircleCommit? commit;
 
     /// <summary>

@@ -42,16 +42,19 @@ internal sealed class EntityRegions(ActorSystem system)
 
     /// <summary>Returns the answer's sequence once the outcome is durable.</summary>
     /// <exception cref="CallRefusedException">The entity has refused, or NOT_ANSWERED: the outcome is unknown.</exception>
-    public Task<ulong> Send(CircleCommand command, CancellationToken cancellation) => Ask(CircleActor.Region, command, cancellation);
+    public Task<ulong> Send(CircleCommand command, CancellationToken cancellation) =>
+        Ask(CircleActor.Region, command, cancellation);
 
     /// <inheritdoc cref="Send(CircleCommand, CancellationToken)"/>
-    public Task Send(MailboxCommand command, CancellationToken cancellation) => Ask(MailboxActor.Region, command, cancellation);
+    public Task Send(MailboxCommand command, CancellationToken cancellation) =>
+        Ask(MailboxActor.Region, command, cancellation);
 
     private async Task<ulong> Ask(string region, object command, CancellationToken cancellation)
     {
         try
         {
-            var answer = await ShardRegions.WhileRunning(system, region).Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
+            var answer = await ShardRegions.WhileRunning(system, region)
+                .Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
             return answer.Refusal is { } refusal ? throw refusal.ToException() : answer.Sequence;
         }
         catch (AskTimeoutException)
@@ -79,8 +82,10 @@ internal sealed class CircleSerializer(ExtendedActorSystem system) : ManifestSer
 {
     public static readonly IReadOnlyList<MessageForm> All =
     [
-        MessageForm.Of("circle-command/1", command => command.ToByteArray(), bytes => CircleCommand.Parser.ParseFrom(bytes)),
-        MessageForm.Of("mailbox-command/1", command => command.ToByteArray(), bytes => MailboxCommand.Parser.ParseFrom(bytes)),
+        MessageForm.Of(
+            "circle-command/1", command => command.ToByteArray(), bytes => CircleCommand.Parser.ParseFrom(bytes)),
+        MessageForm.Of(
+            "mailbox-command/1", command => command.ToByteArray(), bytes => MailboxCommand.Parser.ParseFrom(bytes)),
         MessageForm.Of("entity-answer/1", answer => answer.ToByteArray(), bytes => EntityAnswer.Parser.ParseFrom(bytes)),
     ];
 }

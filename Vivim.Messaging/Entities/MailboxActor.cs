@@ -5,11 +5,13 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one person's mailbox, so that one quota holds on all nodes.</summary>
-internal sealed class MailboxActor(string owner, EntityContext context) : StoredEntity<MailboxCore, MailboxCommand>(context.Store)
+internal sealed class MailboxActor(string owner, EntityContext context) : StoredEntity<MailboxCore, MailboxCommand>(
+    context.Store)
 {
     public const string Region = "mailboxes";
 
-    protected override MailboxCore Load(Sql sql) => new(owner, MailboxTable.Read(sql, owner), MailboxTable.ListContacts(sql, owner));
+    protected override MailboxCore Load(Sql sql) =>
+        new(owner, MailboxTable.Read(sql, owner), MailboxTable.ListContacts(sql, owner));
 
     protected override ulong Handle(MailboxCore core, MailboxCommand command)
     {

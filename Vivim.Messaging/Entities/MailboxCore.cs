@@ -13,7 +13,9 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
 
     private const long DayMs = 24 * 60 * 60 * 1_000;
 
-    /// <summary>Usage is written once in so many charges, so a restart forgives at most this many entries and bytes.</summary>
+    /// <summary>
+    /// Usage is written once in so many charges, so a restart forgives at most this many entries and bytes.
+    /// </summary>
     private const int UnsavedEntries = 64;
 
     private const int UnsavedBytes = 1 << 20;
@@ -59,7 +61,8 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
     private static void RequireWithin(long used, long quota, string unit)
     {
         if (used <= quota) return;
-        throw ErrorReason.MessageQuotaExceeded.Because($"the quota of {quota} {unit} a day is used up; it renews at 00:00 UTC");
+        throw ErrorReason.MessageQuotaExceeded.Because(
+            $"the quota of {quota} {unit} a day is used up; it renews at 00:00 UTC");
     }
 
     private void Charge(Usage charge, Usage quota, long day)
@@ -83,7 +86,8 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
 
     private void Publish(StoredKeyPackage package)
     {
-        var others = record.KeyPackages.Where(one => one.Installation != package.Installation).Take(MaxKeyPackages - 1).ToList();
+        var others = record.KeyPackages.Where(one => one.Installation != package.Installation).Take(MaxKeyPackages - 1)
+            .ToList();
         record.KeyPackages.Clear();
         record.KeyPackages.AddRange([package, .. others]);
         isChanged = true;

@@ -14,7 +14,10 @@ namespace Vivim.Messaging.Entities;
 internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : UntypedActor
     where TCore : class
 {
-    private static readonly EntityAnswer Unavailable = new() { Refusal = ErrorReason.DatabaseUnavailable.Because().ToRefusal() };
+    private static readonly EntityAnswer Unavailable = new()
+    {
+        Refusal = ErrorReason.DatabaseUnavailable.Because().ToRefusal(),
+    };
 
     private TCore? core;
     private List<Reply> waiting = [];
@@ -98,7 +101,8 @@ internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : Unty
         committing = replies;
         commit.PipeTo(
             Self,
-            success: isWritten => new Committed(replies, isWritten ? null : new InvalidOperationException("its rows have changed")),
+            success: isWritten =>
+                new Committed(replies, isWritten ? null : new InvalidOperationException("its rows have changed")),
             failure: cause => new Committed(replies, cause));
     }
 

@@ -6,7 +6,9 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Messaging.Operators;
 
-/// <summary>The name of this cluster among operators, and the proof that a peer speaks for such a name. Thread-safe.</summary>
+/// <summary>
+/// The name of this cluster among operators, and the proof that a peer speaks for such a name. Thread-safe.
+/// </summary>
 internal sealed class HomeKey(MessageStore store, string chainId)
 {
     private readonly Lock gate = new();

@@ -23,7 +23,9 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
     public IReadOnlyList<string> Operators =>
         [.. links.OrderBy(link => calls.IsStranger(link.Key)).Select(link => link.Value.Operator).OfType<string>().Distinct()];
 
-    /// <summary>Forgets the peers that have gone, and asks new ones for their operator. Only one caller may use this.</summary>
+    /// <summary>
+    /// Forgets the peers that have gone, and asks new ones for their operator. Only one caller may use this.
+    /// </summary>
     public void Refresh(CancellationToken cancellation)
     {
         var peers = router.Outsiders?.Peers ?? [];
@@ -31,7 +33,10 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
         foreach (var peer in peers)
         {
             var link = links.GetOrAdd(peer, _ => new Link());
-            if (link.Operator is null && link.Identifying.IsCompleted) link.Identifying = Identify(peer, link, cancellation);
+            if (link.Operator is null && link.Identifying.IsCompleted)
+            {
+                link.Identifying = Identify(peer, link, cancellation);
+            }
         }
     }
 

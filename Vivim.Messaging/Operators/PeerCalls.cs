@@ -53,7 +53,8 @@ internal sealed class PeerCalls
     public async Task<PeerAnswer?> Ask(PeerId to, PeerRequest request, TimeSpan timeout, CancellationToken cancellation)
     {
         var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var call = new PendingCall(to, new TaskCompletionSource<PeerAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var call = new PendingCall(
+            to, new TaskCompletionSource<PeerAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
         pending[id] = call;
         try
         {
@@ -70,7 +71,8 @@ internal sealed class PeerCalls
         }
     }
 
-    private static async Task<PeerAnswer?> Answer(Func<PeerId, PeerRequest, Task<PeerAnswer?>> answer, PeerId from, PeerRequest request)
+    private static async Task<PeerAnswer?> Answer(
+        Func<PeerId, PeerRequest, Task<PeerAnswer?>> answer, PeerId from, PeerRequest request)
     {
         try
         {

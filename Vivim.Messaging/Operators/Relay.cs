@@ -15,7 +15,9 @@ internal sealed class Relay(MessageStore store, HomeKey home, Routes routes, Ope
 
     private static readonly TimeSpan ScanInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The node that has written a log sends it first. The others step in if that node has no connection.</summary>
+    /// <summary>
+    /// The node that has written a log sends it first. The others step in if that node has no connection.
+    /// </summary>
     private static readonly TimeSpan StandbyDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<string, long> changed = new(StringComparer.Ordinal);

@@ -26,7 +26,9 @@ internal sealed class RelayLane(string self, string @operator, MessageStore stor
 
     public void Add(Delivery delivery) => due[delivery.Circle] = delivery;
 
-    /// <summary>Starts the next round of pushes if the last one has ended. It throws that round's unexpected faults.</summary>
+    /// <summary>
+    /// Starts the next round of pushes if the last one has ended. It throws that round's unexpected faults.
+    /// </summary>
     public async Task Continue(bool scan, CancellationToken cancellation)
     {
         needsScan |= scan;

@@ -28,7 +28,10 @@ internal sealed class Routes(IChain chain, MessageStore store)
         foreach (var batch in persons.Chunk(RouteTable.PageSize))
         {
             var found = await chain.Identities.Find(Caller, batch.Select(Did.Parse), prove: false, cancellation);
-            foreach (var (person, identity) in batch.Zip(found.Value)) routes[person] = MailboxEndpoint.Find(identity.Endpoints) ?? "";
+            foreach (var (person, identity) in batch.Zip(found.Value))
+            {
+                routes[person] = MailboxEndpoint.Find(identity.Endpoints) ?? "";
+            }
         }
 
         return routes;

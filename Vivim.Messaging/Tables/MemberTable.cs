@@ -48,7 +48,8 @@ internal static class MemberTable
 
     /// <summary>Lists some of the circles that a person has not left.</summary>
     public static List<string> ListCircles(Sql sql, string person, int limit) => sql.Query(
-        "SELECT circle FROM circle_member WHERE person = @p0 AND until = 0 LIMIT @p1", row => row.GetString(0), person, limit);
+        "SELECT circle FROM circle_member WHERE person = @p0 AND until = 0 LIMIT @p1", row =>
+            row.GetString(0), person, limit);
 
     private static Membership ReadRow(DbDataReader row) => new(
         row.GetString(0),

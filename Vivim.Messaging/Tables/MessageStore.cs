@@ -30,7 +30,8 @@ internal sealed class MessageStore(SqlDatabase writer, SqlDatabase readers) : ID
     /// <returns>What <paramref name="write"/> has returned.</returns>
     public Task<bool> Commit(Func<Sql, bool> write)
     {
-        var commit = new PendingCommit(write, new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var commit = new PendingCommit(
+            write, new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
         waiting.Enqueue(commit);
         try
         {

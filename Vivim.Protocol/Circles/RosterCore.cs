@@ -31,7 +31,11 @@ public static class RosterCore
     public static Roster Apply(Roster? roster, CircleEntry entry)
     {
         var body = entry.Body;
-        if (body.Create is { } terms) return roster is null ? Create(body, terms) : throw ErrorReason.CircleExists.Because();
+        if (body.Create is { } terms)
+        {
+            return roster is null ? Create(body, terms) : throw ErrorReason.CircleExists.Because();
+        }
+
         if (roster is null || roster.Circle != body.Circle || !MayKnow(roster, body))
         {
             throw ErrorReason.CircleUnknown.Because($"you are in no circle {body.Circle}");
@@ -118,7 +122,8 @@ public static class RosterCore
     private static void Invite(Roster roster, CircleRole role, string person)
     {
         Require(role >= CircleRole.Member, "only the circle's members may invite");
-        Require(role >= CircleRole.Admin || roster.Terms.Kind != CircleKind.Private, "only admins may invite to this circle");
+        Require(
+            role >= CircleRole.Admin || roster.Terms.Kind != CircleKind.Private, "only admins may invite to this circle");
         Require(roster.Find(person) is null, $"{person} is already in the circle, or invited");
         Require(!roster.Banned.Remove(person) || role >= CircleRole.Admin, $"only an admin may invite {person} again");
         roster.Add(person, CircleRole.Invited);
@@ -138,7 +143,8 @@ public static class RosterCore
         var leaving = roster.Find(sender) ?? throw ErrorReason.CircleForbidden.Because("you are not in the circle");
         roster.Members.Remove(leaving);
         // MaxBy returns the first of equals, so the oldest admin or member inherits.
-        if (leaving.Role == CircleRole.Owner && roster.Members.MaxBy(one => one.Role) is { Role: >= CircleRole.Member } heir)
+        if (leaving.Role == CircleRole.Owner
+            && roster.Members.MaxBy(one => one.Role) is { Role: >= CircleRole.Member } heir)
         {
             heir.Role = CircleRole.Owner;
         }

@@ -285,7 +285,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     // Messages
     public static readonly ErrorReason CircleUnknown =
         Row(StatusCode.NotFound, "name a public circle, or one that you are in or invited to: vivim circle list");
-    public static readonly ErrorReason CircleExists = Row(StatusCode.AlreadyExists, "read the circle's log, and write to it");
+    public static readonly ErrorReason CircleExists = Row(
+        StatusCode.AlreadyExists, "read the circle's log, and write to it");
     public static readonly ErrorReason CircleForbidden =
         Row(StatusCode.PermissionDenied, "the message names the rule of the circle that forbids this");
     public static readonly ErrorReason CircleFull = Row(StatusCode.ResourceExhausted, "remove a member or an invitation");

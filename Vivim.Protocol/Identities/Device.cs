@@ -29,9 +29,6 @@ public enum Permission
 
     /// <summary>Label, unlabel, report and appeal.</summary>
     Moderate = 8,
-
-    /// <summary>Read and send private messages. It needs rules-version 3.</summary>
-    Message = 9,
 }
 
 /// <summary>A key that acts for an identity within limits (docs/spec/keys.md).</summary>
@@ -49,7 +46,21 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>The purpose of a device that an AI uses. Readers see its name beside each post that it signs.</summary>
     public const string AgentPurpose = "agent";
 
+    /// <summary>
+    /// The purpose of a device that reads and sends the person's private messages (docs/spec/messages.md).
+    /// </summary>
+    public const string MessagesPurpose = "messages";
+
+    /// <summary>Both <see cref="AgentPurpose"/> and <see cref="MessagesPurpose"/>.</summary>
+    public const string AgentMessagesPurpose = "agent-messages";
+
     private const int MinSize = PublicKey.Size + 3 + 3 + 2 + 8;
+
+    /// <summary>Whether an AI uses the device.</summary>
+    public bool IsAgent => Purpose is AgentPurpose or AgentMessagesPurpose;
+
+    /// <summary>Whether the device takes part in private messages. No permission implies that.</summary>
+    public bool UsesMessages => Purpose is MessagesPurpose or AgentMessagesPurpose;
 
     /// <summary>Why no identity can have this device, or null.</summary>
     internal string? Problem =>
@@ -61,9 +72,6 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
 
     /// <summary>Whether the device may still act at a height.</summary>
     public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
-
-    /// <summary>Whether the device may read and send private messages at a height.</summary>
-    public bool MayMessageAt(ulong height) => Permissions.Contains(Permission.Message) && IsValidAt(height);
 
     /// <summary>The protobuf form, with the key as a did:key.</summary>
     public V1.DeviceEntry ToMessage() => new()

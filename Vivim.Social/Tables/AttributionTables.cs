@@ -30,7 +30,7 @@ internal static class AttributionTables
     /// <summary>Records an agent's device, or that such a device's key has got another purpose.</summary>
     public static void AddDevice(FeedConnection feeds, Hash256 person, Device device, EventCursor since)
     {
-        var isAgent = device.Purpose == Device.AgentPurpose;
+        var isAgent = device.IsAgent;
         if (!isAgent && !HasAgent(feeds, person)) return;
         feeds.Execute(
             "REPLACE INTO agent_device VALUES ($0, $1, $2, nullif($3, ''))",

@@ -27,7 +27,8 @@ public sealed class PreferenceTable(SqlDatabase database)
 
     /// <summary>The names of a person's preferences of one kind.</summary>
     public List<string> ListNames(string owner, V1.PreferenceKind kind) =>
-        database.Query("SELECT name FROM preference WHERE owner = @p0 AND kind = @p1", row => row.GetString(0), owner, (int)kind);
+        database.Query(
+            "SELECT name FROM preference WHERE owner = @p0 AND kind = @p1", row => row.GetString(0), owner, (int)kind);
 
     /// <summary>Changes one preference atomically.</summary>
     /// <param name="change">Gives the new value from the present one. An empty value stands for no preference.</param>

@@ -34,7 +34,8 @@ public sealed class ArchitectureTests
     {
         var above = project switch
         {
-            "Vivim.Cli" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices"],
+            "Vivim.Cli" =>
+                ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices"],
             "Vivim.Mls" => [],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],

@@ -111,30 +111,6 @@ public sealed class RulesVersionTests
         else Assert.Contains("activate-rules 3", refusal!.Message);
     }
 
-    [Theory]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    public void The_permission_to_message_needs_version_3(uint version, bool isIncluded)
-    {
-        var chain = new TestChain(rulesVersion: version);
-        var person = new Person("writer");
-        chain.Commit(person.Register());
-        var device = new V1.DeviceEntry
-        {
-            Key = $"{new Person("phone").KeyDid}",
-            Name = "phone",
-            Purpose = "device",
-            Permissions = { V1.DevicePermission.Message },
-        };
-        var add = new V1.AddDevice { Device = device, Consent = ByteString.CopyFrom(new byte[64]) };
-        var addition = TestChain.Decode(person.Sign(new() { AddDevice = add }, person.Did, nonce: 0, expiry: 10));
-
-        var refusal = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip).TryInclude(addition);
-
-        if (isIncluded) Assert.Null(refusal);
-        else Assert.Contains("activate-rules 3", refusal!.Message);
-    }
-
     [Fact]
     public void Authorities_cannot_push_the_set_of_an_offence_out_of_the_schedule()
     {

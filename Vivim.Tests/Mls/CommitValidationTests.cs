@@ -16,7 +16,8 @@ public sealed class CommitValidationTests
     public void A_commit_may_be_private_and_may_omit_its_path_if_it_only_adds(bool isPublic, bool hasPath)
     {
         var proposals = Insider.ByValue(new AddProposal(TestGroup.CreatePackage().KeyPackage));
-        var (message, next) = Sender.Commit(proposals, isPublic ? WireFormat.PublicMessage : WireFormat.PrivateMessage, hasPath);
+        var (message, next) = Sender.Commit(
+            proposals, isPublic ? WireFormat.PublicMessage : WireFormat.PrivateMessage, hasPath);
         var before = group[3].Serialize();
 
         TestGroup.AssertSameEpoch(next, group[3].ProcessCommit(message).Next);
@@ -83,8 +84,10 @@ public sealed class CommitValidationTests
     {
         var other = new Insider(group[1]);
         var key = DhKem.GenerateKeyPair().PublicKey;
-        group[3].ProcessProposal(Sender.Send(new UpdateProposal(Sender.SignLeaf(Sender.Leaf.Renew(key, LeafNodeSource.Update, [])))));
-        group[3].ProcessProposal(other.Send(new UpdateProposal(other.SignLeaf(other.Leaf.Renew(key, LeafNodeSource.Update, [])))));
+        group[3].ProcessProposal(
+            Sender.Send(new UpdateProposal(Sender.SignLeaf(Sender.Leaf.Renew(key, LeafNodeSource.Update, [])))));
+        group[3].ProcessProposal(
+            other.Send(new UpdateProposal(other.SignLeaf(other.Leaf.Renew(key, LeafNodeSource.Update, [])))));
 
         var commit = (Commit)PublicMessage.Decode(group[3].Commit([], []).Commit).Signed.Content.Body;
 
@@ -109,7 +112,8 @@ public sealed class CommitValidationTests
         Check("small order", WithRoot(root with { EncryptionKey = new byte[32] }));
         Check("1 nodes instead of 2", path with { Nodes = [lower] });
         Check("wrong number of ciphertexts", path with { Nodes = [lower with { EncryptedPathSecrets = [] }, root] });
-        Check("cannot be decrypted", WithRoot(root with { EncryptedPathSecrets = [.. root.EncryptedPathSecrets.Reverse()] }));
+        Check(
+            "cannot be decrypted", WithRoot(root with { EncryptedPathSecrets = [.. root.EncryptedPathSecrets.Reverse()] }));
 
         UpdatePath WithLeaf(LeafNode leaf) => path with { Leaf = Sender.SignLeaf(leaf) };
         UpdatePath WithRoot(UpdatePathNode node) => path with { Nodes = [lower, node] };
@@ -124,7 +128,8 @@ public sealed class CommitValidationTests
         var context = Sender.State.Context.IncrementEpoch() with { TreeHash = staged.Next.State.Context.TreeHash };
         var hpke = CipherSuite.SetUpHpke("UpdatePathNode"u8, context.Encode());
 
-        path.Nodes[1].EncryptedPathSecrets[1] = hpke.Seal(Sender.State.Tree.GetLeaf(3).EncryptionKey, [], CipherSuite.CreateSecret());
+        path.Nodes[1].EncryptedPathSecrets[1] = hpke.Seal(
+            Sender.State.Tree.GetLeaf(3).EncryptionKey, [], CipherSuite.CreateSecret());
 
         Expect("does not match the public key of node 3", new Commit([], path));
     }
@@ -147,7 +152,8 @@ public sealed class CommitValidationTests
 
         Refusal.Expect("message's signature", group[3], member => member.Decrypt(forger.Encrypt([1])));
         Refusal.Expect("message's signature", group[3], member => member.ProcessCommit(forger.Commit([], []).Commit));
-        Refusal.Expect("leaf 9, is not a member", group[3], member => member.ProcessCommit(stranger.Send(new Commit([], null))));
+        Refusal.Expect(
+            "leaf 9, is not a member", group[3], member => member.ProcessCommit(stranger.Send(new Commit([], null))));
         group.Send(1);
     }
 
@@ -157,7 +163,8 @@ public sealed class CommitValidationTests
         var signed = Sender.Sign(new ApplicationData([1]), WireFormat.PrivateMessage);
         byte[] content = [.. TlsWriter.Encode(signed.Content.Body.Write), .. TlsWriter.Encode(signed.WriteAuthData)];
 
-        Refusal.Expect("padding", group[3], member => member.Decrypt(Sender.Encrypt(signed.Content, [.. content, 0, 1, 0])));
+        Refusal.Expect(
+            "padding", group[3], member => member.Decrypt(Sender.Encrypt(signed.Content, [.. content, 0, 1, 0])));
         Assert.Equal([1], group[3].Decrypt(Sender.Encrypt(signed.Content, [.. content, 0, 0, 0])).Data);
     }
 

@@ -13,7 +13,8 @@ internal sealed class Insider(MlsGroup group)
         [.. proposals.Select(proposal => new ProposalOrRef.ByValue(proposal))];
 
     /// <summary>Creates a key package with a changed leaf, and with valid signatures.</summary>
-    public static KeyPackage CreatePackage(Func<LeafNode, LeafNode> change, byte[]? initKey = null, Extension[]? extensions = null)
+    public static KeyPackage CreatePackage(
+        Func<LeafNode, LeafNode> change, byte[]? initKey = null, Extension[]? extensions = null)
     {
         var secrets = TestGroup.CreatePackage();
         using var signer = new Signer(secrets.SignatureSeed);
@@ -56,7 +57,8 @@ internal sealed class Insider(MlsGroup group)
             new TreeKem(tree, State.Context.IncrementEpoch(), State.Own.Index, added.Select(member => member.Leaf));
         var path = hasPath ? treeKem.Create(signer) : null;
         var signed = Sign(new Commit(proposals, path?.UpdatePath), format);
-        var (next, _) = State.Advance(signed, tree, newKeys: [], path?.Secrets.CommitSecret ?? new byte[CipherSuite.HashSize]);
+        var (next, _) = State.Advance(
+            signed, tree, newKeys: [], path?.Secrets.CommitSecret ?? new byte[CipherSuite.HashSize]);
         return (Protect(signed with { ConfirmationTag = next.ConfirmationTag }), new MlsGroup(next));
     }
 }

@@ -18,7 +18,8 @@ public sealed class KeyScheduleVectorTests
         Assert.Equal(hash.GetHex("out"), CipherSuite.RefHash(hash.GetLabel(), hash.GetHex("value")));
         Assert.Equal(
             expand.GetHex("out"),
-            CipherSuite.ExpandWithLabel(expand.GetHex("secret"), expand.GetLabel(), expand.GetHex("context"), expand.GetInt("length")));
+            CipherSuite.ExpandWithLabel(
+                expand.GetHex("secret"), expand.GetLabel(), expand.GetHex("context"), expand.GetInt("length")));
         Assert.Equal(derive.GetHex("out"), CipherSuite.DeriveSecret(derive.GetHex("secret"), derive.GetLabel()));
         Assert.Equal(
             tree.GetHex("out"),
@@ -50,7 +51,8 @@ public sealed class KeyScheduleVectorTests
         foreach (var (number, epoch) in vector.GetList("epochs").Index())
         {
             var context = new GroupContext(
-                vector.GetHex("group_id"), (ulong)number, epoch.GetHex("tree_hash"), epoch.GetHex("confirmed_transcript_hash"), []);
+                vector.GetHex("group_id"), (ulong)number, epoch.GetHex("tree_hash"), epoch.GetHex(
+                    "confirmed_transcript_hash"), []);
             var joinerSecret = KeySchedule.DeriveJoinerSecret(initSecret, epoch.GetHex("commit_secret"), context);
             var schedule = new KeySchedule(joinerSecret, epoch.GetHex("psk_secret"));
             var epochSecret = schedule.DeriveEpochSecret(context);

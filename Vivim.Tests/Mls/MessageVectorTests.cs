@@ -49,7 +49,8 @@ public sealed class MessageVectorTests
     [InlineData("40", "truncated")]
     [InlineData("010000", "bytes follow")]
     public void A_malformed_vector_is_refused(string encoding, string reason) =>
-        Refusal.Expect(reason, () => TlsReader.Decode(Convert.FromHexString(encoding), (ref reader) => reader.ReadOpaque()));
+        Refusal.Expect(
+            reason, () => TlsReader.Decode(Convert.FromHexString(encoding), (ref reader) => reader.ReadOpaque()));
 
     [SharedFact]
     public void The_supported_structures_of_messages_encode_as_they_were_decoded()
@@ -59,7 +60,8 @@ public sealed class MessageVectorTests
             Check("mls_welcome", bytes => Welcome.Decode(bytes).Encode());
             Check("mls_key_package", bytes => KeyPackage.Decode(bytes).Encode());
             Check("mls_group_info", bytes =>
-                MlsMessage.Encode(WireFormat.GroupInfo, MlsMessage.Decode(bytes, WireFormat.GroupInfo, GroupInfo.Read).Write));
+                MlsMessage.Encode(
+                    WireFormat.GroupInfo, MlsMessage.Decode(bytes, WireFormat.GroupInfo, GroupInfo.Read).Write));
             Check("ratchet_tree", bytes => TlsWriter.Encode(TlsReader.Decode(bytes, RatchetTree.Read).Write));
             Check("add_proposal", bytes => TlsWriter.Encode(TlsReader.Decode(bytes, KeyPackage.Read).Write));
             Check("update_proposal", bytes => TlsWriter.Encode(TlsReader.Decode(bytes, LeafNode.Read).Write));
@@ -80,7 +82,10 @@ public sealed class MessageVectorTests
         var removes = Vectors.LoadCases("messages").Select(vector => vector.GetHex("remove_proposal"));
         foreach (var remove in removes)
         {
-            if (remove[0] < 0x80) Assert.Equal(remove, TlsWriter.Encode(DecodeProposal(ProposalType.Remove, remove).Write)[2..]);
+            if (remove[0] < 0x80)
+            {
+                Assert.Equal(remove, TlsWriter.Encode(DecodeProposal(ProposalType.Remove, remove).Write)[2..]);
+            }
             else Refusal.Expect("outside the tree", () => DecodeProposal(ProposalType.Remove, remove));
         }
     }

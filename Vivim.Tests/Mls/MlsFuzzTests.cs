@@ -75,7 +75,8 @@ public sealed class MlsFuzzTests
         using var signer = new Signer(Sender.State.Own.SignatureSeed);
 
         Check(CommitBuilder.CreateGroupInfo(Sender.State, signer).Write, bytes => TlsReader.Decode(bytes, GroupInfo.Read).Write);
-        Check(new GroupSecrets(new byte[32], new byte[32]).Write, bytes => TlsReader.Decode(bytes, GroupSecrets.Read).Write);
+        Check(
+            new GroupSecrets(new byte[32], new byte[32]).Write, bytes => TlsReader.Decode(bytes, GroupSecrets.Read).Write);
         Check(new SenderData(1, 2, new byte[4]).Write, bytes => TlsReader.Decode(bytes, SenderData.Read).Write);
 
         void Check(Action<TlsWriter> write, Func<byte[], Action<TlsWriter>> decode)
@@ -103,7 +104,8 @@ public sealed class MlsFuzzTests
     [SeededProperty]
     public void Mutated_keys_fail_only_with_MlsException(DoNotSize<int> seed)
     {
-        AssertOnlyMlsException(() => MlsGroup.Join(Staged.Welcome, [KeyPackageSecrets.Deserialize(Mutate(Package.Serialize(), seed))]));
+        AssertOnlyMlsException(
+            () => MlsGroup.Join(Staged.Welcome, [KeyPackageSecrets.Deserialize(Mutate(Package.Serialize(), seed))]));
         AssertOnlyMlsException(() => EdwardsKeys.ToX25519PublicKey(Mutate(Package.KeyPackage.SignatureKey, seed)));
     }
 

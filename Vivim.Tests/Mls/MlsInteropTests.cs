@@ -109,7 +109,8 @@ public sealed class MlsInteropTests : IDisposable
         await Welcome(staged.Welcome, secrets, addTheirs ?? []);
     }
 
-    private async Task CommitTheirs(string name, bool isPublic, int addOurs = 0, string[]? addTheirs = null, int[]? removes = null)
+    private async Task CommitTheirs(
+        string name, bool isPublic, int addOurs = 0, string[]? addTheirs = null, int[]? removes = null)
     {
         removes ??= [];
         var (secrets, packages) = await CreatePackages(addOurs, addTheirs ?? []);
@@ -162,7 +163,10 @@ public sealed class MlsInteropTests : IDisposable
     {
         var message = (await tsMls.Ask("propose", arguments)).GetBytesFromBase64();
         var sender = Assert.Single(ours.Select(member => member.ProcessProposal(message).LeafIndex).Distinct());
-        foreach (var name in theirs.Where(name => LeafOf(name) != sender)) await tsMls.Ask("receive", new { name, message });
+        foreach (var name in theirs.Where(name => LeafOf(name) != sender))
+        {
+            await tsMls.Ask("receive", new { name, message });
+        }
     }
 
     private async Task AssertSameEpoch()

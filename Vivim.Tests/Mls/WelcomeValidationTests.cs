@@ -8,7 +8,10 @@ public sealed class WelcomeValidationTests
     public void A_Welcome_may_have_unknown_extensions_and_may_require_default_capabilities()
     {
         var draft =
-            new WelcomeDraft { BeforeSigning = info => info with { Extensions = [new((ExtensionType)0x0A0A, [1]), .. info.Extensions] } };
+            new WelcomeDraft
+            {
+                BeforeSigning = info => info with { Extensions = [new((ExtensionType)0x0A0A, [1]), .. info.Extensions] },
+            };
         Require(draft, "020002" + "020003" + "020001");
 
         var joined = draft.Join()!;

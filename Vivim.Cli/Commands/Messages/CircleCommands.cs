@@ -14,13 +14,15 @@ internal static class CircleCommands
     /// <summary>Bounds a search through the public circles, of which a page has 50.</summary>
     private const int MaxPages = 200;
 
-    public static Command Build(CommandRunner vivim) => new("circle", "Groups whose messages and posts only their members can read")
+    public static Command Build(CommandRunner vivim) =>
+        new("circle", "Groups whose messages and posts only their members can read")
     {
         Create(vivim),
         ChangePersons(vivim, new Command("invite", "Invite people, who then join"), V1.RosterAction.Invite),
         Join(vivim),
         Leave(vivim),
-        ChangePersons(vivim, new Command("remove", "As an admin: remove people, or their invitations"), V1.RosterAction.Remove),
+        ChangePersons(
+            vivim, new Command("remove", "As an admin: remove people, or their invitations"), V1.RosterAction.Remove),
         Role(vivim),
         List(vivim),
         Show(vivim),
@@ -31,7 +33,11 @@ internal static class CircleCommands
     private static Command Create(CommandRunner vivim)
     {
         var name = new Argument<string>("NAME") { Description = "The circle's name. Operators can read it" };
-        var about = new Option<string?>("--description") { Description = "What it is for. Operators can read it", HelpName = "TEXT" };
+        var about = new Option<string?>("--description")
+        {
+            Description = "What it is for. Operators can read it",
+            HelpName = "TEXT",
+        };
         var visibility = new Option<string>("--visibility")
         {
             Description = "public: listed, and anybody may join. invite: members invite. private: only admins invite",
@@ -42,11 +48,13 @@ internal static class CircleCommands
             var chosen = UnicodeText.Compose(PastedText.Trim(context.Arguments.GetRequiredValue(name)));
             if (device.ListCircles(V1.CircleRole.Member).Any(one => MessageNames.Matches(chosen, id: "", one.Terms.Name)))
             {
-                throw new CommandFailedException("CIRCLE_EXISTS", $"you are already in a circle called '{chosen}'; choose another name");
+                throw new CommandFailedException(
+                    "CIRCLE_EXISTS", $"you are already in a circle called '{chosen}'; choose another name");
             }
 
             var kind = Enum.Parse<V1.CircleKind>(context.Arguments.GetValue(visibility)!, ignoreCase: true);
-            var id = await device.CreateCircleAsync(kind, chosen, context.Arguments.GetValue(about) ?? "", cancellationToken);
+            var id = await device.CreateCircleAsync(
+                kind, chosen, context.Arguments.GetValue(about) ?? "", cancellationToken);
             context.Terminal.ShowLine(new { id, name = chosen, visibility = Word(kind) }, $"circle {id}");
         });
     }
@@ -79,7 +87,8 @@ internal static class CircleCommands
         {
             var text = context.Arguments.GetRequiredValue(circle);
             var id = MessageNames.ParseCircleId(text) ?? await FindJoinableAsync(context, device, text, cancellationToken);
-            await ChangeAsync(context, device, id, new V1.RosterChange { Action = V1.RosterAction.Join }, cancellationToken);
+            await ChangeAsync(
+                context, device, id, new V1.RosterChange { Action = V1.RosterAction.Join }, cancellationToken);
         });
     }
 
@@ -89,7 +98,8 @@ internal static class CircleCommands
         return vivim.Message(new Command("leave", "Leave a circle, or decline an invitation") { circle }, (device, context, cancellationToken) =>
         {
             var id = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited).Circle;
-            return ChangeAsync(context, device, id, new V1.RosterChange { Action = V1.RosterAction.Leave }, cancellationToken);
+            return ChangeAsync(
+                context, device, id, new V1.RosterChange { Action = V1.RosterAction.Leave }, cancellationToken);
         });
     }
 
@@ -97,7 +107,8 @@ internal static class CircleCommands
     {
         var circle = MessageNames.CircleArgument();
         var who = IdentityCommands.Who();
-        var role = new Argument<string>("ROLE") { Description = "A new owner makes you an admin" }.AcceptOnlyFromAmong("member", "admin", "owner");
+        var role = new Argument<string>("ROLE") { Description = "A new owner makes you an admin" }.AcceptOnlyFromAmong(
+            "member", "admin", "owner");
         return vivim.Message(new Command("role", "As the owner: give a member a role") { circle, who, role }, async (device, context, cancellationToken) =>
         {
             var id = device.FindCircle(context.Arguments.GetRequiredValue(circle)).Circle;
@@ -140,11 +151,14 @@ internal static class CircleCommands
     private static Command Show(CommandRunner vivim)
     {
         var circle = MessageNames.CircleArgument();
-        return vivim.Message(new Command("show", "Show a circle and its members") { circle }, async (device, context, cancellationToken) =>
+        return vivim.Message(
+            new Command("show", "Show a circle and its members") { circle }, async (device, context, cancellationToken) =>
         {
             var roster = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited);
-            var output = await MessageOutput.CreateAsync(context, device, roster.Members.Select(one => one.Person), cancellationToken);
-            var members = roster.Members.Select(one => new { did = one.Person, name = output.NameOf(one.Person), role = Word(one.Role) });
+            var output = await MessageOutput.CreateAsync(
+                context, device, roster.Members.Select(one => one.Person), cancellationToken);
+            var members = roster.Members.Select(
+                one => new { did = one.Person, name = output.NameOf(one.Person), role = Word(one.Role) });
             var terms = roster.Terms;
             context.Terminal.Show(new { id = roster.Circle, terms.Name, terms.Description, visibility = Word(terms.Kind), terms.Home, members }, page =>
             {
@@ -156,7 +170,11 @@ internal static class CircleCommands
     }
 
     private static async Task ChangeAsync(
-        CommandContext context, MessageDevice device, string id, V1.RosterChange change, CancellationToken cancellationToken)
+        CommandContext context,
+        MessageDevice device,
+        string id,
+        V1.RosterChange change,
+        CancellationToken cancellationToken)
     {
         await device.ChangeCircleAsync(id, change, cancellationToken);
         var done = change.Action switch
@@ -169,11 +187,17 @@ internal static class CircleCommands
         };
         var name = device.ListCircles(V1.CircleRole.Unspecified).FirstOrDefault(roster => roster.Circle == id)?.Terms.Name;
         List<PrintableLine> lines = [];
-        foreach (var person in change.Persons.DefaultIfEmpty("you")) lines.Add($"{person}: {done} circle {id[..12]} ({name})");
+        foreach (var person in change.Persons.DefaultIfEmpty("you"))
+        {
+            lines.Add($"{person}: {done} circle {id[..12]} ({name})");
+        }
+
         context.Terminal.ShowLines(new { id, action = Word(change.Action), change.Persons }, lines);
     }
 
-    /// <summary>An invitation and a public circle with one name are ambiguous, or a stranger could divert the user.</summary>
+    /// <summary>
+    /// An invitation and a public circle with one name are ambiguous, or a stranger could divert the user.
+    /// </summary>
     private static async Task<string> FindJoinableAsync(
         CommandContext context, MessageDevice device, string text, CancellationToken cancellationToken)
     {
@@ -184,7 +208,8 @@ internal static class CircleCommands
             "CIRCLE_UNKNOWN", $"you are not invited to '{text}', and this operator lists no such public circle; one of another operator needs its whole id");
     }
 
-    private static async Task<List<V1.PublicCircle>> ListPublicAsync(CommandContext context, CancellationToken cancellationToken)
+    private static async Task<List<V1.PublicCircle>> ListPublicAsync(
+        CommandContext context, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
         var service = context.Client.Messaging(key);
@@ -193,7 +218,8 @@ internal static class CircleCommands
         for (var pages = 0; pages == 0 || (token.Length > 0 && pages < MaxPages); pages++)
         {
             var page = await service.ListPublicCirclesAsync(token, cancellationToken);
-            circles.AddRange(page.Circles.Where(one => one.Terms is not null && CircleId.Derive(one.Terms, one.Creator) == one.Circle));
+            circles.AddRange(
+                page.Circles.Where(one => one.Terms is not null && CircleId.Derive(one.Terms, one.Creator) == one.Circle));
             token = page.NextPageToken;
         }
 

@@ -16,7 +16,8 @@ internal static class DeviceFolder
     public static bool Exists(CommandContext context, SigningKey key) => Directory.Exists(PathOf(context, key));
 
     /// <summary>Opens the key's store for the node's chain. The caller disposes it before the key.</summary>
-    public static async Task<MessageDevice> OpenAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken)
+    public static async Task<MessageDevice> OpenAsync(
+        CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
         var person = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
@@ -25,7 +26,8 @@ internal static class DeviceFolder
         // A node on this machine is the user's own, whose chain may well have begun anew.
         var isPinned = !context.Node.IsLoopback && RequirePinned(pin, genesis);
         var path = Path.Combine(folder, $"{genesis.Hash.ToString()[..32]}.db");
-        var device = await MessageDevice.OpenAsync(new DeviceOptions(context.Client, key, person, genesis), path, cancellationToken);
+        var device = await MessageDevice.OpenAsync(
+            new DeviceOptions(context.Client, key, person, genesis), path, cancellationToken);
         if (!context.Node.IsLoopback && !isPinned)
         {
             DurableFile.Create(pin, System.Text.Encoding.ASCII.GetBytes($"{genesis.Hash}\n"), KeyStore.OwnerOnly);

@@ -43,23 +43,29 @@ internal static class MailboxCommands
             .OrderByDescending(message => message.Sequence),
     ];
 
-    public static async Task ShowRequestsAsync(CommandContext context, MessageDevice device, int limit, CancellationToken cancellationToken)
+    public static async Task ShowRequestsAsync(
+        CommandContext context, MessageDevice device, int limit, CancellationToken cancellationToken)
     {
         var all = ListRequests(device);
         var shown = all.Take(limit).ToList();
         var output = await MessageOutput.CreateAsync(context, device, shown, cancellationToken);
         context.Terminal.Show(new { requests = shown.Select(MessageOutput.ToJson) }, page =>
         {
-            page.Line($"Requests: {all.Count}{(all.Count > shown.Count ? ". See more with: vivim messages requests -n N" : "")}");
+            page.Line(
+                $"Requests: {all.Count}{(all.Count > shown.Count ? ". See more with: vivim messages requests -n N" : "")}");
             if (all.Count == 0) return;
-            page.Line($"Answer with 'vivim messages accept|decline WHO', or for a circle with 'vivim circle join|leave NAME'.\n");
+            page.Line(
+                $"Answer with 'vivim messages accept|decline WHO', or for a circle with 'vivim circle join|leave NAME'.\n");
             shown.ForEach(message => output.Write(page, message));
         });
     }
 
-    /// <summary>Lets a key's device read its logs and fill the archive, for a new device or key. A failure only warns.</summary>
+    /// <summary>
+    /// Lets a key's device read its logs and fill the archive, for a new device or key. A failure only warns.
+    /// </summary>
     /// <param name="opener">A former key or the recovery key, which opens the archive for this device.</param>
-    public static async Task HandOverAsync(CommandContext context, SigningKey key, SigningKey? opener, CancellationToken cancellationToken)
+    public static async Task HandOverAsync(
+        CommandContext context, SigningKey key, SigningKey? opener, CancellationToken cancellationToken)
     {
         try
         {
@@ -84,7 +90,8 @@ internal static class MailboxCommands
         var limit = LimitOption.Of("How many to show", usual: 20);
         return vivim.Message(
             new Command("requests", "List strangers' messages, and invitations to circles") { limit },
-            (device, context, cancellationToken) => ShowRequestsAsync(context, device, context.Arguments.GetValue(limit), cancellationToken));
+            (device, context, cancellationToken) =>
+                ShowRequestsAsync(context, device, context.Arguments.GetValue(limit), cancellationToken));
     }
 
     private static Command Answer(CommandRunner vivim, Command command, bool isAccepted)
@@ -95,18 +102,25 @@ internal static class MailboxCommands
         {
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             context.Terminal.ShowWarnings(await device.AnswerAsync(did, isAccepted, cancellationToken));
-            context.Terminal.ShowLine(new { did = $"{did}", isAccepted }, $"{(isAccepted ? "accepted" : "declined")} {did}");
+            context.Terminal.ShowLine(
+                new { did = $"{did}", isAccepted }, $"{(isAccepted ? "accepted" : "declined")} {did}");
         });
     }
 
     private static Command Restore(CommandRunner vivim)
     {
-        var code = new Option<FileInfo?>("--recovery") { Description = "A file that holds your recovery code", HelpName = "FILE" };
-        var former = new Option<string?>("--former-key") { Description = "A key that you have replaced", HelpName = "NAME" };
-        var command = new Command("restore", "Get your history from the archive, when no other device is left") { code, former };
+        var code =
+            new Option<FileInfo?>("--recovery") { Description = "A file that holds your recovery code", HelpName = "FILE" };
+        var former =
+            new Option<string?>("--former-key") { Description = "A key that you have replaced", HelpName = "NAME" };
+        var command =
+            new Command("restore", "Get your history from the archive, when no other device is left") { code, former };
         command.Validators.Add(result =>
         {
-            if ((result.GetResult(code) is null) == (result.GetResult(former) is null)) result.AddError("give --recovery or --former-key");
+            if ((result.GetResult(code) is null) == (result.GetResult(former) is null))
+            {
+                result.AddError("give --recovery or --former-key");
+            }
         });
         return vivim.Run(command, async (context, cancellationToken) =>
         {
@@ -122,7 +136,8 @@ internal static class MailboxCommands
                 throw new CommandFailedException("ARCHIVE_LOCKED", "your archive was not encrypted to that code or key");
             }
 
-            context.Terminal.ShowLine(new { messages = report.Changed.Count }, $"messages restored: {report.Changed.Count}");
+            context.Terminal.ShowLine(
+                new { messages = report.Changed.Count }, $"messages restored: {report.Changed.Count}");
             return ExitCodes.Success;
         });
     }

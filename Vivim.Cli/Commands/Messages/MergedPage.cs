@@ -18,7 +18,11 @@ internal sealed record MergedToken(string? Public, ulong Before)
 
     public static MergedToken Parse(string text)
     {
-        if (text.Split(Separator) is not [var token, var sequence]) return new MergedToken(text, text.Length == 0 ? ulong.MaxValue : 0);
+        if (text.Split(Separator) is not [var token, var sequence])
+        {
+            return new MergedToken(text, text.Length == 0 ? ulong.MaxValue : 0);
+        }
+
         return ulong.TryParse(sequence, NumberStyles.None, provider: null, out var before)
             ? new MergedToken(token == End ? null : token, before)
             : throw new CommandFailedException("MALFORMED", "--page takes the token that the last page has named");
@@ -51,7 +55,9 @@ internal sealed class MergedPage
         var token = MergedToken.Parse(page.Token);
         var answer = token.Public is null ? new V1.ListPostsResponse() : await listPublic(token.Public);
         using var feed = token.Before == 0 ? null : await PrivateFeed.TryOpenAsync(context, cancellationToken);
-        var own = feed is null ? [] : listPrivate(feed, new MessageQuery { Before = token.Before }).Take(page.Limit + 1).ToList();
+        var own = feed is null
+            ? []
+            : listPrivate(feed, new MessageQuery { Before = token.Before }).Take(page.Limit + 1).ToList();
         var merged = Merge(answer, own, page.Limit);
         if (feed is not null) merged.output = await MessageOutput.CreateAsync(context, feed.Device, own, cancellationToken);
         return merged;
@@ -59,7 +65,11 @@ internal sealed class MergedPage
 
     /// <summary>Makes a page of private posts alone.</summary>
     public static async Task<MergedPage> CreateAsync(
-        CommandContext context, MessageDevice device, IEnumerable<V1.SocialMessage> posts, int limit, CancellationToken cancellationToken)
+        CommandContext context,
+        MessageDevice device,
+        IEnumerable<V1.SocialMessage> posts,
+        int limit,
+        CancellationToken cancellationToken)
     {
         var own = posts.Take(limit + 1).ToList();
         var page = Merge(new V1.ListPostsResponse(), own, limit);
@@ -67,7 +77,9 @@ internal sealed class MergedPage
         return page;
     }
 
-    /// <summary>Takes the newer head of both lists, and stops where the node may have a newer post on its next page.</summary>
+    /// <summary>
+    /// Takes the newer head of both lists, and stops where the node may have a newer post on its next page.
+    /// </summary>
     internal static MergedPage Merge(V1.ListPostsResponse answer, List<V1.SocialMessage> own, int limit)
     {
         var merged = new MergedPage();
@@ -82,7 +94,11 @@ internal sealed class MergedPage
         }
 
         var before = privatePosts.TryPeek(out var left) ? left.Sequence + 1 : 0;
-        if (publicPosts.TryPeek(out var next) && EventCursor.TryParse(next.Cursor, out var cursor)) nodeToken = $"{cursor.Next()}";
+        if (publicPosts.TryPeek(out var next) && EventCursor.TryParse(next.Cursor, out var cursor))
+        {
+            nodeToken = $"{cursor.Next()}";
+        }
+
         merged.Next = new MergedToken(nodeToken, before).Format();
         return merged;
     }
@@ -98,12 +114,21 @@ internal sealed class MergedPage
             TimeMs = post.TimestampMs,
             Text = post.Content.Text,
             Language = post.Content.Language,
-            Attachments = { post.Attachments.Select(file => new V1.FeedAttachment { Cid = file.Cid, MediaType = file.MediaType, Alt = file.Alt }) },
+            Attachments = { post.Attachments.Select(file => new V1.FeedAttachment
+            {
+                Cid = file.Cid,
+                MediaType = file.MediaType,
+                Alt = file.Alt }),
+            },
             ReplyTo = post.ReplyTo,
             Edits = (uint)post.EarlierTexts.Count,
             IsDeleted = post.IsDeleted,
             Through = post.Content.Ai,
-            Reactions = { post.Reactions.CountBy(one => one.Emoji).Select(one => new V1.ReactionCount { Emoji = one.Key, Count = (uint)one.Value }) },
+            Reactions = { post.Reactions.CountBy(one => one.Emoji).Select(one => new V1.ReactionCount
+            {
+                Emoji = one.Key,
+                Count = (uint)one.Value }),
+            },
         };
         var json = JsonSerializer.SerializeToNode(shaped, JsonSerializerOptions.Web)!;
         json["audience"] = post.Conversation;

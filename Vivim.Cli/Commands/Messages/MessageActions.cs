@@ -12,7 +12,8 @@ internal static class MessageActions
     {
         var id = MessageNames.MessageArgument();
         var text = new Argument<string>("TEXT") { Description = MessageCommands.TextDescription };
-        var command = new Command("edit", "Replace the text of your message. Its readers keep the earlier text") { id, text };
+        var command =
+            new Command("edit", "Replace the text of your message. Its readers keep the earlier text") { id, text };
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
             var message = device.FindMessage(context.Arguments.GetRequiredValue(id));
@@ -37,7 +38,8 @@ internal static class MessageActions
         var id = MessageNames.MessageArgument();
         var emoji = PostCommands.EmojiArgument();
         var undo = SocialArguments.Undo("Take your reaction back");
-        return vivim.Message(new Command("react", "React to a message") { id, emoji, undo }, async (device, context, cancellationToken) =>
+        return vivim.Message(
+            new Command("react", "React to a message") { id, emoji, undo }, async (device, context, cancellationToken) =>
         {
             var message = device.FindMessage(context.Arguments.GetRequiredValue(id));
             var chosen = context.Arguments.GetValue(undo) ? "" : context.Arguments.GetValue(emoji)!.Trim();
@@ -50,13 +52,22 @@ internal static class MessageActions
     {
         var id = MessageNames.MessageArgument();
         var number = new Argument<int>("NUMBER") { Description = "Which attachment", DefaultValueFactory = static _ => 1 };
-        var output = new Option<FileInfo>("--output", "-o") { Description = "The new file to write", Required = true, HelpName = "FILE" };
-        var command = new Command("save", "Download and decrypt an attachment of a message or a private post") { id, number, output };
+        var output = new Option<FileInfo>("--output", "-o")
+        {
+            Description = "The new file to write",
+            Required = true,
+            HelpName = "FILE",
+        };
+        var command =
+            new Command("save", "Download and decrypt an attachment of a message or a private post") { id, number, output };
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
             var files = device.FindMessage(context.Arguments.GetRequiredValue(id)).Attachments;
-            var attachment = files.ElementAtOrDefault(context.Arguments.GetValue(number) - 1) ?? throw new CommandFailedException(
-                "ATTACHMENT_UNKNOWN", files.Count == 0 ? "the message has no attachment" : $"NUMBER is from 1 to {files.Count}");
+            var attachment = files.ElementAtOrDefault(context.Arguments.GetValue(number) - 1)
+                ?? throw new CommandFailedException(
+                "ATTACHMENT_UNKNOWN", files.Count == 0
+                    ? "the message has no attachment"
+                    : $"NUMBER is from 1 to {files.Count}");
             var target = context.Arguments.GetRequiredValue(output);
             var size = await OutputFile.ResumeAsync(target, attachment.Cid[^8..], async file =>
             {

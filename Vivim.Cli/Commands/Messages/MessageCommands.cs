@@ -26,8 +26,13 @@ internal static class MessageCommands
     {
         var to = new Argument<string>("TO") { Description = "A person, or circle:NAME" };
         var text = new Argument<string?>("TEXT") { Description = TextDescription, Arity = ArgumentArity.ZeroOrOne };
-        var files = new Option<FileInfo[]>("--attach") { Description = $"A file; up to {MessageRules.MaxAttachments} times", HelpName = "FILE" };
-        var replyTo = new Option<string?>("--reply-to") { Description = "The message that this one answers", HelpName = "MESSAGE" };
+        var files = new Option<FileInfo[]>("--attach")
+        {
+            Description = $"A file; up to {MessageRules.MaxAttachments} times",
+            HelpName = "FILE",
+        };
+        var replyTo =
+            new Option<string?>("--reply-to") { Description = "The message that this one answers", HelpName = "MESSAGE" };
         var ai = new Option<string?>("--ai") { Description = "Mark the text as written by this AI", HelpName = "NAME" };
         var command = new Command("message", "Send an encrypted message to a person or a circle")
         {
@@ -43,7 +48,8 @@ internal static class MessageCommands
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
-            var conversation = await device.FindConversationAsync(context, arguments.GetRequiredValue(to), cancellationToken);
+            var conversation = await device.FindConversationAsync(
+                context, arguments.GetRequiredValue(to), cancellationToken);
             var draft = new MessageDraft(
                 await context.ReadTextAsync(arguments.GetValue(text) ?? "", cancellationToken),
                 arguments.GetValue(PostCommands.Language) ?? "",
@@ -59,9 +65,16 @@ internal static class MessageCommands
 
     public static Command List(CommandRunner vivim)
     {
-        var with = new Argument<string?>("WITH") { Description = "Only this person, or circle:NAME", Arity = ArgumentArity.ZeroOrOne };
+        var with = new Argument<string?>("WITH")
+        {
+            Description = "Only this person, or circle:NAME",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var watch = new Option<bool>("--watch") { Description = "Then show new messages as they come" };
-        var command = new DefaultCommand("messages", "Receive your messages, and list the latest") { with, Thread, Search, watch, Limit, Page };
+        var command = new DefaultCommand("messages", "Receive your messages, and list the latest")
+        {
+            with, Thread, Search, watch, Limit, Page,
+        };
         foreach (var action in MessageActions.Build(vivim).Concat(MailboxCommands.Build(vivim))) command.Add(action);
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
@@ -73,7 +86,8 @@ internal static class MessageCommands
                     Conversation.OfCircle(device.FindCircle(text, V1.CircleRole.Unspecified).Circle),
                 var text => Conversation.With(await context.ResolveForReadingAsync(text, cancellationToken)),
             };
-            var query = new MessageQuery { Conversation = conversation, Before = ParsePage(context.Arguments.GetValue(Page)!) };
+            var query =
+                new MessageQuery { Conversation = conversation, Before = ParsePage(context.Arguments.GetValue(Page)!) };
             var words = context.Arguments.GetValue(Search) ?? "";
             await ShowPageAsync(context, device, device.History.List(query).Where(IsWanted), cancellationToken);
             if (!context.Arguments.GetValue(watch)) return;
@@ -111,7 +125,10 @@ internal static class MessageCommands
     }
 
     private static async Task ShowPageAsync(
-        CommandContext context, MessageDevice device, IEnumerable<V1.SocialMessage> newestFirst, CancellationToken cancellationToken)
+        CommandContext context,
+        MessageDevice device,
+        IEnumerable<V1.SocialMessage> newestFirst,
+        CancellationToken cancellationToken)
     {
         var limit = context.Arguments.GetValue(Limit);
         var found = newestFirst.Take(limit + 1).ToList();
@@ -125,7 +142,11 @@ internal static class MessageCommands
             messages.ForEach(message => output.Write(page, message));
             if (messages.Count == 0 && requests == 0) page.Line($"No messages.");
         });
-        if (requests > 0 && !context.Terminal.IsJson) await MailboxCommands.ShowRequestsAsync(context, device, MailboxCommands.Preview, cancellationToken);
+        if (requests > 0 && !context.Terminal.IsJson)
+        {
+            await MailboxCommands.ShowRequestsAsync(context, device, MailboxCommands.Preview, cancellationToken);
+        }
+
         if (device.History.IsArchiveLocked)
         {
             context.Terminal.Remark(

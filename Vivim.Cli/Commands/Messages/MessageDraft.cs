@@ -36,7 +36,8 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
     public string Ai { get; init; } = "";
 
     /// <summary>Uploads the files and sends the draft. A refused draft leaves no file behind.</summary>
-    public async Task SendAsync(CommandContext context, MessageDevice device, string conversation, CancellationToken cancellationToken)
+    public async Task SendAsync(
+        CommandContext context, MessageDevice device, string conversation, CancellationToken cancellationToken)
     {
         var message = Build();
         Sent sent;
@@ -80,10 +81,15 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
 
     private V1.SocialMessage Build()
     {
-        if (Alts.Length > Files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
+        if (Alts.Length > Files.Length)
+        {
+            throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
+        }
+
         if (Files.Length > MessageRules.MaxAttachments)
         {
-            throw new CommandFailedException("MALFORMED", $"a message has at most {MessageRules.MaxAttachments} attachments");
+            throw new CommandFailedException(
+                "MALFORMED", $"a message has at most {MessageRules.MaxAttachments} attachments");
         }
 
         var content = new V1.MessageContent { Text = Text, Language = Language, Ai = Ai };

@@ -18,17 +18,20 @@ internal static class MessageNames
 
     public static Argument<string> CircleArgument() => new("CIRCLE") { Description = "The circle's name, or its id" };
 
-    public static bool NamesCircle(string text) => text.TrimStart().StartsWith(CirclePrefix, StringComparison.OrdinalIgnoreCase);
+    public static bool NamesCircle(string text) =>
+        text.TrimStart().StartsWith(CirclePrefix, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether a text is a circle's name, its id, or the start of its id.</summary>
     public static bool Matches(string text, string id, string name)
     {
         var bare = StripPrefix(text);
-        return UnicodeText.FoldCase(name) == UnicodeText.FoldCase(bare) || (ParseDigits(bare) is { } digits && id.StartsWith(digits, StringComparison.Ordinal));
+        return UnicodeText.FoldCase(name) == UnicodeText.FoldCase(bare)
+            || (ParseDigits(bare) is { } digits && id.StartsWith(digits, StringComparison.Ordinal));
     }
 
     /// <summary>Returns the whole id that a text is, or null.</summary>
-    public static string? ParseCircleId(string text) => ParseDigits(StripPrefix(text)) is { } id && CircleFields.IsId(id) ? id : null;
+    public static string? ParseCircleId(string text) =>
+        ParseDigits(StripPrefix(text)) is { } id && CircleFields.IsId(id) ? id : null;
 
     /// <summary>Lists the named circles in which the person has at least a role.</summary>
     public static IEnumerable<V1.Roster> ListCircles(this MessageDevice device, V1.CircleRole least) =>
@@ -42,7 +45,8 @@ internal static class MessageNames
     public static V1.Roster FindCircle(this MessageDevice device, string text, V1.CircleRole least = V1.CircleRole.Member)
     {
         var self = device.Person.ToString();
-        var matches = device.ListCircles(V1.CircleRole.Unspecified).Where(one => Matches(text, one.Circle, one.Terms.Name)).ToList();
+        var matches = device.ListCircles(V1.CircleRole.Unspecified).Where(one => Matches(text, one.Circle, one.Terms.Name))
+            .ToList();
         for (var role = V1.CircleRole.Member; role >= least; role--)
         {
             var found = matches.FindAll(one => one.RoleOf(self) >= role);
@@ -82,8 +86,11 @@ internal static class MessageNames
                 "ID_AMBIGUOUS", $"several messages have such an id: {string.Join(", ", several.Select(one => one.Id))}"),
         };
 
-    private static string StripPrefix(string text) => PastedText.Trim(NamesCircle(text) ? text.TrimStart()[CirclePrefix.Length..] : text);
+    private static string StripPrefix(string text) =>
+        PastedText.Trim(NamesCircle(text) ? text.TrimStart()[CirclePrefix.Length..] : text);
 
     private static string? ParseDigits(string text) =>
-        PastedText.CleanCode(text).TrimEnd('…') is var digits && IdArgument.IsPrefix(digits) ? digits.ToLowerInvariant() : null;
+        PastedText.CleanCode(text).TrimEnd('…') is var digits && IdArgument.IsPrefix(digits)
+            ? digits.ToLowerInvariant()
+            : null;
 }

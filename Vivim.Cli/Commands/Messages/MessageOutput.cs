@@ -45,7 +45,10 @@ internal sealed class MessageOutput
 
     /// <summary>Reads the names that some messages need.</summary>
     public static Task<MessageOutput> CreateAsync(
-        CommandContext context, MessageDevice device, IEnumerable<V1.SocialMessage> messages, CancellationToken cancellationToken) =>
+        CommandContext context,
+        MessageDevice device,
+        IEnumerable<V1.SocialMessage> messages,
+        CancellationToken cancellationToken) =>
         CreateAsync(context, device, messages.SelectMany(one => new[] { one.Sender, one.Conversation }), cancellationToken);
 
     /// <summary>The message in protobuf's JSON, without the keys of its files.</summary>
@@ -76,7 +79,11 @@ internal sealed class MessageOutput
         if (message.Content.Ai.Length > 0) page.Line($"written by the AI {message.Content.Ai}");
         if (message.ReplyTo.Length > 0) page.Line($"replies to {message.ReplyTo}");
         WriteContent(page, message);
-        foreach (var group in message.Reactions.GroupBy(reaction => reaction.Emoji)) page.Line($"reactions: {group.Count()} × {group.Key}");
+        foreach (var group in message.Reactions.GroupBy(reaction => reaction.Emoji))
+        {
+            page.Line($"reactions: {group.Count()} × {group.Key}");
+        }
+
         page.Line($"");
     }
 

@@ -27,8 +27,10 @@ internal static class MessageWatch
         {
             context.Terminal.ShowWarnings(report);
             if (report.Changed.Count == 0) continue;
-            var held = device.History.ListCircles().Where(known => known.Status > V1.MailboxStatus.Active).ToLookup(known => known.Conversation);
-            var shown = report.Changed.Where(one => conversation is null ? !held.Contains(one.Conversation) : one.Conversation == conversation)
+            var held = device.History.ListCircles().Where(known => known.Status > V1.MailboxStatus.Active)
+                .ToLookup(known => known.Conversation);
+            var shown = report.Changed.Where(
+                one => conversation is null ? !held.Contains(one.Conversation) : one.Conversation == conversation)
                 .Where(isWanted)
                 .ToList();
             if (conversation is null && report.Changed.Exists(one => held.Contains(one.Conversation)))

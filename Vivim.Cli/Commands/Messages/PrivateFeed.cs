@@ -4,7 +4,6 @@ using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
-using Vivim.Protocol.Proofs;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Messages;
@@ -24,7 +23,10 @@ internal sealed class PrivateFeed : IDisposable
 
     public MessageDevice Device { get; }
 
-    /// <summary>Receives the user's new posts. Without a key or a mailbox it returns null, and so it does with a warning after a failure.</summary>
+    /// <summary>
+    /// Receives the user's new posts.
+    /// Without a key or a mailbox it returns null, and so it does with a warning after a failure.
+    /// </summary>
     public static async Task<PrivateFeed?> TryOpenAsync(CommandContext context, CancellationToken cancellationToken)
     {
         if (!context.HasKey) return null;
@@ -37,12 +39,17 @@ internal sealed class PrivateFeed : IDisposable
             device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.None, cancellationToken));
             var preferences = await context.Client.Feeds(key).PreferencesAsync(cancellationToken);
-            var muted = preferences.Where(one => one.Kind is V1.PreferenceKind.Mute or V1.PreferenceKind.Block).Select(one => one.Name);
+            var muted = preferences.Where(one => one.Kind is V1.PreferenceKind.Mute or V1.PreferenceKind.Block)
+                .Select(one => one.Name);
             return feed = new PrivateFeed(key, device, [.. muted]);
         }
-        catch (Exception e) when (e is VivimException or CommandFailedException or ProofException or InvalidDataException or IOException)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
-            if (e is not VivimException { Reason: VivimException.Unreachable }) context.Terminal.Warn($"private posts are left out: {e.Message}");
+            if (e is not VivimException { Reason: VivimException.Unreachable })
+            {
+                context.Terminal.Warn($"private posts are left out: {e.Message}");
+            }
+
             return null;
         }
         finally
@@ -66,7 +73,9 @@ internal sealed class PrivateFeed : IDisposable
         }
     }
 
-    /// <summary>Opens the feed only if this machine has the key's messages, so that a public post costs no further call.</summary>
+    /// <summary>
+    /// Opens the feed only if this machine has the key's messages, so that a public post costs no further call.
+    /// </summary>
     public static async Task<PrivateFeed?> TryOpenExistingAsync(CommandContext context, CancellationToken cancellationToken)
     {
         if (!context.HasKey) return null;
@@ -75,13 +84,18 @@ internal sealed class PrivateFeed : IDisposable
     }
 
     /// <summary>Lists the posts that are not deleted or muted, newest first.</summary>
-    public IEnumerable<V1.SocialMessage> List(MessageQuery query) => Device.History.List(query with { OnlyPosts = true }).Where(IsShown);
+    public IEnumerable<V1.SocialMessage> List(MessageQuery query) =>
+        Device.History.List(query with { OnlyPosts = true }).Where(IsShown);
 
-    public bool IsShown(V1.SocialMessage post) => post is { IsPost: true, IsDeleted: false } && !muted.Contains(post.Sender);
+    public bool IsShown(V1.SocialMessage post) =>
+        post is { IsPost: true, IsDeleted: false } && !muted.Contains(post.Sender);
 
     /// <summary>Yields a way to show each post that arrives or changes.</summary>
     public IAsyncEnumerable<Action> Watch(
-        CommandContext context, string? conversation, Func<V1.SocialMessage, bool> isWanted, CancellationToken cancellationToken) =>
+        CommandContext context,
+        string? conversation,
+        Func<V1.SocialMessage, bool> isWanted,
+        CancellationToken cancellationToken) =>
         MessageWatch.Read(context, Device, conversation, post => IsShown(post) && isWanted(post), cancellationToken)
             .Select(Action (item) => () => item.Show(context.Terminal, MergedPage.ToJson(item.Message, item.Output.NameOf(item.Message.Sender))));
 

@@ -34,19 +34,24 @@ internal static class PrivatePosts
     {
         var audience = context.Arguments.GetValue(Audience);
         if (audience is not (null or Public)) return true;
-        using var feed = parent is null && quoted is null ? null : await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+        using var feed = parent is null && quoted is null
+            ? null
+            : await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
         var answersPrivate = parent is not null && feed?.Device.FindMessageOrNull(parent.Digits) is not null;
-        if ((answersPrivate && audience is Public) || (quoted is not null && feed?.Device.FindMessageOrNull(quoted.Digits) is not null))
+        if ((answersPrivate && audience is Public)
+            || (quoted is not null && feed?.Device.FindMessageOrNull(quoted.Digits) is not null))
         {
             throw new CommandFailedException("POST_PRIVATE", "a public post cannot answer or quote a private one");
         }
 
         return answersPrivate || (context.Arguments.GetValue(MessageDraft.Expires) is null
             ? false
-            : throw new CommandFailedException("MALFORMED", "a public post cannot expire: add --to friends or --to circle:NAME"));
+            : throw new CommandFailedException(
+                "MALFORMED", "a public post cannot expire: add --to friends or --to circle:NAME"));
     }
 
-    public static async Task PostAsync(CommandContext context, MessageDraft draft, TypedId? parent, CancellationToken cancellationToken)
+    public static async Task PostAsync(
+        CommandContext context, MessageDraft draft, TypedId? parent, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
@@ -60,7 +65,8 @@ internal static class PrivatePosts
         };
         if (draft.Parent is { IsPost: false })
         {
-            throw new CommandFailedException("NOT_A_POST", "that is a message; answer it with: vivim message TO TEXT --reply-to MESSAGE");
+            throw new CommandFailedException(
+                "NOT_A_POST", "that is a message; answer it with: vivim message TO TEXT --reply-to MESSAGE");
         }
 
         await draft.SendAsync(context, device, conversation, cancellationToken);

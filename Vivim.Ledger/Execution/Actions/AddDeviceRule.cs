@@ -9,20 +9,6 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>A person lets another key act for them, within limits.</summary>
 internal sealed class AddDeviceRule : ActionRule<AddDeviceAction>
 {
-    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
-    {
-        var permissions = ((AddDeviceAction)transaction.Action).Device.Permissions;
-        if (terms.Rules.HasMessagePermission || !permissions.Contains(Permission.Message))
-        {
-            return base.Check(transaction, sender, terms);
-        }
-
-        return new Refusal(
-            RefusalReason.Malformed,
-            "the permission to message needs rules-version 3; "
-            + "to activate it, each validator runs: vivim validators activate-rules 3 --height N");
-    }
-
     protected override ReceiptCode Execute(AddDeviceAction action, Transaction transaction, BlockEffects block)
     {
         var (state, person, device) = (block.State, transaction.Sender, action.Device);

@@ -12,6 +12,7 @@ using Vivim.Agents.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
+using Vivim.Messaging;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
@@ -52,6 +53,10 @@ public sealed class SettingsTests : IDisposable
         ["ai.prices"] = Repository.PathOf("hocon", "prices.json"),
         ["ai.proxy.address"] = "socks5://proxy:1080",
         ["ai.proxy.password-file"] = Secret,
+        ["messages.keep"] = "30d",
+        ["messages.daily-bytes"] = "1GiB",
+        ["messages.daily-operator-bytes"] = "1GiB",
+        ["messages.max-archive-bytes"] = "1GiB",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["grpc.host"] = "127.0.0.2",
@@ -372,7 +377,7 @@ public sealed class SettingsTests : IDisposable
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
-            + Describe(GrantSettings.From(reader))
+            + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

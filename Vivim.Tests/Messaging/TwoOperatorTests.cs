@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Alice and Bob at two operators, whose nodes are connected by libp2p. Alice's has the validator.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -102,7 +102,8 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
     }
 
     private static Task<List<string>> Receives(TestDevice device, string conversation, params string[] texts) =>
-        Eventually.ValueAsync(() => device.Read(conversation), read => read.SequenceEqual(texts), read => string.Join(", ", read));
+        Eventually.ValueAsync(
+            () => device.Read(conversation), read => read.SequenceEqual(texts), read => string.Join(", ", read));
 
     private async Task<VivimClient> Start(int number)
     {

@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>One node that the tests of a class share, each with people of its own.</summary>
 public sealed class MessageNode : IAsyncLifetime, IDisposable

@@ -3,9 +3,9 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messages.SampleCircle;
+using static Vivim.Tests.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 public sealed class RosterCoreTests
 {

@@ -6,7 +6,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>A key with its store, and a node in between that a test can make dishonest.</summary>
 internal sealed class TestDevice(VivimClient client, SigningKey key, Did did, string path) : IDisposable
@@ -52,11 +52,11 @@ internal sealed class TestDevice(VivimClient client, SigningKey key, Did did, st
         return this;
     }
 
-    public async Task<TestDevice> AddDevice(string purpose = "device", Permission permission = Permission.Message)
+    public async Task<TestDevice> AddDevice(string purpose = Vivim.Protocol.Identities.Device.MessagesPurpose)
     {
         var added = SigningKey.Generate();
         var consent = KeyConsent.Sign(added, did, (await Client.GetGenesisAsync()).ChainId);
-        await (await Act()).AddDeviceAsync(new Device(added.PublicKey, "other", purpose, [Permission.Token, permission], 0), consent);
+        await (await Act()).AddDeviceAsync(new Device(added.PublicKey, "other", purpose, [Permission.Token], 0), consent);
         return await new TestDevice(Client, added, did, $"{path}.{added.PublicKey}").Open();
     }
 
@@ -100,7 +100,8 @@ internal sealed class TestDevice(VivimClient client, SigningKey key, Did did, st
     }
 
     public Task Change(string circle, RosterAction action, params TestDevice[] persons) => Device.ChangeCircleAsync(
-        Conversation.FindCircle(circle)!, new RosterChange { Action = action, Persons = { persons.Select(one => $"{one.Did}") } }, default);
+        Conversation.FindCircle(
+            circle)!, new RosterChange { Action = action, Persons = { persons.Select(one => $"{one.Did}") } }, default);
 
     public async Task Befriend(TestDevice other)
     {

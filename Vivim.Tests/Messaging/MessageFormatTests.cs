@@ -11,9 +11,9 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messages.SampleCircle;
+using static Vivim.Tests.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>What devices decode, validate and decrypt.</summary>
 public sealed class MessageFormatTests
@@ -81,12 +81,21 @@ public sealed class MessageFormatTests
     {
         var random = new Random(seed);
         var circle = new SampleCircle(CircleKind.Public);
-        var change = new RosterChange { Action = (RosterAction)random.Next(4, 6), Persons = { $"{Bob.Did}" }, Role = CircleRole.Admin };
+        var change = new RosterChange
+        {
+            Action = (RosterAction)random.Next(4, 6),
+            Persons = { $"{Bob.Did}" },
+            Role = CircleRole.Admin,
+        };
         var signed = (seed % 2 == 0 ? circle.Creation : circle.Sign(Alice, new EntryBody { Change = change })).Message;
-        var mutated = new SignedEntry(signed) { Body = ByteString.CopyFrom(Mutation.Of(signed.Body.ToByteArray(), random)) };
+        var mutated = new SignedEntry(signed)
+        {
+            Body = ByteString.CopyFrom(Mutation.Of(signed.Body.ToByteArray(), random)),
+        };
 
         if (mutated.Body != signed.Body) Assert.Throws<MalformedException>(() => CircleEntry.Verify(mutated, ChainId));
-        var failure = Record.Exception(() => RosterCore.Apply(seed % 2 == 0 ? null : circle.Roster, CircleEntry.Decode(mutated)));
+        var failure = Record.Exception(
+            () => RosterCore.Apply(seed % 2 == 0 ? null : circle.Roster, CircleEntry.Decode(mutated)));
         Assert.True(failure is null or MalformedException or CallRefusedException, $"{failure}");
     }
 
@@ -164,7 +173,8 @@ public sealed class MessageFormatTests
         EventRow Row(string sender, MessageEvent sent)
         {
             var bytes = new MessageEvent(sent) { Sender = sender }.ToByteString();
-            return new(new() { Id = $"{Hash256.Of(bytes.Span)}", Event = bytes, Sequence = ++sequence }, EventStage.Delivered);
+            return new(
+                new() { Id = $"{Hash256.Of(bytes.Span)}", Event = bytes, Sequence = ++sequence }, EventStage.Delivered);
         }
     }
 
@@ -176,7 +186,11 @@ public sealed class MessageFormatTests
             Content = new() { Text = "text", Ai = ai },
             Metadata = Struct.Parser.ParseJson("""{"a": [1, {"b": null}]}"""),
         };
-        if (type is MessageType.ToolCall or MessageType.ToolResult) message.Content.Tool = new() { CallId = "1", Name = "tool", Json = "{}" };
+        if (type is MessageType.ToolCall or MessageType.ToolResult)
+        {
+            message.Content.Tool = new() { CallId = "1", Name = "tool", Json = "{}" };
+        }
+
         if (mediaType.Length > 0) message.Attachments.Add(new MessageAttachment { Cid = $"{Cid.Of(CidCodec.Raw, [])}", Key = Key, MediaType = mediaType });
         return new MessageEvent { Message = message, TimestampMs = 1 };
     }

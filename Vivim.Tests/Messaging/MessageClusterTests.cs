@@ -6,7 +6,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Three processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]
@@ -23,8 +23,10 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         var seed = FreePort.Next();
         var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\", log-level = DEBUG";
         await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
-        await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
-        await using var third = await NodeProcess.StartAsync(prepared.Node(thirdFiles, "node3", FreePort.Next(), more: joining));
+        await using var second = await NodeProcess.StartAsync(
+            prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        await using var third = await NodeProcess.StartAsync(
+            prepared.Node(thirdFiles, "node3", FreePort.Next(), more: joining));
         using var alice = await TestDevice.Register(first.Client, folder);
         using var bob = await TestDevice.Register(third.Client, folder);
         await Eventually.Async(async () => (await first.Client.GetIdentityAsync(bob.Did)).Found);

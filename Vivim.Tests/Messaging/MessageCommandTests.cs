@@ -4,7 +4,7 @@ using Vivim.Cli.Keys;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Messages, circles and private posts by the command line, against a whole node.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -119,7 +119,8 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
 
         await gateway.DisposeAsync();
         SqliteDatabase.Delete(folder.PathOf("data/messages.db"));
-        var export = Assert.Single(Directory.GetFiles(folder.PathOf("backups"), "messages.export.db", SearchOption.AllDirectories));
+        var export = Assert.Single(
+            Directory.GetFiles(folder.PathOf("backups"), "messages.export.db", SearchOption.AllDirectories));
         File.Copy(export, folder.PathOf("data/messages.export.db"));
         await StartAsync();
 

@@ -9,7 +9,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Devices that talk through an honest node.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -25,8 +25,10 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         Assert.Equal(["first secret"], await bob.Read(alice));
         await bob.Send(alice, "second secret");
         Assert.Equal(["first secret", "second secret"], await alice.Read(bob));
-        var file = await alice.Device.Attachments.UploadAsync(new MemoryStream("attached secret"u8.ToArray()), "named secret", default);
-        await alice.Device.SendAsync($"{bob.Did}", new SocialMessage { Type = MessageType.File, Attachments = { file } }, null, default);
+        var file = await alice.Device.Attachments.UploadAsync(
+            new MemoryStream("attached secret"u8.ToArray()), "named secret", default);
+        await alice.Device.SendAsync(
+            $"{bob.Did}", new SocialMessage { Type = MessageType.File, Attachments = { file } }, null, default);
 
         var last = alice.Node.Appended.Last(entry => CircleEntry.Decode(entry).Body.Packet?.Recipient == $"{bob.Did}");
         Assert.Null(EntryPayload.Parser.ParseFrom(last.Payload).Sealed);
@@ -34,7 +36,8 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
             .Where(path => new FileInfo(path).Length > 0 && !path.EndsWith("lock", StringComparison.Ordinal))
             .Select(path => Encoding.Latin1.GetString(File.ReadAllBytes(path)))
             .ToList();
-        Assert.Contains(stored, bytes => bytes.Contains(Encoding.Latin1.GetString(last.Signature.Span), StringComparison.Ordinal));
+        Assert.Contains(
+            stored, bytes => bytes.Contains(Encoding.Latin1.GetString(last.Signature.Span), StringComparison.Ordinal));
         Assert.DoesNotContain(stored, bytes => bytes.Contains(" secret", StringComparison.Ordinal));
     }
 
@@ -74,14 +77,16 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         await bob.Device.ReactAsync(received, "👍", default);
         await alice.Device.EditAsync(alice.Device.History.Find(id)[0], "better answer", default);
         var edited = Assert.Single((await bob.Sync()).Changed);
-        Assert.Equal(("better answer", "answer", "👍"), (edited.Content.Text, edited.EarlierTexts[0], edited.Reactions[0].Emoji));
+        Assert.Equal(
+            ("better answer", "answer", "👍"), (edited.Content.Text, edited.EarlierTexts[0], edited.Reactions[0].Emoji));
         await Assert.ThrowsAsync<VivimException>(() => bob.Device.DeleteAsync(received, default));
 
         await alice.Device.DeleteAsync(alice.Device.History.Find(id)[0], default);
         Assert.True(Assert.Single((await bob.Sync()).Changed).IsDeleted);
         Assert.Empty((await alice.Client.Content(alice.Key).ListPinsAsync()).Pins);
         bob.Dispose();
-        Assert.DoesNotContain("answer", Encoding.Latin1.GetString(await File.ReadAllBytesAsync(bob.Path)), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "answer", Encoding.Latin1.GetString(await File.ReadAllBytesAsync(bob.Path)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -125,7 +130,8 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
 
         Assert.Equal(["during"], await carol.Read(circle));
         Assert.Equal(["before", "during", "after"], await alice.Read(circle));
-        Assert.Equal("CIRCLE_FORBIDDEN", (await Assert.ThrowsAsync<VivimException>(() => carol.Send(circle, "again"))).Reason);
+        Assert.Equal(
+            "CIRCLE_FORBIDDEN", (await Assert.ThrowsAsync<VivimException>(() => carol.Send(circle, "again"))).Reason);
         Assert.Equal(["during"], carol.Texts(circle));
     }
 
@@ -198,16 +204,20 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
     }
 
     [Fact]
-    public async Task Only_a_device_with_the_permission_takes_part_and_an_agent_must_name_its_ai()
+    public async Task Only_a_device_with_the_purpose_takes_part_and_an_agent_must_name_its_ai()
     {
         var alice = await node.Install();
         var bob = await node.Install();
-        using var poster = await alice.AddDevice(permission: Permission.Post);
-        using var agent = await alice.AddDevice(Device.AgentPurpose);
+        using var poster = await alice.AddDevice(Device.AgentPurpose);
+        using var agent = await alice.AddDevice(Device.AgentMessagesPurpose);
 
         Assert.Equal("SIGNER_NOT_AUTHORIZED", (await Assert.ThrowsAsync<VivimException>(poster.Sync)).Reason);
         await Assert.ThrowsAsync<MalformedException>(() => agent.Send(bob, "as if by a person"));
-        var labelled = new SocialMessage { Type = MessageType.AiResponse, Content = new() { Text = "hello", Ai = "model" } };
+        var labelled = new SocialMessage { Type = MessageType.AiResponse, Content = new()
+        {
+            Text = "hello",
+            Ai = "model" },
+        };
         await agent.Device.SendAsync($"{bob.Did}", labelled, null, default);
         Assert.Equal("model", Assert.Single((await bob.Sync()).Changed).Content.Ai);
     }
@@ -247,7 +257,8 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         await alice.Send(friends, "for Bob");
         Assert.Equal(["for Bob"], await bob.Read(friends));
         var log = CircleEntry.Decode(alice.Node.Appended[0]).Body.Circle;
-        var refused = await Assert.ThrowsAsync<VivimException>(() => carol.Node.ReadEntriesAsync(new() { Circle = log }, default));
+        var refused = await Assert.ThrowsAsync<VivimException>(
+            () => carol.Node.ReadEntriesAsync(new() { Circle = log }, default));
         Assert.Equal("CIRCLE_UNKNOWN", refused.Reason);
 
         await (await bob.Act()).ChangeFriendshipAsync(alice.Did, FriendshipStep.End);

@@ -8,7 +8,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Devices against a node that meddles, members that cheat, crashes and restored backups.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -65,7 +65,8 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         var sent = await alice.Device.SendAsync(circle, TestDevice.Text("secret"), null, default);
 
         Assert.Contains("you are in no circle", Assert.Single(sent.Report.Warnings), StringComparison.Ordinal);
-        var packet = alice.Node.Appended.Select(entry => CircleEntry.Decode(entry).Body.Packet).Single(one => one?.IsRestart == true);
+        var packet = alice.Node.Appended.Select(entry => CircleEntry.Decode(entry).Body.Packet)
+            .Single(one => one?.IsRestart == true);
         Assert.Null(MlsGroup.Join(packet.Welcome.Span, [spy]));
         Assert.Equal(2, (await OpenGroup(alice, roster.Circle)).Members.Count);
         Assert.Equal(["secret"], await bob.Read(circle));
@@ -181,14 +182,20 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         var roster = eve.Device.History.ListCircles().Single().Roster;
         var epoch = (await eve.Node.ReadEntriesAsync(new() { Circle = roster.Circle }, default)).Epoch;
         var system = new MessageEvent { Sender = $"{eve.Did}", Message = new() { Type = MessageType.System } };
-        var box = Boxes.Seal(roster.Circle, $"{eve.Did}", system.ToByteArray(), [EdwardsKeys.ToX25519PublicKey(bob.Key.PublicKey.Bytes)]);
-        var body = new EntryBody { Packet = new CirclePacket { Epoch = epoch, Commit = ByteString.CopyFromUtf8("rubbish") } };
+        var box = Boxes.Seal(
+            roster.Circle, $"{eve.Did}", system.ToByteArray(), [EdwardsKeys.ToX25519PublicKey(bob.Key.PublicKey.Bytes)]);
+        var body = new EntryBody { Packet = new CirclePacket
+        {
+            Epoch = epoch,
+            Commit = ByteString.CopyFromUtf8("rubbish") },
+        };
         var entry = Sign(eve, roster, body, new EntryPayload { Sealed = box });
         await eve.Node.AppendEntryAsync(new() { Entry = entry, Home = roster.Terms.Home }, default);
 
         var warnings = (await bob.Sync()).Warnings;
         Assert.Contains(warnings, warning => warning.StartsWith($"a commit of {eve.Did}", StringComparison.Ordinal));
-        Assert.Contains(warnings, warning => warning.Contains("nobody may send a system message", StringComparison.Ordinal));
+        Assert.Contains(
+            warnings, warning => warning.Contains("nobody may send a system message", StringComparison.Ordinal));
         await bob.Send(circle, "after");
         await alice.Sync();
         Assert.Equal(["before", "after"], alice.Texts(circle));

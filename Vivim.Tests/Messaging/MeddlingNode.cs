@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>Passes a device's calls to a real node, and lets a test change the answers as an operator could.</summary>
 internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
@@ -30,7 +30,8 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
     public Task PublishKeyPackageAsync(PublishKeyPackageRequest request, CancellationToken cancellationToken) =>
         Honest.PublishKeyPackageAsync(request, cancellationToken);
 
-    public async Task<ListKeyPackagesResponse> ListKeyPackagesAsync(ListKeyPackagesRequest request, CancellationToken cancellationToken)
+    public async Task<ListKeyPackagesResponse> ListKeyPackagesAsync(
+        ListKeyPackagesRequest request, CancellationToken cancellationToken)
     {
         var answer = await Honest.ListKeyPackagesAsync(request, cancellationToken);
         OnKeyPackages(answer);

@@ -5,10 +5,10 @@ using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messages.RosterCoreTests;
-using static Vivim.Tests.Messages.SampleCircle;
+using static Vivim.Tests.Messaging.RosterCoreTests;
+using static Vivim.Tests.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messages;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>The cores of circles and mailboxes, with their tables in SQLite.</summary>
 public sealed class EntityCoreTests : IDisposable
@@ -65,20 +65,23 @@ public sealed class EntityCoreTests : IDisposable
     [Fact]
     public void A_replica_takes_repeated_slices_and_asks_for_what_it_lacks()
     {
-        LoggedEntry[] log = [Log(10, circle.Creation), Log(20, Commit(Alice, epoch: 0)), Log(30, circle.Change(Bob, RosterAction.Join))];
+        LoggedEntry[] log =
+            [Log(10, circle.Creation), Log(20, Commit(Alice, epoch: 0)), Log(30, circle.Change(Bob, RosterAction.Join))];
         var replica = Load();
 
         Assert.Equal(0UL, Replicate(new LogSlice { After = 20, Through = 30, Entries = { log[2] } }));
         Assert.Equal(20UL, Replicate(new LogSlice { Through = 20, Entries = { log[..2] } }));
         Assert.Equal(45UL, Replicate(new LogSlice { Through = 45, Entries = { log }, Epoch = 40 }));
-        Assert.Equal("CIRCLE_UNKNOWN", ReasonOf(() => replica.Handle(new() { Home = $"{Bob.KeyDid}", Replicate = new() }, 0)));
+        Assert.Equal(
+            "CIRCLE_UNKNOWN", ReasonOf(() => replica.Handle(new() { Home = $"{Bob.KeyDid}", Replicate = new() }, 0)));
 
         Write(replica);
         Assert.Equal([10UL, 20, 30], ReadAll().Select(row => row.Sequence));
         var bob = database.Read(sql => MemberTable.Find(sql, $"{Bob.Did}", Id))!;
         Assert.Equal((30UL, 40UL), (bob.Member.Since, bob.Position.Epoch));
 
-        ulong Replicate(LogSlice slice) => replica.Handle(new CircleCommand { Circle = Id, Home = Home, Replicate = slice }, 0);
+        ulong Replicate(LogSlice slice) =>
+            replica.Handle(new CircleCommand { Circle = Id, Home = Home, Replicate = slice }, 0);
 
         static LoggedEntry Log(ulong sequence, CircleEntry entry) => new() { Sequence = sequence, Entry = entry.Message };
     }
@@ -109,7 +112,8 @@ public sealed class EntityCoreTests : IDisposable
         var core = new CircleCore(archive.Roster.Circle, default, null, [], maxArchiveBytes: 1_000);
         Append(core, archive.Creation);
         var payload = new EntryPayload { PrivateMessage = ByteString.CopyFrom(new byte[1_000]) };
-        Assert.Equal("MESSAGE_QUOTA_EXCEEDED", ReasonOf(() => Append(core, archive.Sign(Alice, new() { Packet = new() }, payload))));
+        Assert.Equal(
+            "MESSAGE_QUOTA_EXCEEDED", ReasonOf(() => Append(core, archive.Sign(Alice, new() { Packet = new() }, payload))));
     }
 
     [Fact]

@@ -1,0 +1,183 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Akka.Actor;
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Faults.Cluster;
+using Vivim.Faults.Network;
+using Vivim.Faults.Processes;
+using Vivim.Messaging.Entities;
+using Vivim.Messaging.Tables;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Benchmarks;
+
+/// <summary>Durable messages per second. Each writer has a circle, and waits for one message before its next.</summary>
+/// <param name="ByEntity">By the circle's actor with its tables, which stands where the journal's actor does.</param>
+/// <param name="ByGrpc">By a whole node: token, signature, chain, quota and sharding. The writers share its cores.</param>
+internal sealed record StoredMessagesReport(int Writers, long JournalAppends, long ByEntity, long ByGrpc);
+
+/// <summary>A node's resident set before and after it has loaded many circles, none of which has passivated.</summary>
+internal sealed record IdleCirclesReport(int Circles, long BeforeMb, long AfterMb, double Seconds);
+
+/// <summary>Compares storing a message with appending as many bytes to Akka's SQL journal, both on SQLite.</summary>
+internal static class MessagesBenchmark
+{
+    private const int IdleCircles = 10_000;
+
+    private static readonly string[] Settings =
+    [
+        "vivim.limits.calls-per-second = 100000", "vivim.messages.daily-entries = 100000000",
+        "vivim.messages.daily-bytes = 100GiB", "vivim.messages.daily-requests = 1000000",
+    ];
+
+    public static async Task<object> Run() => new
+    {
+        stored = new[] { await Compare(writers: 1), await Compare(writers: 64) },
+        idle = await WithNode(MeasureIdle),
+    };
+
+    private static async Task<StoredMessagesReport> Compare(int writers)
+    {
+        await using var folder = await WorkFolder.CreateAsync(null);
+        using var key = SigningKey.Generate();
+        var author = new Author(key, Person.DidOf(key.PublicKey), "benchmark", $"{Did.OfKey(key.PublicKey)}");
+        var sample = new CircleWriter(author).SignMessage().ToByteArray();
+        return new StoredMessagesReport(
+            writers,
+            await DecisionLogBenchmark.MeasureJournal(folder.PathOf("journal.db"), writers, sample),
+            await MeasureEntities(folder.PathOf("messages.db"), writers, author),
+            await WithNode((service, own, _) => MeasureCalls(service, own, writers)));
+    }
+
+    private static async Task<long> MeasureEntities(string path, int writers, Author author)
+    {
+        using var writes = new MessageFile(path);
+        using var reads = new MessageFile(path);
+        using var store = new MessageStore(writes, reads);
+        var context = new EntityContext(store, new ChangeSignals(), MaxArchiveBytes: 0, TimeProvider.System);
+        using var system = ActorSystem.Create("circles", "akka.loglevel = ERROR");
+        var circles = Enumerable.Range(0, writers).Select(_ => new CircleWriter(author)).ToList();
+        var actors = circles.ConvertAll(circle => system.ActorOf(Props.Create(() => new CircleActor(circle.Id, context))));
+        foreach (var (i, circle) in circles.Index()) await Append(i, circle.SignCreation());
+        var rate = await DecisionLogBenchmark.MeasureRate(writers, i => Append(i, circles[i].SignMessage()));
+        await system.Terminate();
+        return rate;
+
+        async Task Append(int writer, SignedEntry entry)
+        {
+            var command = new CircleCommand { Circle = circles[writer].Id, Home = author.Home, Append = entry };
+            var answer = await actors[writer].Ask<EntityAnswer>(command);
+            if (answer.Refusal is { } refusal) throw refusal.ToException();
+        }
+    }
+
+    private static async Task<long> MeasureCalls(IMessagingClient service, Author author, int writers)
+    {
+        var circles = Enumerable.Range(0, writers).Select(_ => new CircleWriter(author)).ToList();
+        foreach (var circle in circles)
+        {
+            await service.AppendEntryAsync(new() { Entry = circle.SignCreation(), Home = author.Home });
+        }
+
+        return await DecisionLogBenchmark.MeasureRate(
+            writers, i => service.AppendEntryAsync(new() { Entry = circles[i].SignMessage(), Home = author.Home }));
+    }
+
+    /// <summary>The node first serves messages, so that its code and buffers are in the first figure.</summary>
+    private static async Task<IdleCirclesReport> MeasureIdle(IMessagingClient service, Author author, int processId)
+    {
+        await MeasureCalls(service, author, writers: 16);
+        var before = await ReadResidentMb(processId);
+        var clock = Stopwatch.StartNew();
+        await Parallel.ForAsync(
+            0, IdleCircles, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, cancellation) =>
+        {
+            var circle = new CircleWriter(author);
+            await service.AppendEntryAsync(new() { Entry = circle.SignCreation(), Home = author.Home }, cancellation);
+            await service.AppendEntryAsync(new() { Entry = circle.SignMessage(), Home = author.Home }, cancellation);
+        });
+        var after = await ReadResidentMb(processId);
+        return new IdleCirclesReport(IdleCircles, before, after, Math.Round(clock.Elapsed.TotalSeconds));
+    }
+
+    private static async Task<long> ReadResidentMb(int processId)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(5));
+        using var process = Process.GetProcessById(processId);
+        return process.WorkingSet64 / 1_000_000;
+    }
+
+    private static async Task<T> WithNode<T>(Func<IMessagingClient, Author, int, Task<T>> measure)
+    {
+        await using var folder = await WorkFolder.CreateAsync(null);
+        var settings = folder.PathOf("node.conf");
+        var port = FreePort.Next();
+        await File.WriteAllLinesAsync(settings, [$"vivim.grpc.port = {port}", .. Settings]);
+        string[] arguments = ["--data", folder.PathOf("data"), "--http-port", $"{FreePort.Next()}", "--config", settings];
+        using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"));
+        try
+        {
+            await Wait.UntilAsync(
+                () => Task.FromResult(File.Exists(folder.PathOf("data/address"))), TimeSpan.FromMinutes(
+                    2), "the node serves", default);
+            using var client = VivimClient.Connect(new Uri($"http://127.0.0.1:{port}"), patience: TimeSpan.FromSeconds(30));
+            using var key = SigningKey.Generate();
+            var person = client.As(key);
+            await person.RegisterAsync();
+            var service = client.Messaging(key);
+            var author = new Author(
+                key, person.Did, (await client.GetStatusAsync()).ChainId, (await service.GetMailboxAsync()).Home);
+            return await measure(service, author, node.Id);
+        }
+        finally
+        {
+            await node.KillAsync();
+        }
+    }
+
+    private sealed record Author(SigningKey Key, Did Person, string ChainId, string Home);
+
+    /// <summary>Signs a circle's entries. Random bytes stand for the ciphertext of a text of 200 bytes.</summary>
+    private sealed class CircleWriter
+    {
+        private readonly Author author;
+        private readonly CircleTerms terms;
+        private ulong counter;
+
+        public CircleWriter(Author author)
+        {
+            this.author = author;
+            terms = new CircleTerms
+            {
+                Kind = CircleKind.Private,
+                Home = author.Home,
+                Name = "circle",
+                Salt = Draw(CircleFields.SaltSize),
+            };
+            Id = CircleId.Derive(terms, $"{author.Person}");
+        }
+
+        public string Id { get; }
+
+        public SignedEntry SignCreation() => Sign(new EntryBody { Create = terms }, payload: null);
+
+        public SignedEntry SignMessage() => Sign(
+            new EntryBody { Packet = new CirclePacket(), RosterHash = ByteString.CopyFrom(Convert.FromHexString(Id)) },
+            new EntryPayload { PrivateMessage = Draw(500) });
+
+        private static ByteString Draw(int size) => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(size));
+
+        private SignedEntry Sign(EntryBody body, EntryPayload? payload)
+        {
+            body.Circle = Id;
+            body.Sender = $"{author.Person}";
+            body.Installation = ByteString.CopyFrom(author.Key.PublicKey.Bytes);
+            body.Counter = ++counter;
+            return CircleEntry.Sign(body, payload, author.Key, author.ChainId);
+        }
+    }
+}

@@ -42,35 +42,37 @@ public interface IMessagingClient
 internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingClient service, TimeProvider time)
     : IMessagingClient
 {
-    public Task<V1.GetMailboxResponse> GetMailboxAsync(string pageToken, CancellationToken cancellationToken) =>
+    public Task<V1.GetMailboxResponse> GetMailboxAsync(
+        string pageToken = "", CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.GetMailboxAsync(new() { PageToken = pageToken }, o), cancellationToken);
 
-    public IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
         ResumableStream.ReadAsync(OpenSignalsAsync, endless: true, calls.Node, time, cancellationToken);
 
-    public Task AnswerContactAsync(V1.AnswerContactRequest request, CancellationToken cancellationToken) =>
+    public Task AnswerContactAsync(V1.AnswerContactRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AnswerContactAsync(request, o), cancellationToken);
 
-    public Task PublishKeyPackageAsync(V1.PublishKeyPackageRequest request, CancellationToken cancellationToken) =>
+    public Task PublishKeyPackageAsync(
+        V1.PublishKeyPackageRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.PublishKeyPackageAsync(request, o), cancellationToken);
 
     public Task<V1.ListKeyPackagesResponse> ListKeyPackagesAsync(
-        V1.ListKeyPackagesRequest request, CancellationToken cancellationToken) =>
+        V1.ListKeyPackagesRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.ListKeyPackagesAsync(request, o), cancellationToken);
 
     public Task<V1.AppendEntryResponse> AppendEntryAsync(
-        V1.AppendEntryRequest request, CancellationToken cancellationToken) =>
+        V1.AppendEntryRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AppendEntryAsync(request, o), cancellationToken);
 
     public Task<V1.ReadEntriesResponse> ReadEntriesAsync(
-        V1.ReadEntriesRequest request, CancellationToken cancellationToken) =>
+        V1.ReadEntriesRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.ReadEntriesAsync(request, o), cancellationToken);
 
-    public Task<V1.PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken) =>
+    public Task<V1.PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.GetPublicCircleAsync(new() { Circle = circle }, o), cancellationToken);
 
     public Task<V1.ListPublicCirclesResponse> ListPublicCirclesAsync(
-        string pageToken, CancellationToken cancellationToken) =>
+        string pageToken = "", CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.ListPublicCirclesAsync(new() { PageToken = pageToken }, o), cancellationToken);
 
     private async ValueTask<AsyncServerStreamingCall<V1.MailboxSignal>> OpenSignalsAsync(CancellationToken token) =>

@@ -66,5 +66,10 @@ public sealed class Attachments
 
     private FileStream CreateScratchFile() => new(
         Path.Combine(folder, $"{Path.GetRandomFileName()}.part"),
-        new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose });
+        new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Options = FileOptions.DeleteOnClose,
+        });
 }

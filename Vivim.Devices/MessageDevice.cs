@@ -26,11 +26,13 @@ public sealed class MessageDevice : IDisposable
     private readonly DeviceOptions options;
     private readonly DeviceStore store;
     private readonly ByteString opening = DeviceSession.GenerateSalt();
+    private long lastChange;
 
     private MessageDevice(DeviceOptions options, DeviceStore store)
     {
         this.options = options;
         this.store = store;
+        lastChange = store.Read(EventTable.ReadLastChange);
         History = new MessageHistory(store, options.Person.ToString(), options.Clock);
         Attachments = new Attachments(options.Client.Content(options.Key), store.Folder);
     }
@@ -52,26 +54,22 @@ public sealed class MessageDevice : IDisposable
     /// <summary>
     /// Receives all new messages, sends those that wait, erases the expired ones, and updates the archive.
     /// </summary>
-    public Task<SyncReport> SyncAsync(MailboxClaim claim, CancellationToken cancellation) => RunAsync(
-        claim,
-        async (session, mailbox) =>
-        {
-            await EraseExpiredAsync(session, cancellation);
-            await mailbox.SyncAsync(cancellation);
-        },
-        cancellation);
+    public Task<SyncReport> SyncAsync(MailboxClaim claim, CancellationToken cancellation) =>
+        RunAsync(claim, (session, mailbox) => SyncAsync(session, mailbox, cancellation), cancellation);
 
     /// <summary>
     /// Synchronises whenever the node signals a change, until cancelled. It outlasts a restart of the node.
     /// </summary>
     public async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
+        var watched = lastChange;
         await foreach (var _ in options.Service.WatchMailboxAsync(cancellation))
         {
             SyncReport report;
             try
             {
-                report = await SyncAsync(MailboxClaim.None, cancellation);
+                report = await RunAsync(MailboxClaim.None, watched, SynchronizeAsync, cancellation);
+                watched = report.LastChange;
             }
             catch (VivimException e) when (e.IsTransient)
             {
@@ -80,6 +78,8 @@ public sealed class MessageDevice : IDisposable
 
             yield return report;
         }
+
+        Task SynchronizeAsync(DeviceSession session, Mailbox mailbox) => SyncAsync(session, mailbox, cancellation);
     }
 
     /// <summary>Sends a message or a post.</summary>
@@ -171,6 +171,22 @@ public sealed class MessageDevice : IDisposable
         },
         cancellation);
 
+    /// <summary>
+    /// Copies all events from the store of a key that this one has replaced, also those that no archive holds.
+    /// </summary>
+    public async Task InheritAsync(string path, CancellationToken cancellation)
+    {
+        using var former = await DeviceStore.OpenAsync(path, cancellation);
+        using var turn = await store.LockAsync(cancellation);
+        var after = "";
+        while (former.Read(sql => EventTable.ListAll(sql, after)) is [.., var last] rows)
+        {
+            store.Stage(sql => rows.ForEach(row => EventTable.Add(sql, row)));
+            store.Commit();
+            after = last.Record.Id;
+        }
+    }
+
     /// <summary>Closes the store.</summary>
     public void Dispose() => store.Dispose();
 
@@ -188,15 +204,22 @@ public sealed class MessageDevice : IDisposable
         return new Sent(id, store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox }, report);
     }
 
+    private Task<SyncReport> RunAsync(
+        MailboxClaim claim, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation) =>
+        RunAsync(claim, since: null, operation, cancellation);
+
+    /// <param name="since">The change after which the report begins, or null for the operation's own changes.</param>
     private async Task<SyncReport> RunAsync(
-        MailboxClaim claim, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation)
+        MailboxClaim claim, long? since, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation)
     {
         using var turn = await store.LockAsync(cancellation);
+        var before = since ?? store.Read(EventTable.ReadLastChange);
         var session = new DeviceSession(options, store, opening);
         var mailbox = new Mailbox(session);
         await mailbox.ConnectAsync(claim, cancellation);
         await operation(session, mailbox);
-        var report = session.Finish();
+        var report = session.Finish(before);
+        lastChange = report.LastChange;
         store.Purge();
         return report;
     }
@@ -207,13 +230,14 @@ public sealed class MessageDevice : IDisposable
         return Outbox.TryWithdraw(store, id);
     }
 
-    private async Task EraseExpiredAsync(DeviceSession session, CancellationToken cancellation)
+    private async Task SyncAsync(DeviceSession session, Mailbox mailbox, CancellationToken cancellation)
     {
         var expired = store.Read(sql => EventTable.ListExpired(sql, session.NowMs));
         store.Stage(sql => expired.ForEach(row => EventTable.Remove(sql, row.Record.Id)));
         store.Commit();
         var own = expired.Where(row => row.Event.Sender == session.Self);
         await Attachments.ReleaseAsync(own.SelectMany(row => row.Event.Message?.Attachments ?? []), cancellation);
+        await mailbox.SyncAsync(cancellation);
     }
 
     private void RequireChangeable(SocialMessage message, bool isOwnOnly)

@@ -24,6 +24,7 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
         {
             Entries = long.MaxValue,
             Bytes = reader.Bytes("messages.daily-operator-bytes", 1, MaxBytes),
+            Requests = reader.Number("messages.daily-operator-circles", 0, 1_000_000_000),
         };
         return new MessageSettings(
             reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650)),

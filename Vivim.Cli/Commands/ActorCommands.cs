@@ -33,7 +33,7 @@ internal static class ActorCommands
     {
         var type = new Option<string>("-r", "--region")
         {
-            Description = "The type of the shard region: pool, block-makers, validators, workers",
+            Description = "Such as pool, block-makers, validators, workers, keys, circles, mailboxes",
             HelpName = "TYPE",
             Required = true,
         };

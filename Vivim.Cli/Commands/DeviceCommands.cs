@@ -71,9 +71,11 @@ internal static class DeviceCommands
         var name = new Argument<string>("NAME") { Description = "What to call the device. Everybody can read the name" };
         var request = new Argument<string>("REQUEST") { Description = "The line that 'device add' printed" };
         var words = Enum.GetValues<Permission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
-        var allowed = new Option<string[]>(
-            "--allow")
-        { Description = "What the device may do; repeat it for more. 'post' needs 'token' too, and 'message' includes it", Required = true };
+        var allowed = new Option<string[]>("--allow")
+        {
+            Description = "What the device may do; repeat it for more. 'post' needs 'token' too, and 'message' includes it",
+            Required = true,
+        };
         allowed.AcceptOnlyFromAmong([.. words.Keys, MessageWord]);
         var purpose = new Option<string>("--purpose")
         {

@@ -64,11 +64,8 @@ internal static class FeedCommands
         var command = new Command("thread", "List the conversation that a post belongs to, oldest first") { post, Limit, Token };
         return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
         {
-            if (await MergedFeeds.TryListPrivateThreadAsync(context, context.Arguments.GetRequiredValue(post), cancellationToken))
-            {
-                return;
-            }
-
+            var typed = context.Arguments.GetRequiredValue(post);
+            if (await MergedFeeds.TryListPrivateThreadAsync(context, typed, cancellationToken)) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             await ListAsync(feeds, context, V1.FeedKind.Thread, $"{id}", cancellationToken);
         });

@@ -51,15 +51,15 @@ internal static class PostCommands
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
-            if (await PrivatePosts.IsPrivateAsync(context, arguments.GetValue(replyTo), arguments.GetValue(quote), cancellationToken))
+            var answered = arguments.GetValue(replyTo);
+            if (await PrivatePosts.IsPrivateAsync(context, answered, arguments.GetValue(quote), cancellationToken))
             {
                 if (arguments.GetResult(mentions) is not null || arguments.GetResult(quote) is not null)
                 {
                     throw new CommandFailedException("MALFORMED", "--mention and --quote are only for public posts");
                 }
 
-                await PostPrivatelyAsync(
-                    context, arguments.GetValue(text) ?? "", arguments.GetValue(replyTo), cancellationToken);
+                await PostPrivatelyAsync(context, arguments.GetValue(text) ?? "", answered, cancellationToken);
                 return;
             }
 
@@ -71,6 +71,8 @@ internal static class PostCommands
 
             var parent = await context.ResolveIdAsync(replyTo, cancellationToken);
             var quoted = await context.ResolveIdAsync(quote, cancellationToken);
+            await PrivatePosts.RequirePublicAsync(context, parent, cancellationToken);
+            await PrivatePosts.RequirePublicAsync(context, quoted, cancellationToken);
             var upload = new AttachmentUpload(context, person);
             var draft = await DraftAsync(context, context.Arguments.GetValue(text) ?? "", upload, cancellationToken);
             upload.ShowReceipt(await person.PostAsync(draft, mentioned, parent, quoted, cancellationToken), "post");
@@ -91,6 +93,7 @@ internal static class PostCommands
         {
             if (await PrivatePosts.TryChangeAsync(context, post, "edit", EditPrivateAsync, cancellationToken)) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
+            await PrivatePosts.RequirePublicAsync(context, id, cancellationToken);
             var dropsFilesUnasked = context.Arguments.GetValue(Files) is null or [] && !context.Arguments.GetValue(detach);
             var upload = new AttachmentUpload(context, person);
             var earlier = await ReadEarlierAsync(context, id, dropsFilesUnasked, upload, cancellationToken);
@@ -100,7 +103,8 @@ internal static class PostCommands
 
             async Task<Sent> EditPrivateAsync(MessageDevice device, SocialMessage message)
             {
-                if (new Option[] { Files, Alts, Language, detach }.Any(option => context.Arguments.GetResult(option) is { Implicit: false }))
+                Option[] others = [Files, Alts, Language, detach];
+                if (others.Any(option => context.Arguments.GetResult(option) is { Implicit: false }))
                 {
                     throw new CommandFailedException("MALFORMED", "only the text of a private post can be edited");
                 }
@@ -118,8 +122,11 @@ internal static class PostCommands
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var isPrivate = await PrivatePosts.TryChangeAsync(
-                context, post, "deletion", (device, found) =>
-                    device.DeleteAsync(found, cancellationToken), cancellationToken);
+                context,
+                post,
+                "deletion",
+                (device, found) => device.DeleteAsync(found, cancellationToken),
+                cancellationToken);
             if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(await person.DeleteAsync(id, cancellationToken));
@@ -134,8 +141,11 @@ internal static class PostCommands
         {
             var chosen = context.Arguments.GetValue(undo) ? "" : context.Arguments.GetValue(emoji)!.Trim();
             var isPrivate = await PrivatePosts.TryChangeAsync(
-                context, post, "reaction", (device, found) =>
-                    device.ReactAsync(found, chosen, cancellationToken), cancellationToken);
+                context,
+                post,
+                "reaction",
+                (device, found) => device.ReactAsync(found, chosen, cancellationToken),
+                cancellationToken);
             if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(context.Arguments.GetValue(undo)

@@ -1,6 +1,8 @@
 using Google.Protobuf;
+using Vivim.Client;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -10,6 +12,10 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
 {
     private const int SegmentEvents = 500;
     private const int SegmentBytes = 256 << 10;
+    private const string UsageRecord = "archive-usage";
+
+    /// <summary>More of one other person waits for the next day, so that nobody can fill the archive quickly.</summary>
+    private const int DailyBytesPerSender = 2 << 20;
 
     /// <summary>Opens what earlier reads had to skip. A grant may come after the segments that it opens.</summary>
     public async Task UnlockAsync(CancellationToken cancellation)
@@ -25,29 +31,53 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
             }
         }
         while (session.Installation.ArchiveKeys.Count > keys);
+        session.Installation.ClearNewKeys();
     }
 
     /// <summary>Lets new devices in, and uploads the events that the archive lacks.</summary>
     public async Task UpdateAsync(CancellationToken cancellation)
     {
-        if (session.Installation.ArchiveKeys.Count == 0 && ReadSegment().Events.Count == 0) return;
-        var circle = await audiences.ShareArchiveAsync(cancellation);
-        while (ReadSegment() is { Events.Count: > 0 } segment)
+        if (session.IsAgent) return;
+        var usage = ReadUsage();
+        if (session.Installation.ArchiveKeys.Count == 0 && ReadSegment(usage.Clone()).Events.Count == 0) return;
+        try
         {
-            var effects = new PendingEntry { Archived = { segment.Events.Select(record => record.Id) } };
-            await audiences.WriteAsync(circle, segment.ToByteString(), effects, expiresMs: 0, cancellation);
+            var circle = await audiences.ShareArchiveAsync(cancellation);
+            while (!usage.IsFull && ReadSegment(usage) is { Events.Count: > 0 } segment)
+            {
+                session.Store.StageRecord(UsageRecord, usage);
+                var effects = new PendingEntry { Archived = { segment.Events.Select(record => record.Id) } };
+                await audiences.WriteAsync(circle, segment.ToByteString(), effects, expiresMs: 0, cancellation);
+            }
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.MessageQuotaExceeded.Name)
+        {
+            usage.IsFull = true;
+            session.Store.StageRecord(UsageRecord, usage);
+            throw;
         }
     }
 
-    private ArchiveSegment ReadSegment()
+    private ArchiveUsage ReadUsage()
     {
+        var day = session.NowMs / TimeSpan.MillisecondsPerDay;
+        var usage = session.Store.ReadRecord(UsageRecord, ArchiveUsage.Parser);
+        return usage.Day == day ? usage : new ArchiveUsage { Day = day };
+    }
+
+    /// <summary>Takes the next events, and adds them to the usage.</summary>
+    private ArchiveSegment ReadSegment(ArchiveUsage usage)
+    {
+        var used = usage.BytesBySender;
+        var skipped = used.Where(one => one.Value >= DailyBytesPerSender && one.Key != session.Self).Select(one => one.Key);
         var segment = new ArchiveSegment();
         var bytes = 0;
-        foreach (var row in session.Store.Read(sql => EventTable.ListUnarchived(sql, SegmentEvents)))
+        foreach (var row in session.Store.Read(sql => EventTable.ListUnarchived(sql, skipped, SegmentEvents)))
         {
             if (bytes >= SegmentBytes) break;
             segment.Events.Add(row.Record);
             bytes += row.Record.CalculateSize();
+            used[row.Event.Sender] = used.GetValueOrDefault(row.Event.Sender) + row.Record.CalculateSize();
         }
 
         return segment;

@@ -23,22 +23,26 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
     {
         var options = session.Options;
         var friends = await Friends.ProveAsync(options.Client, options.Genesis, options.Person, cancellation);
-        var readers = await session.Directory.LoadAsync([session.Self, .. friends], cancellation);
+        var preferences = await options.Client.Feeds(options.Key).PreferencesAsync(cancellation);
+        var blocked = preferences.Where(one => one.Kind == PreferenceKind.Block).Select(one => one.Name);
+        var readers = await session.Directory.LoadAsync([session.Self, .. friends.Except(blocked)], cancellation);
         await GrantAsync(circle, readers, cancellation);
         await WriteAsync(
             circle, sent.Record.Event, new PendingEntry { Event = sent.Record }, sent.Event.ExpiresMs, cancellation);
     }
 
     /// <summary>
-    /// Gives the archive's keys to all of the person's devices and rotation keys, and returns the archive.
+    /// Gives the archive's keys to the person's rotation keys and all devices but an AI's, and returns the archive.
     /// </summary>
     public async Task<LocalCircle> ShareArchiveAsync(CancellationToken cancellation)
     {
         var circle = await writer.OpenAsync(
             new CircleTerms { Kind = CircleKind.Archive, Home = session.Home }, cancellation);
         var self = (await session.Directory.LoadAsync([session.Self], cancellation))[0];
-        var rotationKeys = session.Chain[session.Self].Identity.Identity?.RotationKeys ?? [];
-        await GrantAsync(circle, [self with { Keys = [.. self.Keys.Union(rotationKeys)] }], cancellation);
+        var (identity, standings, _) = session.Chain[session.Self];
+        var keys = self.Keys.Where(key => !standings[key].IsAgent).Union(identity.Identity?.RotationKeys ?? []).ToList();
+        var installations = self.Installations.Where(installed => keys.Contains(installed.Key)).ToList();
+        await GrantAsync(circle, [self with { Keys = keys, Installations = installations }], cancellation);
         return circle;
     }
 
@@ -95,6 +99,11 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
 
             var box = Boxes.Seal(circle.Id, session.Self, keys.ToByteArray(), targets.Select(target => target.SealingKey));
             var grant = new KeyGrant { Persons = { persons.Select(person => person.Key) } };
+            if (circle.Kind == CircleKind.Archive)
+            {
+                grant.ChainKeys.AddRange(targets.Select(target => audience.Holders[target.Id].ChainKey).Distinct());
+            }
+
             await writer.AppendAsync(
                 circle,
                 () => Task.FromResult(new EntryDraft(new EntryBody { Grant = grant }, new EntryPayload { Sealed = box })),

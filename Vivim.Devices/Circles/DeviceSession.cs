@@ -30,7 +30,6 @@ public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Perso
 internal sealed class DeviceSession
 {
     private readonly Dictionary<string, LocalCircle> circles = new(StringComparer.Ordinal);
-    private readonly HashSet<string> changedMessages = new(StringComparer.Ordinal);
     private readonly HashSet<(string Conversation, ulong Sequence)> unreadable = [];
 
     /// <param name="opening">Random bytes that name this opening of the store.</param>
@@ -64,6 +63,9 @@ internal sealed class DeviceSession
 
     public SyncReport Report { get; } = new();
 
+    /// <summary>Whether an AI uses this device. The device's keys must have been loaded.</summary>
+    public bool IsAgent => Chain[Self].Keys.GetValueOrDefault(Options.Key.PublicKey).IsAgent;
+
     public IMessagingClient Service => Options.Service;
 
     public string ChainId => Options.Genesis.ChainId;
@@ -91,10 +93,7 @@ internal sealed class DeviceSession
         var row = new EventRow(record, stage);
         unreadable.Remove((record.Conversation, record.Sequence));
         if (row.Event.ExpiresMs > 0 && row.Event.ExpiresMs <= NowMs) return;
-        Store.Stage(sql =>
-        {
-            if (EventTable.Add(sql, row)) changedMessages.Add(EventTable.TargetOf(row));
-        });
+        Store.Stage(sql => EventTable.Add(sql, row));
     }
 
     public void NoteUnreadable(LocalCircle circle, ulong sequence)
@@ -104,15 +103,14 @@ internal sealed class DeviceSession
     }
 
     /// <summary>Commits what is staged, and completes the report.</summary>
-    public SyncReport Finish()
+    /// <param name="lastChange">The report lists the messages that have changed after this change.</param>
+    public SyncReport Finish(long lastChange)
     {
         Store.Commit();
+        Report.LastChange = Store.Read(EventTable.ReadLastChange);
         Report.Unreadable = unreadable.Count;
-        Report.Changed.AddRange(Store.Read(sql => changedMessages.Select(id => EventTable.Find(sql, id))
-            .Where(row => row?.Event.Message is not null)
-            .Select(row => MessageView.Read(sql, row!))
-            .OrderBy(message => message.Sequence)
-            .ToList()));
+        Report.Changed.AddRange(
+            Store.Read(sql => EventTable.ListChanged(sql, lastChange).ConvertAll(row => MessageView.Read(sql, row))));
         return Report;
     }
 }

@@ -30,12 +30,18 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
     {
         if (TryCommit(adds) is { } staged) return staged;
         List<KeyPackage> accepted = [];
-        foreach (var package in adds)
-        {
-            if (TryCommit([.. accepted, package]) is not null) accepted.Add(package);
-        }
-
+        Bisect(adds);
         return group.Commit(accepted, removes);
+
+        void Bisect(List<KeyPackage> clashing)
+        {
+            if (clashing.Count <= 1) return;
+            foreach (var half in clashing.Chunk((clashing.Count + 1) / 2))
+            {
+                if (TryCommit([.. accepted, .. half]) is not null) accepted.AddRange(half);
+                else Bisect([.. half]);
+            }
+        }
 
         StagedCommit? TryCommit(List<KeyPackage> packages)
         {
@@ -65,7 +71,7 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
             Recipient = circle.Kind == CircleKind.Direct ? roster.PeerOf(session.Self) : "",
         };
         var effects = new PendingEntry { Committer = session.Opening };
-        var group = Reconcile(circle, members, packet, out var leafless);
+        var group = ReconcileOrRestart(circle, members, packet, out var leafless);
         var payload = sent is null ? null : Encrypt(circle, group, sent, leafless);
         if (ReferenceEquals(group, circle.Group)) circle.IsGroupChanged = true;
         else effects.NextGroup = ByteString.CopyFrom(group.Serialize());
@@ -73,6 +79,21 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         var recipients = roster.ListJoined().Where(person => person != session.Self && sent?.Event.Message is not null);
         if (sent is not null) effects.Event = new ReceivedEvent(sent.Record) { Recipients = { recipients } };
         return new EntryDraft(new EntryBody { Packet = packet, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);
+    }
+
+    /// <summary>A member can hand out a group that takes no further commit.</summary>
+    private MlsGroup ReconcileOrRestart(
+        LocalCircle circle, List<Addressee> members, CirclePacket packet, out List<Addressee> leafless)
+    {
+        try
+        {
+            return Reconcile(circle, members, packet, out leafless);
+        }
+        catch (MlsException) when (!packet.IsRestart)
+        {
+            circle.LoseGroup();
+            return Reconcile(circle, members, packet, out leafless);
+        }
     }
 
     /// <summary>Puts the needed commit or restart into the packet, and returns the group after it.</summary>

@@ -3,6 +3,7 @@ using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Mls;
+using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
@@ -15,11 +16,14 @@ namespace Vivim.Devices.Circles;
 /// </summary>
 internal sealed class LogReader(DeviceSession session)
 {
+    /// <summary>The reason when the key that has changed a roster cannot be proven.</summary>
+    public const string RosterUnproven = "ROSTER_UNPROVEN";
+
     /// <summary>Twice what a node remembers. MLS and the ids of events still stop the replay of a forgotten one.</summary>
     private const int MaxCounters = 4_000;
 
     /// <summary>A sequence is a time in microseconds, and must stay a date.</summary>
-    private static readonly ulong MaxSequence = (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() * 1_000;
+    public static readonly ulong MaxSequence = (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() * 1_000;
 
     private readonly PayloadReader payloads = new(session);
 
@@ -58,8 +62,10 @@ internal sealed class LogReader(DeviceSession session)
     public async Task RereadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         circle.State.HasLockedEntries = false;
-        for (var after = 0UL; await ReadPageAsync(circle, after, cancellation) is { } page && page.Next > after; after = page.Next)
+        var after = 0UL;
+        while (await ReadPageAsync(circle, after, cancellation) is { } page && page.Next > after)
         {
+            after = page.Next;
             foreach (var (sequence, entry) in await DecodePageAsync(circle, page, cancellation))
             {
                 if (entry.Body.Sender == session.Self
@@ -126,7 +132,7 @@ internal sealed class LogReader(DeviceSession session)
             // Nothing that follows could be checked, and another node may have the proof.
             if (entry.ChangesRoster)
             {
-                throw new VivimException("ROSTER_UNPROVEN", $"its members cannot be verified: {problem}");
+                throw new VivimException(RosterUnproven, $"its members cannot be verified: {problem}");
             }
 
             Refuse(circle, problem);
@@ -178,7 +184,8 @@ internal sealed class LogReader(DeviceSession session)
         if (!entry.ChangesRoster || !circle.Kind.IsNamed()) return true;
         var record = new ReceivedEvent
         {
-            Id = entry.Id.ToString(),
+            // No event begins with a zero byte, so no member can take this id first.
+            Id = Hash256.Of([0, .. entry.Id.Bytes]).ToString(),
             Event = SystemMessages.Describe(entry, sequence),
             Conversation = Conversation.OfCircle(circle.Id),
             Sequence = sequence,

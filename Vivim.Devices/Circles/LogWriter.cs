@@ -90,7 +90,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         catch (VivimException e) when (circle.State.Pending is null)
         {
             // An event is still in the outbox, and will be encrypted anew.
-            if (!IsWorthRebuilding(e)) session.Report.Warnings.Add($"an earlier entry was refused: {e.Message}");
+            if (!IsWorthRebuilding(e)) session.Report.Warnings.Add($"an earlier entry has failed: {e.Message}");
         }
 
         return await reader.ReadAsync(circle, cancellation);
@@ -151,10 +151,11 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             if (state.Pending is null) return;
             if (isLocal || state.Cursor >= state.Pending.Sequence)
             {
-                // The home has lost the entry. If it had a commit, the reader has noticed.
+                // If it had a commit, the reader has noticed.
                 state.Pending = null;
                 session.Save(circle);
-                return;
+                throw new VivimException(
+                    "ENTRY_LOST", "the circle's operator has acknowledged an entry that its log lacks");
             }
 
             await Task.Delay(PollPause, cancellation);

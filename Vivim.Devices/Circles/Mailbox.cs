@@ -1,9 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.Circles;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
-using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -79,7 +77,6 @@ internal sealed class Mailbox
     /// <summary>Reads all logs, sends what waits, and updates the archive.</summary>
     public async Task SyncAsync(CancellationToken cancellation)
     {
-        var keys = session.Installation.ArchiveKeys.Count;
         var isComplete = true;
         foreach (var item in await ListAsync(cancellation))
         {
@@ -87,11 +84,11 @@ internal sealed class Mailbox
                 $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
         }
 
-        if (session.Installation.ArchiveKeys.Count > keys) await Archive.UnlockAsync(cancellation);
+        if (session.Installation.HasNewKeys) await Archive.UnlockAsync(cancellation);
         if (isComplete) session.Installation.Prune();
         foreach (var conversation in Outbox.ListConversations())
         {
-            await TryAsync("a message still waits in the outbox", () => Outbox.FlushAsync(conversation, cancellation));
+            await TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
         }
 
         var broken = session.ListCircles()
@@ -99,7 +96,8 @@ internal sealed class Mailbox
         await session.Installation.PublishAsync(session.Service, session.Home, isForced: broken.Count > 0, cancellation);
         foreach (var circle in broken)
         {
-            await TryAsync($"the circle {circle.Id[..12]} cannot be joined again", () => Groups.WriteAsync(circle, null, cancellation));
+            var failure = $"the circle {circle.Id[..12]} cannot be joined again";
+            await TryAsync(failure, () => Groups.WriteAsync(circle, null, cancellation));
         }
 
         await UpdateArchiveAsync(cancellation);
@@ -112,7 +110,7 @@ internal sealed class Mailbox
         {
             await Archive.UpdateAsync(cancellation);
         }
-        catch (Exception e) when (e is VivimException or ProofException or MalformedException)
+        catch (Exception e) when (Failures.IsOfCircle(e))
         {
             session.Report.Warnings.Add($"your archive is not up to date: {e.Message}");
         }
@@ -159,7 +157,18 @@ internal sealed class Mailbox
         }
 
         if (item.Status == MailboxStatus.Hidden || (item.Head <= state.Cursor && state.Pending is null)) return;
-        await Writer.SettleAsync(circle, cancellation);
+        if (session.NowMs < state.RetryAtMs) return;
+        try
+        {
+            await Writer.SettleAsync(circle, cancellation);
+        }
+        catch (VivimException e) when (e.Reason == LogReader.RosterUnproven)
+        {
+            // Another operator can plant such circles, and each attempt searches the chain.
+            state.RetryAtMs = session.NowMs + TimeSpan.MillisecondsPerDay;
+            session.Save(circle);
+            throw;
+        }
     }
 
     /// <summary>Only a failure of the called node ends the whole operation.</summary>
@@ -170,7 +179,7 @@ internal sealed class Mailbox
             await step();
             return true;
         }
-        catch (Exception e) when (e is ProofException or MalformedException or VivimException { Reason: not VivimException.Unreachable })
+        catch (Exception e) when (Failures.IsOfCircle(e) && e is not VivimException { Reason: VivimException.Unreachable })
         {
             session.Report.Warnings.Add($"{failure}: {e.Message}");
             return false;

@@ -3,9 +3,7 @@ using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Protocol;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -24,7 +22,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         sent.Salt = DeviceSession.GenerateSalt();
         sent.Sender = session.Self;
         sent.TimestampMs = session.NowMs;
-        MessageRules.Validate(sent, session.Chain[session.Self].Keys[session.Options.Key.PublicKey].IsAgent);
+        MessageRules.Validate(sent, session.IsAgent);
         var bytes = sent.ToByteString();
         var waiting = session.Store.Read(EventTable.ListOutbox);
         var record = new ReceivedEvent
@@ -40,7 +38,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         {
             await FlushAsync(conversation, cancellation);
         }
-        catch (Exception e) when (e is VivimException or ProofException or MalformedException)
+        catch (Exception e) when (Failures.IsOfCircle(e))
         {
             // A caller who gets an error sends again, so only an event that can never arrive may cause one.
             if (!IsPassing(e) && TryWithdraw(session.Store, record.Id)) throw;
@@ -68,7 +66,26 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     public List<string> ListConversations() =>
         [.. session.Store.Read(EventTable.ListOutbox).Select(row => row.Record.Conversation).Distinct()];
 
-    public async Task FlushAsync(string conversation, CancellationToken cancellation)
+    /// <summary>Sends what waits. A refused message stays for its author, who cannot see or delete a mere change.</summary>
+    public async Task RetryAsync(string conversation, CancellationToken cancellation)
+    {
+        try
+        {
+            await FlushAsync(conversation, cancellation);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.CircleForbidden.Name)
+        {
+            var waiting = session.Store.Read(EventTable.ListOutbox);
+            foreach (var row in waiting.Where(row => row.Record.Conversation == conversation && row.Event.Message is null))
+            {
+                TryWithdraw(session.Store, row.Record.Id);
+            }
+
+            throw;
+        }
+    }
+
+    private async Task FlushAsync(string conversation, CancellationToken cancellation)
     {
         var circle = await OpenAsync(conversation, cancellation);
         // Opening has settled the entry of an earlier operation, which may have been one of these.
@@ -93,11 +110,18 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
 
     private async Task ValidateAsync(string conversation, CancellationToken cancellation)
     {
-        if (Conversation.FindCircle(conversation) is not null || conversation == Conversation.OfFriends(session.Options.Person)) return;
+        if (!Conversation.IsValid(conversation))
+        {
+            throw new VivimException(ErrorReason.InvalidArgument.Name, "the conversation is neither a person nor a circle");
+        }
+
+        if (Conversation.FindCircle(conversation) is not null) return;
         if (Conversation.IsOfFriends(conversation))
         {
+            if (conversation == Conversation.OfFriends(session.Options.Person)) return;
             throw new VivimException(
-                ErrorReason.CircleForbidden.Name, "only its author writes to a post for friends: answer with a direct message");
+                ErrorReason.CircleForbidden.Name,
+                "only its author writes to a post for friends: answer with a direct message");
         }
 
         if (conversation == session.Self)

@@ -3,9 +3,11 @@ using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
+using Vivim.Devices.V1;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -24,13 +26,18 @@ internal sealed class PayloadReader(DeviceSession session)
     public void Read(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
         var payload = CircleFields.Parse(EntryPayload.Parser, entry.Message.Payload.Span);
+        if (circle.Kind == CircleKind.Archive && standing.IsAgent)
+        {
+            throw new MalformedException("an AI's device may not write to the archive");
+        }
+
         if (entry.Body.Grant is not null)
         {
             ReadGrant(circle, entry.Body, payload.Sealed);
         }
         else if (circle.Kind == CircleKind.Archive)
         {
-            ReadSegment(circle, entry.Body, payload.Keyed);
+            ReadSegment(circle, entry.Body, payload.Keyed, standing);
         }
         else if (Decrypt(circle, entry, payload) is { } plaintext)
         {
@@ -40,8 +47,9 @@ internal sealed class PayloadReader(DeviceSession session)
         {
             session.NoteUnreadable(circle, sequence);
             // The sender should have known this installation, so its welcome has got lost.
-            circle.State.NeedsRestart |=
-                !circle.Kind.IsAudience() && (long)(sequence / 1_000) > session.Installation.CreatedMs + NoticeMs;
+            circle.State.NeedsRestart |= circle.Group is null
+                && !circle.Kind.IsAudience()
+                && (long)(sequence / 1_000) > session.Installation.CreatedMs + NoticeMs;
         }
     }
 
@@ -86,6 +94,15 @@ internal sealed class PayloadReader(DeviceSession session)
 
     private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)
     {
+        if (circle is { Kind: CircleKind.Archive, State.Audience.Holders: { } holders })
+        {
+            // Another device passes on all keys that it knows, so these may now have this device's too.
+            foreach (var key in entry.Grant.ChainKeys)
+            {
+                holders.TryAdd(new PublicKey(key.Span).ToString(), new KeyHolder { Person = session.Self, ChainKey = key });
+            }
+        }
+
         if (box is null || Boxes.Open(entry, box, session.Installation.ListOpeningKeys()) is not { } plaintext) return;
         var keys = CircleFields.Parse(AudienceKeys.Parser, plaintext).Keys.Where(key => key.Length == Aead.KeySize);
         if (circle.Kind == CircleKind.Archive)
@@ -99,8 +116,8 @@ internal sealed class PayloadReader(DeviceSession session)
         while (kept.Count > MaxFriendKeys) kept.RemoveAt(0);
     }
 
-    /// <summary>One of the person's own devices has verified these events.</summary>
-    private void ReadSegment(LocalCircle circle, EntryBody entry, KeyedBox? box)
+    /// <summary>One of the person's own devices has verified these events, unless a thief has its key.</summary>
+    private void ReadSegment(LocalCircle circle, EntryBody entry, KeyedBox? box, KeyStanding standing)
     {
         if (box is null) return;
         if (Boxes.Unlock(entry, box, session.Installation.ArchiveKeys) is not { } plaintext)
@@ -117,6 +134,12 @@ internal sealed class PayloadReader(DeviceSession session)
             }
 
             MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);
+            if (!Conversation.IsValid(record.Conversation) || record.Sequence > LogReader.MaxSequence)
+            {
+                throw new MalformedException("an archived event has no valid conversation or sequence");
+            }
+
+            record.IsByFormerKey |= standing.IsFormer;
             session.Add(record, EventStage.Archived);
         }
     }

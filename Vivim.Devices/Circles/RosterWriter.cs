@@ -11,6 +11,16 @@ internal static class RosterWriter
     public static async Task WriteAsync(
         DeviceSession session, LogWriter writer, string id, RosterChange change, CancellationToken cancellation)
     {
+        await AppendAsync(session, writer, id, change, cancellation);
+        if (session.GetCircle(id).State.Pending is null) return;
+        throw new VivimException(
+            ErrorReason.HomeUnreachable.Name,
+            "the circle's operator has taken the change, but has not yet shown it in the log");
+    }
+
+    private static async Task AppendAsync(
+        DeviceSession session, LogWriter writer, string id, RosterChange change, CancellationToken cancellation)
+    {
         if (change.Action == RosterAction.Invite) await RequireRegisteredAsync(session, change.Persons, cancellation);
         var circle = session.GetCircle(id);
         await writer.SettleAsync(circle, cancellation);

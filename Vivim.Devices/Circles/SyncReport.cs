@@ -15,4 +15,7 @@ public sealed class SyncReport
     /// The number of messages that were not encrypted to this device, and that the archive has not brought.
     /// </summary>
     public int Unreadable { get; internal set; }
+
+    /// <summary>The store's last change at the end of the operation.</summary>
+    internal long LastChange { get; set; }
 }

@@ -11,8 +11,11 @@ internal sealed record LeafCredential(string Person, PublicKey Key)
 {
     private const int Size = Hash256.Size + PublicKey.Size + Signature.Size;
 
-    public static byte[] Issue(Did person, SigningKey key, ReadOnlySpan<byte> leafKey, string chainId) =>
-        [.. person.Identifier.Bytes, .. key.PublicKey.Bytes, .. key.Sign(Frame(person.Identifier.Bytes, leafKey, chainId)).Bytes];
+    public static byte[] Issue(Did person, SigningKey key, ReadOnlySpan<byte> leafKey, string chainId)
+    {
+        var signature = key.Sign(Frame(person.Identifier.Bytes, leafKey, chainId));
+        return [.. person.Identifier.Bytes, .. key.PublicKey.Bytes, .. signature.Bytes];
+    }
 
     /// <summary>Returns null unless the named key has signed. Whether it is the person's is for the chain to say.</summary>
     public static LeafCredential? Verify(ReadOnlySpan<byte> identity, ReadOnlySpan<byte> leafKey, string chainId)

@@ -29,6 +29,10 @@ public static class Conversation
     /// <summary>Whether the conversation is one person's posts to friends.</summary>
     public static bool IsOfFriends(string conversation) => conversation.StartsWith(FriendsPrefix, StringComparison.Ordinal);
 
+    internal static bool IsValid(string conversation) => FindCircle(conversation) is { } id
+        ? CircleFields.IsId(id)
+        : Did.TryParse(IsOfFriends(conversation) ? conversation[FriendsPrefix.Length..] : conversation, out _);
+
     /// <summary>An archive has no conversation, and gets an empty text.</summary>
     internal static string Of(Roster roster, string self) => roster.Terms.Kind switch
     {

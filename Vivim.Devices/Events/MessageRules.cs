@@ -83,8 +83,9 @@ public static class MessageRules
         Require(
             message is
             {
-                Id: "", Sender: "", Recipients.Count: 0, TimestampMs: 0, Reactions.Count: 0, ExpiresMs: 0, EarlierTexts.Count: 0,
-                IsDeleted: false, Conversation: "", IsByFormerKey: false, IsPending: false, Sequence: 0,
+                Id: "", Sender: "", Recipients.Count: 0, TimestampMs: 0, Reactions.Count: 0, ExpiresMs: 0,
+                EarlierTexts.Count: 0, IsDeleted: false, Conversation: "", IsByFormerKey: false,
+                IsPending: false, Sequence: 0,
             },
             "a message may not state the fields that its readers derive");
         var content = message.Content ?? new MessageContent();
@@ -94,7 +95,9 @@ public static class MessageRules
         if (message.Metadata is { } metadata)
         {
             Require(metadata.CalculateSize() <= MaxMetadataBytes, $"metadata has at most {MaxMetadataBytes} bytes");
-            Require(IsJson(Value.ForStruct(metadata), MaxMetadataDepth), $"metadata is JSON of at most {MaxMetadataDepth} levels");
+            Require(
+                IsJson(Value.ForStruct(metadata), MaxMetadataDepth),
+                $"metadata is JSON of at most {MaxMetadataDepth} levels");
         }
 
         Require(message.Attachments.Count <= MaxAttachments, $"a message has at most {MaxAttachments} attachments");

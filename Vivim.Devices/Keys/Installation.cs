@@ -47,6 +47,8 @@ internal sealed class Installation
 
     public IReadOnlyList<ByteString> ArchiveKeys => state.ArchiveKeys;
 
+    public bool HasNewKeys => state.HasNewKeys;
+
     /// <summary>A former key or a recovery key that the user has handed over for this operation.</summary>
     public SigningKey? BorrowedKey { get; set; }
 
@@ -79,14 +81,20 @@ internal sealed class Installation
         return state.Counter;
     }
 
-    /// <returns>Whether a key is new.</returns>
-    public bool AddArchiveKeys(IEnumerable<ByteString> keys)
+    public void AddArchiveKeys(IEnumerable<ByteString> keys)
     {
         var added = keys.Except(state.ArchiveKeys).ToList();
-        if (added.Count == 0) return false;
+        if (added.Count == 0) return;
         state.ArchiveKeys.AddRange(added);
+        state.HasNewKeys = true;
         Stage();
-        return true;
+    }
+
+    /// <summary>Notes that the archive has been tried with all known keys.</summary>
+    public void ClearNewKeys()
+    {
+        state.HasNewKeys = false;
+        Stage();
     }
 
     /// <summary>Makes sure that the operator has a recent key package. Its secrets are durable before it leaves.</summary>

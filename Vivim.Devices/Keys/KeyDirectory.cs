@@ -51,7 +51,8 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
             {
                 var listed = answer.Persons.ElementAtOrDefault(i) ?? new PersonKeyPackages { IsUnknown = true };
                 var installations = listed.KeyPackages.Select(bytes => Verify(person, bytes)).OfType<Installed>();
-                found.Add(new Addressee(person, [.. chain[person].Keys.Keys], [.. installations.DistinctBy(one => one.Id)], listed.IsUnknown));
+                var distinct = installations.DistinctBy(one => one.Id).ToList();
+                found.Add(new Addressee(person, [.. chain[person].Keys.Keys], distinct, listed.IsUnknown));
             }
         }
 

@@ -37,6 +37,7 @@ internal static class EventTable
         CREATE INDEX event_target ON event (target);
         CREATE INDEX event_open ON event (stage, sequence) WHERE stage < 2;
         CREATE INDEX event_expiry ON event (expires_ms) WHERE expires_ms > 0;
+        CREATE TABLE change (message TEXT PRIMARY KEY, number INTEGER NOT NULL UNIQUE);
         """;
 
     private const string Select = "SELECT record, stage FROM event WHERE";
@@ -53,13 +54,12 @@ internal static class EventTable
     /// <summary>
     /// Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.
     /// </summary>
-    /// <returns>Whether the event is new.</returns>
-    public static bool Add(Sql sql, EventRow row)
+    public static void Add(Sql sql, EventRow row)
     {
         var known = Find(sql, row.Record.Id);
         if (known is not null && (known.Stage >= row.Stage || known.Record.Conversation != row.Record.Conversation))
         {
-            return false;
+            return;
         }
 
         if (known is { Stage: EventStage.Delivered }) row = known with { Stage = row.Stage };
@@ -67,13 +67,28 @@ internal static class EventTable
 
         object[] owner = [TargetOf(row), row.Record.Conversation, row.Event.Sender];
         if (sql.Number($"SELECT count(*) FROM event WHERE {IsOwnChange}", [.. owner, Delete]) > 0) Erase(sql, owner);
-        return known is null;
+        if (known is not null) return;
+        sql.ExecuteEach(
+            "INSERT OR REPLACE INTO change SELECT @p0, coalesce(max(number), 0) + 1 FROM change", [[TargetOf(row)]]);
     }
+
+    /// <summary>Counts the changes, so that a watcher also learns of those which another process has read.</summary>
+    public static long ReadLastChange(Sql sql) => sql.Number("SELECT coalesce(max(number), 0) FROM change");
+
+    /// <summary>Lists the messages that have come or changed after a change, oldest first.</summary>
+    public static List<EventRow> ListChanged(Sql sql, long after) => sql.Query(
+        $"{Select} id IN (SELECT message FROM change WHERE number > @p0) AND action = {Message} ORDER BY sequence",
+        ReadRow,
+        after);
+
+    /// <summary>Lists one page of all events, ascending by id.</summary>
+    public static List<EventRow> ListAll(Sql sql, string after) =>
+        sql.Query($"{Select} id > @p0 ORDER BY id LIMIT 500", ReadRow, after);
 
     public static EventRow? Find(Sql sql, string id) => sql.Query($"{Select} id = @p0", ReadRow, id).SingleOrDefault();
 
     public static bool Contains(Sql sql, string conversation, ulong sequence) =>
-        sql.Number("SELECT count(*) FROM event WHERE conversation = @p0 AND sequence = @p1", conversation, (long)sequence) > 0;
+        sql.Query($"{Select} conversation = @p0 AND sequence = @p1", _ => true, conversation, (long)sequence).Count > 0;
 
     public static void Remove(Sql sql, string id) => sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
 
@@ -86,11 +101,16 @@ internal static class EventTable
 
     /// <summary>Lists messages before a sequence, newest first.</summary>
     /// <param name="conversation">Null for all but the requests and the hidden ones.</param>
-    public static List<EventRow> ListMessages(Sql sql, string? conversation, bool onlyPosts, ulong before, int offset, int limit) => sql.Query(
-        $"{Select} action = {Message} AND sequence < @p0 AND is_post >= @p1 "
-            + $"AND {(conversation is null ? IsAccepted : "conversation = @p3")} ORDER BY sequence DESC LIMIT @p2 OFFSET @p4",
-        ReadRow,
-        [(long)Math.Min(before, long.MaxValue), onlyPosts ? 1 : 0, limit, conversation ?? "", offset]);
+    public static List<EventRow> ListMessages(
+        Sql sql, string? conversation, bool onlyPosts, ulong before, int offset, int limit)
+    {
+        var scope = conversation is null ? IsAccepted : "conversation = @p3";
+        return sql.Query(
+            $"{Select} action = {Message} AND sequence < @p0 AND is_post >= @p1 AND {scope} "
+                + "ORDER BY sequence DESC LIMIT @p2 OFFSET @p4",
+            ReadRow,
+            [(long)Math.Min(before, long.MaxValue), onlyPosts ? 1 : 0, limit, conversation ?? "", offset]);
+    }
 
     /// <summary>Lists the edits, deletions and reactions of a message, oldest first.</summary>
     public static List<EventRow> ListChanges(Sql sql, ReceivedEvent message) => sql.Query(
@@ -103,8 +123,13 @@ internal static class EventTable
         sql.Query($"{Select} stage < 2 AND stage = 0 ORDER BY sequence", ReadRow);
 
     /// <summary>Events that expire stay out of the archive, and so do strangers' requests.</summary>
-    public static List<EventRow> ListUnarchived(Sql sql, int limit) => sql.Query(
-        $"{Select} stage < 2 AND stage = 1 AND expires_ms = 0 AND {IsAccepted} ORDER BY sequence LIMIT @p0", ReadRow, limit);
+    /// <param name="skipped">Senders whose events stay out for now.</param>
+    public static List<EventRow> ListUnarchived(Sql sql, IEnumerable<string> skipped, int limit) => sql.Query(
+        $"{Select} stage < 2 AND stage = 1 AND expires_ms = 0 AND {IsAccepted} AND instr(@p0, sender) = 0 "
+            + "ORDER BY sequence LIMIT @p1",
+        ReadRow,
+        string.Join(' ', skipped),
+        limit);
 
     public static List<EventRow> ListExpired(Sql sql, long nowMs) =>
         sql.Query($"{Select} expires_ms > 0 AND expires_ms <= @p0", ReadRow, nowMs);

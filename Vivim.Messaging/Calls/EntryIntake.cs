@@ -7,6 +7,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
@@ -52,23 +53,26 @@ internal sealed class EntryIntake(
         var size = entry.Message.CalculateSize();
         Disk?.RequireRoom(size);
         await RequireKey(entry, origin, cancellation);
+        if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
         var command = new CircleCommand { Circle = body.Circle, Home = home, Append = entry.Message };
-        var charge = Charge(entry.Sender, size);
-        charge.Charge.Requests = CountRequests(body);
-        if (FindRecipient(body) is { } recipient)
+        var recipient = FindRecipient(body);
+        // The sender is not told, as the entry is stored all the same.
+        if (recipient is { } reader && await blocks.IsBlocked(reader, entry.Sender, cancellation))
         {
-            // The sender is not told, as the entry is stored all the same.
-            if (await blocks.IsBlocked(recipient, entry.Sender, cancellation)) command.Blocked.Add(body.Sender);
-            if (!body.PayloadHash.IsEmpty)
-            {
-                charge.Contact = new Contact { Person = recipient.ToString(), IsAccepted = true };
-            }
+            command.Blocked.Add(body.Sender);
         }
 
-        await entities.Send(charge, cancellation);
-        var sequence = await entities.Send(command, cancellation);
+        var charge = Charge(entry.Sender, size);
+        charge.Charge.Requests = CountRequests(body);
+        // An archive has a limit of its own, and grows with what others send.
+        var answer = body.Circle == CircleId.Derive(new CircleTerms { Kind = CircleKind.Archive, Home = home }, body.Sender)
+            ? await entities.Send(command, cancellation)
+            : await ChargeAndSend(charge, command, cancellation);
+        if (answer.IsRepeat) return answer.Sequence;
+
         Stored.Add(1);
-        return sequence;
+        if (recipient is not null && !body.PayloadHash.IsEmpty) await AcceptRecipient(body, cancellation);
+        return answer.Sequence;
     }
 
     /// <summary>Copies a part of another operator's log.</summary>
@@ -96,7 +100,8 @@ internal sealed class EntryIntake(
 
         var size = push.CalculateSize();
         Disk?.RequireRoom(size);
-        await entities.Send(ChargeOperator(push.Proof.Home, isStranger, size), cancellation);
+        var charge = ChargeOperator(push.Proof.Home, isStranger, size);
+        charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
         var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
         foreach (var entry in entries.Where(entry => entry.Body.Packet is not null).DistinctBy(entry => entry.Sender))
         {
@@ -106,7 +111,7 @@ internal sealed class EntryIntake(
             }
         }
 
-        return await entities.Send(command, cancellation);
+        return (await ChargeAndSend(charge, command, cancellation)).Sequence;
     }
 
     private static Did? FindRecipient(EntryBody body) =>
@@ -119,12 +124,63 @@ internal sealed class EntryIntake(
         _ => 0,
     };
 
-    private MailboxCommand ChargeOperator(string home, bool isStranger, int size) => new()
+    private MailboxCommand ChargeOperator(string home, bool isStranger, int size)
     {
-        Owner = isStranger ? "strangers" : home,
-        Charge = new Usage { Entries = 1, Bytes = size },
-        Quota = new Usage(quotas.OfOperator) { Bytes = quotas.OfOperator.Bytes / (isStranger ? StrangersShare : 1) },
-    };
+        var share = isStranger ? StrangersShare : 1;
+        var whole = quotas.OfOperator;
+        return new MailboxCommand
+        {
+            Owner = isStranger ? "strangers" : home,
+            Charge = new Usage { Entries = 1, Bytes = size },
+            Quota = new Usage(whole) { Bytes = whole.Bytes / share, Requests = whole.Requests / share },
+        };
+    }
+
+    /// <summary>Only what is stored stays charged, or anybody who holds a signed entry could drain its sender.</summary>
+    private async Task<EntityAnswer> ChargeAndSend(
+        MailboxCommand charge, CircleCommand command, CancellationToken cancellation)
+    {
+        await entities.Send(charge, cancellation);
+        var refund = new MailboxCommand { Owner = charge.Owner, Refund = charge.Charge };
+        EntityAnswer answer;
+        try
+        {
+            // A caller who hangs up must not prevent the refund.
+            answer = await entities.Send(command, CancellationToken.None);
+        }
+        catch (CallRefusedException e) when (e.Reason != ErrorReason.NotAnswered)
+        {
+            await entities.Send(refund, CancellationToken.None);
+            throw;
+        }
+
+        if (answer.IsRepeat) await entities.Send(refund, CancellationToken.None);
+        return answer;
+    }
+
+    /// <summary>Who writes to somebody wants their answers.</summary>
+    private async Task AcceptRecipient(EntryBody body, CancellationToken cancellation)
+    {
+        var contact = new Contact { Person = body.Packet.Recipient, IsAccepted = true };
+        try
+        {
+            await entities.Send(new MailboxCommand { Owner = body.Sender, Contact = contact }, cancellation);
+        }
+        catch (CallRefusedException)
+        {
+            // The message is stored, so its sender must not see a refusal. The next one tries again.
+        }
+    }
+
+    /// <summary>Each person of a grant gets a lasting row.</summary>
+    private async Task RequireFriends(Did sender, KeyGrant grant, string origin, CancellationToken cancellation)
+    {
+        var keys = grant.Persons.Select(Did.Parse).Where(person => person != sender)
+            .Select(person => SocialKey.Friendship(sender, person));
+        var friendships = (await chain.State.Get(origin, [.. keys], cancellation)).Value;
+        if (friendships.TrueForAll(value => value is not null && FriendshipRecord.FromBytes(value).IsAccepted)) return;
+        throw ErrorReason.CircleForbidden.Because("a key goes only to friends, and a friendship has ended: try again");
+    }
 
     private List<CircleEntry> VerifySlice(Push push)
     {

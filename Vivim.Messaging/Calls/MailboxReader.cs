@@ -62,8 +62,9 @@ internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList
             HasMore = page.Through < membership.Head,
             Epoch = membership.Position.Epoch,
         };
-        foreach (var row in page.Rows.Where(row => row.Audience.Length == 0 || row.Audience.Contains(person, StringComparison.Ordinal)))
+        foreach (var row in page.Rows)
         {
+            if (row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal)) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
             if (isWithheld || (row.ExpiresMs > 0 && row.ExpiresMs <= nowMs)) row.Entry.Payload = ByteString.Empty;

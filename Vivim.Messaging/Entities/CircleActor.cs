@@ -6,7 +6,7 @@ namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one circle's log.</summary>
 internal sealed class CircleActor(string circle, EntityContext context) : StoredEntity<CircleCore, CircleCommand>(
-    context.Store)
+    Shared.Store)
 {
     public const string Region = "circles";
 
@@ -15,16 +15,16 @@ internal sealed class CircleActor(string circle, EntityContext context) : Stored
         CircleTable.ReadPosition(sql, circle),
         CircleTable.FindRoster(sql, circle),
         CircleTable.ListSources(sql, circle, CircleCore.MaxSources),
-        context.MaxArchiveBytes);
+        Shared.MaxArchiveBytes);
 
-    protected override ulong Handle(CircleCore core, CircleCommand command) => core.Handle(command, context.NowMs);
-
-    protected override Task<bool>? Commit(CircleCore core) => core.TakeCommit() is { } commit ? Write(commit) : null;
-
-    private async Task<bool> Write(CircleCommit commit)
+    protected override EntityAnswer Handle(CircleCore core, CircleCommand command)
     {
-        var isWritten = await context.Store.Commit(sql => CircleTable.Write(sql, commit)).ConfigureAwait(false);
-        if (isWritten) context.Signals.Publish([circle, .. commit.Members.Select(change => change.Row.Person)]);
-        return isWritten;
+        var head = core.Head;
+        var sequence = core.Handle(command, Shared.NowMs);
+        return new EntityAnswer { Sequence = sequence, IsRepeat = sequence <= head };
     }
+
+    protected override EntityWrite? TakeWrite(CircleCore core) => core.TakeCommit() is { } commit
+        ? new EntityWrite(sql => CircleTable.Write(sql, commit), [circle, .. commit.Members.Select(one => one.Row.Person)])
+        : null;
 }

@@ -10,13 +10,15 @@ namespace Vivim.Messaging.Entities;
 /// Orders one circle's log at its home, or copies it at another operator. It admits one commit per epoch.
 /// </summary>
 internal sealed class CircleCore(
-    string circle, LogPosition position, Roster? roster, IEnumerable<SourceRow> sources, long maxArchiveBytes)
+    string circle, LogPosition storedPosition, Roster? storedRoster, IEnumerable<SourceRow> sources, long maxArchiveBytes)
 {
     /// <summary>How many installations a circle remembers: twice its leaves.</summary>
     public const int MaxSources = 2_000;
 
     private readonly Dictionary<string, SourceRow> sources = sources.ToDictionary(
         row => row.Source, StringComparer.Ordinal);
+    private LogPosition position = storedPosition;
+    private Roster? roster = storedRoster;
     private CircleCommit? commit;
 
     /// <summary>
@@ -32,6 +34,9 @@ internal sealed class CircleCore(
         if (roster is not null && roster.Terms.Home != command.Home) throw RefuseHome();
         return command.Replicate is { } slice ? Replicate(command, slice) : Append(command, nowMs);
     }
+
+    /// <summary>The last sequence of the log.</summary>
+    public ulong Head => position.Head;
 
     /// <summary>Returns the changes since the last call, or null.</summary>
     public CircleCommit? TakeCommit()
@@ -60,7 +65,9 @@ internal sealed class CircleCore(
             throw ErrorReason.CircleConflict.Because("another commit has ended the epoch");
         }
 
-        if (next.Terms.Kind == CircleKind.Archive && position.Bytes + entry.Message.CalculateSize() > maxArchiveBytes)
+        // A full archive must still let new devices in.
+        var maxBytes = entry.Body.Grant is null ? maxArchiveBytes : 2 * maxArchiveBytes;
+        if (next.Terms.Kind == CircleKind.Archive && position.Bytes + entry.Message.CalculateSize() > maxBytes)
         {
             throw ErrorReason.MessageQuotaExceeded.Because($"your archive is full: it has {position.Bytes} bytes");
         }

@@ -40,22 +40,22 @@ internal sealed class EntityRegions(ActorSystem system)
         return new EntityRegions(system);
     }
 
-    /// <summary>Returns the answer's sequence once the outcome is durable.</summary>
+    /// <summary>Returns the answer once the outcome is durable.</summary>
     /// <exception cref="CallRefusedException">The entity has refused, or NOT_ANSWERED: the outcome is unknown.</exception>
-    public Task<ulong> Send(CircleCommand command, CancellationToken cancellation) =>
+    public Task<EntityAnswer> Send(CircleCommand command, CancellationToken cancellation) =>
         Ask(CircleActor.Region, command, cancellation);
 
     /// <inheritdoc cref="Send(CircleCommand, CancellationToken)"/>
     public Task Send(MailboxCommand command, CancellationToken cancellation) =>
         Ask(MailboxActor.Region, command, cancellation);
 
-    private async Task<ulong> Ask(string region, object command, CancellationToken cancellation)
+    private async Task<EntityAnswer> Ask(string region, object command, CancellationToken cancellation)
     {
         try
         {
             var answer = await ShardRegions.WhileRunning(system, region)
                 .Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
-            return answer.Refusal is { } refusal ? throw refusal.ToException() : answer.Sequence;
+            return answer.Refusal is { } refusal ? throw refusal.ToException() : answer;
         }
         catch (AskTimeoutException)
         {

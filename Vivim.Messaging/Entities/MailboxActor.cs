@@ -6,19 +6,19 @@ namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one person's mailbox, so that one quota holds on all nodes.</summary>
 internal sealed class MailboxActor(string owner, EntityContext context) : StoredEntity<MailboxCore, MailboxCommand>(
-    context.Store)
+    Shared.Store)
 {
     public const string Region = "mailboxes";
 
     protected override MailboxCore Load(Sql sql) =>
         new(owner, MailboxTable.Read(sql, owner), MailboxTable.ListContacts(sql, owner));
 
-    protected override ulong Handle(MailboxCore core, MailboxCommand command)
+    protected override EntityAnswer Handle(MailboxCore core, MailboxCommand command)
     {
-        core.Handle(command, context.NowMs);
-        return 0;
+        core.Handle(command, Shared.NowMs);
+        return new EntityAnswer();
     }
 
-    protected override Task<bool>? Commit(MailboxCore core) =>
-        core.TakeCommit() is { } commit ? context.Store.Commit(sql => MailboxTable.Write(sql, commit)) : null;
+    protected override EntityWrite? TakeWrite(MailboxCore core) =>
+        core.TakeCommit() is { } commit ? new EntityWrite(sql => MailboxTable.Write(sql, commit), []) : null;
 }

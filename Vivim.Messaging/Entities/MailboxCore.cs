@@ -36,6 +36,7 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
         }
 
         if (command.Charge is { } charge) Charge(charge, command.Quota, nowMs / DayMs);
+        if (command.Refund is { } refund) Refund(refund);
         if (command.Contact is { } contact) Decide(contact);
         if (command.Publish is { } package) Publish(package);
     }
@@ -74,6 +75,19 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
         record.Day = Math.Max(day, record.Day);
         record.Usage = used;
         unsaved = Add(unsaved, charge);
+    }
+
+    /// <summary>The day may have changed since the charge.</summary>
+    private void Refund(Usage refund)
+    {
+        var used = record.Usage ?? new Usage();
+        record.Usage = new Usage
+        {
+            Entries = Math.Max(0, used.Entries - refund.Entries),
+            Bytes = Math.Max(0, used.Bytes - refund.Bytes),
+            Requests = Math.Max(0, used.Requests - refund.Requests),
+        };
+        unsaved = Add(unsaved, refund);
     }
 
     private void Decide(Contact contact)

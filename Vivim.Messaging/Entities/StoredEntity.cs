@@ -1,17 +1,21 @@
 using System.Data.Common;
 using Akka.Actor;
-using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Entities;
 
+/// <summary>An entity's changes.</summary>
+/// <param name="Write">Returns false if another incarnation has written the rows.</param>
+/// <param name="Topics">Whose watchers to wake afterwards.</param>
+internal sealed record EntityWrite(Func<Sql, bool> Write, IReadOnlyList<string> Topics);
+
 /// <summary>
 /// A sharded entity that recovers its core from its own rows, and answers a command only when its effects are durable.
 /// Commands that arrive during a commit share the next. After a failed commit it restarts, and loads again (ADR 38).
 /// </summary>
-internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : UntypedActor
+internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : UntypedActor
     where TCore : class
 {
     private static readonly EntityAnswer Unavailable = new()
@@ -23,16 +27,16 @@ internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : Unty
     private List<Reply> waiting = [];
     private List<Reply>? committing;
 
+    protected EntityContext Shared => context;
+
     /// <summary>Runs on a thread of the store.</summary>
     protected abstract TCore Load(Sql sql);
 
-    /// <returns>The answer's sequence.</returns>
     /// <exception cref="CallRefusedException">The command is refused.</exception>
-    protected abstract ulong Handle(TCore core, TCommand command);
+    protected abstract EntityAnswer Handle(TCore core, TCommand command);
 
-    /// <summary>Starts to write the core's changes, or returns null if there is none.</summary>
-    /// <returns>False if another incarnation has written the rows.</returns>
-    protected abstract Task<bool>? Commit(TCore core);
+    /// <summary>Returns the write of the core's changes, or null if there is none.</summary>
+    protected abstract EntityWrite? TakeWrite(TCore core);
 
     protected override void OnReceive(object message)
     {
@@ -60,7 +64,7 @@ internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : Unty
     {
         try
         {
-            core = await store.Read(Load, CancellationToken.None);
+            core = await context.Store.Read(Load, CancellationToken.None);
         }
         catch (Exception e) when (e is DbException or CallRefusedException)
         {
@@ -73,14 +77,14 @@ internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : Unty
 
     private void Execute(TCore loaded, TCommand command)
     {
-        var answer = new EntityAnswer();
+        EntityAnswer answer;
         try
         {
-            answer.Sequence = Handle(loaded, command);
+            answer = Handle(loaded, command);
         }
         catch (CallRefusedException refusal)
         {
-            answer.Refusal = refusal.ToRefusal();
+            answer = new EntityAnswer { Refusal = refusal.ToRefusal() };
         }
 
         waiting.Add(new Reply(Sender, answer));
@@ -92,18 +96,25 @@ internal abstract class StoredEntity<TCore, TCommand>(MessageStore store) : Unty
         if (committing is not null || waiting.Count == 0) return;
         var replies = waiting;
         waiting = [];
-        if (Commit(loaded) is not { } commit)
+        if (TakeWrite(loaded) is not { } write)
         {
             replies.ForEach(reply => reply.To.Tell(reply.Answer));
             return;
         }
 
         committing = replies;
-        commit.PipeTo(
+        Commit(write).PipeTo(
             Self,
             success: isWritten =>
                 new Committed(replies, isWritten ? null : new InvalidOperationException("its rows have changed")),
             failure: cause => new Committed(replies, cause));
+    }
+
+    private async Task<bool> Commit(EntityWrite write)
+    {
+        var isWritten = await context.Store.Commit(write.Write).ConfigureAwait(false);
+        if (isWritten && write.Topics.Count > 0) context.Signals.Publish(write.Topics);
+        return isWritten;
     }
 
     private void Complete(TCore loaded, Committed committed)

@@ -21,7 +21,12 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
 
     /// <summary>The operators that this node is connected to, the strangers last.</summary>
     public IReadOnlyList<string> Operators =>
-        [.. links.OrderBy(link => calls.IsStranger(link.Key)).Select(link => link.Value.Operator).OfType<string>().Distinct()];
+    [
+        .. links.OrderBy(link => calls.IsStranger(link.Key))
+            .Select(link => link.Value.Operator)
+            .OfType<string>()
+            .Distinct(),
+    ];
 
     /// <summary>
     /// Forgets the peers that have gone, and asks new ones for their operator. Only one caller may use this.

@@ -76,11 +76,13 @@ internal sealed class RelayLane(string self, string @operator, MessageStore stor
     private async Task PushAllDue(CancellationToken cancellation)
     {
         var after = "";
-        while (await store.Read(sql => RouteTable.ListDueOfOperator(sql, self, @operator, after), cancellation) is [.., var last] page)
+        while (await store.Read(ListPage, cancellation) is [.., var last] page)
         {
             await PushEach(page, cancellation);
             after = last.Circle;
         }
+
+        List<Delivery> ListPage(Sql sql) => RouteTable.ListDueOfOperator(sql, self, @operator, after);
     }
 
     private Task PushEach(List<Delivery> deliveries, CancellationToken cancellation) => Parallel.ForEachAsync(
@@ -102,11 +104,13 @@ internal sealed class RelayLane(string self, string @operator, MessageStore stor
             };
             var answer = await links.AskDirectly(@operator, new PeerRequest { Push = push }, PushTimeout, cancellation);
             // A lasting refusal, such as a quota, concerns this circle alone, and waits for the next scan.
-            if (answer?.Refusal is { } refusal && ErrorReason.All.GetValueOrDefault(refusal.Reason) is not { IsTemporary: true }) return;
+            var reason = ErrorReason.All.GetValueOrDefault(answer?.Refusal?.Reason ?? "");
+            if (answer?.Refusal is not null && reason is not { IsTemporary: true }) return;
             if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because();
 
             delivery = delivery with { Delivered = Math.Min(answer.Sequence, slice.Through) };
-            await store.Commit(sql => RouteTable.Record(sql, delivery) > 0);
+            // Other nodes write these rows too, so in a shared commit they could deadlock.
+            await store.Write(sql => RouteTable.Record(sql, delivery), cancellation);
             if (slice.HasEpoch && answer.Sequence >= slice.Through) return;
         }
     }

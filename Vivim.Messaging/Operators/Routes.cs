@@ -5,6 +5,7 @@ using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Operators;
 
@@ -72,11 +73,13 @@ internal sealed class Routes(IChain chain, MessageStore store)
     public async Task UpdateAll(bool onlyUnrouted, CancellationToken cancellation)
     {
         var after = "";
-        while (await store.Read(sql => RouteTable.ListPersons(sql, after, onlyUnrouted), cancellation) is [.., var last] persons)
+        while (await store.Read(ListPage, cancellation) is [.., var last] persons)
         {
             await Update(persons, cancellation);
             after = last;
         }
+
+        List<string> ListPage(Sql sql) => RouteTable.ListPersons(sql, after, onlyUnrouted);
     }
 
     private async Task Update(List<string> persons, CancellationToken cancellation)

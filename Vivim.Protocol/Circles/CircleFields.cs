@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -109,6 +110,7 @@ public static class CircleFields
                 return;
             case EntryBody.ContentOneofCase.Grant:
                 ValidatePersons(body.Grant.Persons);
+                Require(body.Grant.ChainKeys.All(key => key.Length == PublicKey.Size), "a grant names a malformed key");
                 return;
             default:
                 throw new MalformedException("the entry has no content that this version knows");
@@ -139,7 +141,7 @@ public static class CircleFields
         }
     }
 
-    private static void ValidatePersons(IReadOnlyList<string> persons)
+    private static void ValidatePersons(RepeatedField<string> persons)
     {
         Require(persons.Count is > 0 and <= MaxPersons, $"name 1 to {MaxPersons} persons");
         Require(persons.Select(ParsePerson).Distinct().Count() == persons.Count, "a person is named twice");

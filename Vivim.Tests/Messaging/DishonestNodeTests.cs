@@ -115,7 +115,8 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
             alice.Dispose();
             using (var store = await DeviceStore.OpenAsync(alice.Path, default))
             {
-                epochs.Add(Convert.ToHexString(MlsGroup.Deserialize(store.ReadCircle(id).Pending.NextGroup.Span).EpochAuthenticator));
+                var next = MlsGroup.Deserialize(store.ReadCircle(id).Pending.NextGroup.Span);
+                epochs.Add(Convert.ToHexString(next.EpochAuthenticator));
             }
 
             File.Copy(alice.Path + ".backup", alice.Path, overwrite: true);
@@ -184,10 +185,13 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         var system = new MessageEvent { Sender = $"{eve.Did}", Message = new() { Type = MessageType.System } };
         var box = Boxes.Seal(
             roster.Circle, $"{eve.Did}", system.ToByteArray(), [EdwardsKeys.ToX25519PublicKey(bob.Key.PublicKey.Bytes)]);
-        var body = new EntryBody { Packet = new CirclePacket
+        var body = new EntryBody
         {
-            Epoch = epoch,
-            Commit = ByteString.CopyFromUtf8("rubbish") },
+            Packet = new CirclePacket
+            {
+                Epoch = epoch,
+                Commit = ByteString.CopyFromUtf8("rubbish")
+            },
         };
         var entry = Sign(eve, roster, body, new EntryPayload { Sealed = box });
         await eve.Node.AppendEntryAsync(new() { Entry = entry, Home = roster.Terms.Home }, default);
@@ -216,6 +220,61 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         Assert.Equal("SIGNER_NOT_AUTHORIZED", await ReasonOf(eve, request));
         request.Entry.Signature = ByteString.Empty;
         Assert.Equal("INVALID_ARGUMENT", await ReasonOf(eve, request));
+    }
+
+    [Fact]
+    public async Task A_device_renews_its_archive_key_when_another_has_shared_it_with_a_removed_one()
+    {
+        var laptop = await node.Install();
+        var bob = await node.Install();
+        using var tablet = await laptop.AddDevice();
+        await tablet.Send(bob, "before");
+        using var phone = await laptop.AddDevice();
+        await laptop.Sync();
+        Assert.Equal(["before"], await phone.Read(bob));
+        await (await laptop.Act()).RemoveDeviceAsync(phone.Key.PublicKey);
+
+        await tablet.Send(bob, "after");
+
+        using var store = await DeviceStore.OpenAsync(phone.Path, default);
+        var keys = store.ReadRecord("installation", Vivim.Devices.V1.InstallationState.Parser).ArchiveKeys;
+        var segment = CircleEntry.Decode(tablet.Node.Appended[^1]);
+        Assert.NotEmpty(keys);
+        Assert.Null(Boxes.Unlock(segment.Body, EntryPayload.Parser.ParseFrom(segment.Message.Payload).Keyed, keys));
+    }
+
+    [Fact]
+    public async Task A_repeated_entry_costs_no_quota_and_undoes_no_decision()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        await alice.Send(bob, "hello");
+        await alice.Device.AnswerAsync(bob.Did, isAccepted: false, default);
+        await alice.CreateCircle(CircleKind.Private);
+        var home = (await alice.Node.GetMailboxAsync("", default)).Home;
+
+        // A day has 500 creations.
+        for (var i = 0; i < 500; i++) await Repeat(alice.Node.Appended[^1]);
+        await Repeat(alice.Node.Appended[1]);
+
+        await alice.CreateCircle(CircleKind.Private);
+        var items = (await alice.Node.GetMailboxAsync("", default)).Items;
+        Assert.Equal(MailboxStatus.Hidden, items.Single(item => item.Kind == CircleKind.Direct).Status);
+
+        Task Repeat(SignedEntry entry) => alice.Node.Honest.AppendEntryAsync(new() { Entry = entry, Home = home });
+    }
+
+    [Fact]
+    public async Task A_removal_that_the_node_drops_is_not_reported_as_done()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        var circle = await alice.CreateCircle(CircleKind.Private, bob);
+        alice.Node.OnAppend = (_, _) => Task.FromResult(new AppendEntryResponse { Sequence = 1 });
+
+        var failure = await Assert.ThrowsAsync<VivimException>(() => alice.Change(circle, RosterAction.Remove, bob));
+
+        Assert.Equal("ENTRY_LOST", failure.Reason);
     }
 
     private static async Task<string> ReasonOf(TestDevice caller, AppendEntryRequest request) =>

@@ -18,42 +18,45 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
 
     public List<SignedEntry> Appended { get; } = [];
 
-    public Task<GetMailboxResponse> GetMailboxAsync(string pageToken, CancellationToken cancellationToken) =>
+    public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
         Honest.GetMailboxAsync(pageToken, cancellationToken);
 
-    public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
         Honest.WatchMailboxAsync(cancellationToken);
 
-    public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken) =>
+    public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken = default) =>
         Honest.AnswerContactAsync(request, cancellationToken);
 
-    public Task PublishKeyPackageAsync(PublishKeyPackageRequest request, CancellationToken cancellationToken) =>
+    public Task PublishKeyPackageAsync(PublishKeyPackageRequest request, CancellationToken cancellationToken = default) =>
         Honest.PublishKeyPackageAsync(request, cancellationToken);
 
     public async Task<ListKeyPackagesResponse> ListKeyPackagesAsync(
-        ListKeyPackagesRequest request, CancellationToken cancellationToken)
+        ListKeyPackagesRequest request, CancellationToken cancellationToken = default)
     {
         var answer = await Honest.ListKeyPackagesAsync(request, cancellationToken);
         OnKeyPackages(answer);
         return answer;
     }
 
-    public Task<AppendEntryResponse> AppendEntryAsync(AppendEntryRequest request, CancellationToken cancellationToken)
+    public Task<AppendEntryResponse> AppendEntryAsync(
+        AppendEntryRequest request, CancellationToken cancellationToken = default)
     {
         Appended.Add(request.Entry);
         return OnAppend(request, () => Honest.AppendEntryAsync(request, cancellationToken));
     }
 
-    public async Task<ReadEntriesResponse> ReadEntriesAsync(ReadEntriesRequest request, CancellationToken cancellationToken)
+    public async Task<ReadEntriesResponse> ReadEntriesAsync(
+        ReadEntriesRequest request, CancellationToken cancellationToken = default)
     {
         var answer = await Honest.ReadEntriesAsync(request, cancellationToken);
         OnRead(request, answer);
         return answer;
     }
 
-    public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken) =>
+    public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>
         Honest.GetPublicCircleAsync(circle, cancellationToken);
 
-    public Task<ListPublicCirclesResponse> ListPublicCirclesAsync(string pageToken, CancellationToken cancellationToken) =>
+    public Task<ListPublicCirclesResponse> ListPublicCirclesAsync(
+        string pageToken = "", CancellationToken cancellationToken = default) =>
         Honest.ListPublicCirclesAsync(pageToken, cancellationToken);
 }

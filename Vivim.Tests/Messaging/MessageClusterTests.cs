@@ -46,11 +46,12 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         await Task.WhenAll(SendAll(alice, "alice", circles, first.Client), SendAll(bob, "bob", circles, second.Client));
         await Eventually.Async(async () => (await alice.Sync()).Warnings.Count + (await bob.Sync()).Warnings.Count == 0);
 
-        string[] sent = [.. from name in (string[])["alice", "bob"] from i in Enumerable.Range(0, MessagesEach) select $"secret {name} {i}"];
+        var sent = Enumerable.Range(0, MessagesEach).SelectMany(i => new[] { $"secret alice {i}", $"secret bob {i}" });
         await alice.Sync();
         Assert.Equal(sent.Order(), circles.SelectMany(alice.Texts).Order());
         Assert.Equal(circles.SelectMany(alice.Texts), circles.SelectMany(bob.Texts));
-        Assert.DoesNotContain(first.Output.Concat(second.Output).Concat(third.Output), line => line.Contains("secret ", StringComparison.Ordinal));
+        var logs = first.Output.Concat(second.Output).Concat(third.Output);
+        Assert.DoesNotContain(logs, line => line.Contains("secret ", StringComparison.Ordinal));
         var tables = await DumpTables();
         Assert.Contains(Convert.ToHexStringLower(alice.Node.Appended[^1].Signature.Span), tables, StringComparison.Ordinal);
         Assert.DoesNotContain("secret ", tables, StringComparison.Ordinal);

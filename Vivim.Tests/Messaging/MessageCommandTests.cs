@@ -43,7 +43,8 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal(["hi", "looked"], await TextsAsync($"messages --thread {reply} --key alice"));
         Assert.Equal(["looked"], await TextsAsync("messages bob --search VIEW --key alice"));
         shown = await ShowAsync("messages --key bob");
-        Assert.All(["edited", "image 1", "1 × 👍", "written by the AI model"], part => Assert.Contains(part, shown, StringComparison.Ordinal));
+        string[] parts = ["edited", "image 1", "1 × 👍", "written by the AI model"];
+        Assert.All(parts, part => Assert.Contains(part, shown, StringComparison.Ordinal));
 
         await RunAsync($"messages save {reply} -o {folder.PathOf("saved")} --key alice");
         Assert.InRange(new FileInfo(folder.PathOf("saved")).Length, 100, new FileInfo(photo).Length - 1);
@@ -80,6 +81,8 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
 
         var post = $"{(await RunAsync("feed circle:family --key bob"))["posts"]![0]!["id"]}";
         await RunAsync($"post answer --reply-to {post} --key bob");
+        Assert.Equal("POST_UNKNOWN", await ReasonAsync($"post leak --reply-to {post} --key carol"));
+        Assert.Empty((await RunAsync("content pins --key carol"))["pins"]!.AsArray());
         Assert.Equal("POST_PRIVATE", await ReasonAsync($"post leak --quote {post} --key bob"));
         await RunAsync($"edit {post} edited --key alice");
         Assert.Equal(["edited", "answer"], await TextsAsync($"thread {post} --key alice"));
@@ -98,8 +101,9 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal(["first"], await TextsAsync("messages --key phone"));
 
         await RunAsync("message alice second --key bob");
+        await RunAsync("message alice fleeting --expires 7d --key bob");
         await RunAsync("id rotate rotated --key alice");
-        Assert.Equal(["first", "second"], await TextsAsync("messages --key rotated"));
+        Assert.Equal(["first", "second", "fleeting"], await TextsAsync("messages --key rotated"));
 
         Directory.Delete(folder.PathOf("keys/.messages"), recursive: true);
         await RunAsync($"id recover recovered --recovery {folder.PathOf("alice")}");
@@ -162,6 +166,7 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
     private async Task<List<string>> TextsAsync(string command)
     {
         var answer = await RunAsync(command);
-        return [.. (answer["posts"] ?? answer["messages"])!.AsArray().Select(item => $"{item!["text"] ?? item["content"]!["text"]}")];
+        var items = (answer["posts"] ?? answer["messages"])!.AsArray();
+        return [.. items.Select(item => $"{item!["text"] ?? item["content"]!["text"]}")];
     }
 }

@@ -213,10 +213,14 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
 
         Assert.Equal("SIGNER_NOT_AUTHORIZED", (await Assert.ThrowsAsync<VivimException>(poster.Sync)).Reason);
         await Assert.ThrowsAsync<MalformedException>(() => agent.Send(bob, "as if by a person"));
-        var labelled = new SocialMessage { Type = MessageType.AiResponse, Content = new()
+        var labelled = new SocialMessage
         {
-            Text = "hello",
-            Ai = "model" },
+            Type = MessageType.AiResponse,
+            Content = new()
+            {
+                Text = "hello",
+                Ai = "model"
+            },
         };
         await agent.Device.SendAsync($"{bob.Did}", labelled, null, default);
         Assert.Equal("model", Assert.Single((await bob.Sync()).Changed).Content.Ai);
@@ -271,10 +275,14 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         await alice.Befriend(bob);
         Assert.Equal(1, (await bob.Sync()).Unreadable);
         Assert.Equal(["for Bob"], bob.Texts(friends));
+
+        await alice.Client.Feeds(alice.Key).PreferAsync(PreferenceKind.Block, $"{carol.Did}", "on");
+        await alice.Send(friends, "not for Carol");
+        Assert.Equal(["for Carol"], await carol.Read(friends));
     }
 
     [Fact]
-    public async Task A_watching_device_gets_a_message_of_a_new_conversation()
+    public async Task A_watcher_gets_a_message_even_if_another_command_reads_it_first()
     {
         var alice = await node.Install();
         var bob = await node.Install();
@@ -283,6 +291,8 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         Assert.True(await reports.MoveNextAsync());
 
         await alice.Send(bob, "live");
+        using var other = await new TestDevice(node.Client, bob.Key, bob.Did, bob.Path).Open();
+        await other.Sync();
         while (await reports.MoveNextAsync() && reports.Current.Changed.Count == 0)
         {
             // The circle's creation may signal first.

@@ -131,7 +131,10 @@ public sealed class MessageFormatTests
         Assert.Equal(plain, Decrypt(bytes));
         Assert.Throws<MalformedException>(() => Decrypt(bytes[..(bytes.Length / Chunk * Chunk)]));
         Assert.Throws<MalformedException>(() => Decrypt([.. bytes, 0]));
-        if (size > Chunk) Assert.Throws<MalformedException>(() => Decrypt([.. bytes[Chunk..(2 * Chunk)], .. bytes[..Chunk], .. bytes[(2 * Chunk)..]]));
+        if (bytes.Chunk(Chunk).ToList() is [var first, var second, var last])
+        {
+            Assert.Throws<MalformedException>(() => Decrypt([.. second, .. first, .. last]));
+        }
 
         static byte[] Decrypt(byte[] ciphertext)
         {
@@ -191,7 +194,8 @@ public sealed class MessageFormatTests
             message.Content.Tool = new() { CallId = "1", Name = "tool", Json = "{}" };
         }
 
-        if (mediaType.Length > 0) message.Attachments.Add(new MessageAttachment { Cid = $"{Cid.Of(CidCodec.Raw, [])}", Key = Key, MediaType = mediaType });
+        var file = new MessageAttachment { Cid = $"{Cid.Of(CidCodec.Raw, [])}", Key = Key, MediaType = mediaType };
+        if (mediaType.Length > 0) message.Attachments.Add(file);
         return new MessageEvent { Message = message, TimestampMs = 1 };
     }
 }

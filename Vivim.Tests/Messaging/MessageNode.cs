@@ -36,7 +36,7 @@ public sealed class MessageNode : IAsyncLifetime, IDisposable
     internal async Task<TestDevice> Register()
     {
         var device = await TestDevice.Register(Client, Folder);
-        devices.Add(device);
+        lock (devices) devices.Add(device);
         return device;
     }
 

@@ -72,7 +72,8 @@ public sealed class RosterCoreTests
         circle.Change(Alice, RosterAction.Invite, Bob);
 
         Assert.Equal("CIRCLE_CONFLICT", ReasonOf(() => RosterCore.Apply(circle.Roster, early)));
-        Assert.Equal("CIRCLE_FORBIDDEN", ReasonOf(() => RosterCore.Apply(circle.Roster, circle.Sign(Bob, new() { Packet = new() }))));
+        var packet = circle.Sign(Bob, new() { Packet = new() });
+        Assert.Equal("CIRCLE_FORBIDDEN", ReasonOf(() => RosterCore.Apply(circle.Roster, packet)));
     }
 
     [Fact]
@@ -81,7 +82,8 @@ public sealed class RosterCoreTests
         var direct = new SampleCircle(CircleKind.Direct);
         Assert.Equal("CIRCLE_FORBIDDEN", ReasonOf(() => direct.Change(Alice, RosterAction.Invite, Carol)));
         // Without the recipient, a node would not look for a block.
-        Assert.Equal("CIRCLE_FORBIDDEN", ReasonOf(() => RosterCore.Apply(direct.Roster, direct.Sign(Bob, new() { Packet = new() }))));
+        var packet = direct.Sign(Bob, new() { Packet = new() });
+        Assert.Equal("CIRCLE_FORBIDDEN", ReasonOf(() => RosterCore.Apply(direct.Roster, packet)));
 
         var archive = new SampleCircle(CircleKind.Archive);
         var grant = archive.Sign(Alice, new EntryBody { Grant = new() { Persons = { $"{Bob.Did}" } } });

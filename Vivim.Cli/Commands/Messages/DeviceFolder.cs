@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Devices;
@@ -21,19 +22,36 @@ internal static class DeviceFolder
     {
         var person = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
-        var folder = PathOf(context, key);
-        var pin = Path.Combine(folder, "genesis");
-        // A node on this machine is the user's own, whose chain may well have begun anew.
-        var isPinned = !context.Node.IsLoopback && RequirePinned(pin, genesis);
-        var path = Path.Combine(folder, $"{genesis.Hash.ToString()[..32]}.db");
-        var device = await MessageDevice.OpenAsync(
-            new DeviceOptions(context.Client, key, person, genesis), path, cancellationToken);
-        if (!context.Node.IsLoopback && !isPinned)
+        var pin = Path.Combine(PathOf(context, key), "genesis");
+        var isPinned = RequirePinned(pin, genesis);
+        var options = new DeviceOptions(context.Client, key, person, genesis);
+        var device = await MessageDevice.OpenAsync(options, StoreOf(context, key, genesis), cancellationToken);
+        try
         {
-            DurableFile.Create(pin, System.Text.Encoding.ASCII.GetBytes($"{genesis.Hash}\n"), KeyStore.OwnerOnly);
+            if (!isPinned) DurableFile.Create(pin, Encoding.ASCII.GetBytes($"{genesis.Hash}\n"), KeyStore.OwnerOnly);
+        }
+        catch (IOException) when (RequirePinned(pin, genesis))
+        {
+            // Another command has pinned the same one meanwhile.
         }
 
         return device;
+    }
+
+    /// <summary>Gives a device the messages of a former key, from this machine and from the archive.</summary>
+    public static async Task<SyncReport> RestoreAsync(
+        CommandContext context, MessageDevice device, SigningKey former, CancellationToken cancellationToken)
+    {
+        var path = StoreOf(context, former, await context.Client.GetGenesisAsync(cancellationToken));
+        // A key that the user has named by mistake may be another person's.
+        var history = await context.Client.GetKeyHistoryAsync(device.Person, genesis: null, cancellationToken);
+        if (File.Exists(path)
+            && history?.Entries.SkipLast(1).Any(entry => entry.Keys.SigningKey == former.PublicKey) == true)
+        {
+            await device.InheritAsync(path, cancellationToken);
+        }
+
+        return await device.RestoreAsync(former, cancellationToken);
     }
 
     /// <summary>Gives a command a body that runs after the device has received its new messages.</summary>
@@ -51,6 +69,9 @@ internal static class DeviceFolder
             return ExitCodes.Success;
         });
 
+    private static string StoreOf(CommandContext context, SigningKey key, GenesisFile genesis) =>
+        Path.Combine(PathOf(context, key), $"{genesis.Hash.ToString()[..32]}.db");
+
     private static string PathOf(CommandContext context, SigningKey key) =>
         Path.Combine(context.Keys.Folder, ".messages", $"{key.PublicKey}");
 
@@ -60,8 +81,10 @@ internal static class DeviceFolder
     {
         if (!File.Exists(pin)) return false;
         var pinned = RegularFile.ReadText(pin, maxBytes: 256).Trim();
-        return pinned == genesis.Hash.ToString() ? true : throw new CommandFailedException(
+        if (pinned == genesis.Hash.ToString()) return true;
+        throw new CommandFailedException(
             "GENESIS_CHANGED",
-            $"this key's messages belong to the genesis {pinned}, and the node shows another; if that is right, remove {pin}");
+            $"this key's messages belong to the genesis {pinned}, and the node shows another; "
+            + $"if you have started a new chain, remove {pin}");
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Protocol.Keys;
@@ -18,8 +17,8 @@ internal static class MailboxCommands
     public static Command[] Build(CommandRunner vivim) =>
     [
         Requests(vivim),
-        Answer(vivim, new Command("accept", "Move a stranger's messages from your requests to your messages"), isAccepted: true),
-        Answer(vivim, new Command("decline", "Hide somebody's direct messages, until you accept or write to them"), isAccepted: false),
+        Answer(vivim, "accept", "Move a stranger's messages from your requests to your messages", isAccepted: true),
+        Answer(vivim, "decline", "Hide somebody's direct messages, until you accept or write to them", isAccepted: false),
         Restore(vivim),
         vivim.Message(
             new Command("move", "Receive your messages at the called node's operator from now on"),
@@ -73,10 +72,10 @@ internal static class MailboxCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             var report = opener is null
                 ? await device.SyncAsync(MailboxClaim.None, cancellationToken)
-                : await device.RestoreAsync(opener, cancellationToken);
+                : await DeviceFolder.RestoreAsync(context, device, opener, cancellationToken);
             context.Terminal.ShowWarnings(report);
         }
-        catch (VivimException e)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
             context.Terminal.Warn($"your messages are not handed over: {e.Message}");
         }
@@ -94,11 +93,10 @@ internal static class MailboxCommands
                 ShowRequestsAsync(context, device, context.Arguments.GetValue(limit), cancellationToken));
     }
 
-    private static Command Answer(CommandRunner vivim, Command command, bool isAccepted)
+    private static Command Answer(CommandRunner vivim, string name, string description, bool isAccepted)
     {
         var who = IdentityCommands.Who();
-        command.Add(who);
-        return vivim.Message(command, async (device, context, cancellationToken) =>
+        return vivim.Message(new Command(name, description) { who }, async (device, context, cancellationToken) =>
         {
             var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             context.Terminal.ShowWarnings(await device.AnswerAsync(did, isAccepted, cancellationToken));
@@ -129,7 +127,7 @@ internal static class MailboxCommands
                 : context.Keys.Open(context.Arguments.GetValue(former)!);
             using var key = context.OpenKey();
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
-            var report = await device.RestoreAsync(opener, cancellationToken);
+            var report = await DeviceFolder.RestoreAsync(context, device, opener, cancellationToken);
             context.Terminal.ShowWarnings(report);
             if (report.Changed.Count == 0 && device.History.IsArchiveLocked)
             {

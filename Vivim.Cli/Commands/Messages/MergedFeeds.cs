@@ -32,7 +32,10 @@ internal static class MergedFeeds
         if (isWatched)
         {
             await context.ShowAsync(
-                reading => feed.Watch(context, conversation, _ => true, reading), show => show(), isEndless: true, cancellationToken);
+                reading => feed.Watch(context, conversation, _ => true, reading),
+                show => show(),
+                isEndless: true,
+                cancellationToken);
             return;
         }
 
@@ -41,17 +44,19 @@ internal static class MergedFeeds
             Conversation = conversation,
             Before = MergedToken.Parse(context.Arguments.GetValue(Token)!).Before,
         };
-        Show(context, await MergedPage.CreateAsync(context, feed.Device, feed.List(query), context.Arguments.GetValue(Limit), cancellationToken));
+        var limit = context.Arguments.GetValue(Limit);
+        Show(context, await MergedPage.CreateAsync(context, feed.Device, feed.List(query), limit, cancellationToken));
     }
 
     public static async Task<bool> TryListPrivateThreadAsync(
         CommandContext context, TypedId id, CancellationToken cancellationToken)
     {
-        using var feed = await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+        using var feed = await PrivateFeed.OpenForLookupAsync(context, cancellationToken);
         if (feed?.Device.FindMessageOrNull(id.Digits) is not { } found) return false;
         var thread = feed.Device.History.List(new MessageQuery { Conversation = found.Conversation })
             .Where(post => MessageCommands.ThreadOf(post) == MessageCommands.ThreadOf(found));
-        Show(context, await MergedPage.CreateAsync(context, feed.Device, thread.Reverse(), int.MaxValue - 1, cancellationToken));
+        var posts = thread.Reverse().ToList();
+        Show(context, await MergedPage.CreateAsync(context, feed.Device, posts, posts.Count, cancellationToken));
         return true;
     }
 
@@ -59,7 +64,9 @@ internal static class MergedFeeds
         FeedClient feeds, CommandContext context, V1.FeedKind kind, string subject, CancellationToken cancellationToken)
     {
         var next = new EventCursor((await context.Client.GetStatusAsync(cancellationToken)).Height + 1, 0);
-        using var feed = kind == V1.FeedKind.Public ? null : await PrivateFeed.TryOpenAsync(context, cancellationToken);
+        using var feed = kind == V1.FeedKind.Public
+            ? null
+            : await PrivateFeed.TryOpenAsync(context, cancellationToken, isWatched: true);
         var streams = new List<Func<CancellationToken, IAsyncEnumerable<Action>>> { WatchPublic };
         if (feed is not null)
         {
@@ -71,7 +78,7 @@ internal static class MergedFeeds
 
         IAsyncEnumerable<Action> WatchPublic(CancellationToken reading) =>
             feeds.StreamAsync(kind, subject, next, watch: true, reading)
-            .Select(Action (post) => () => context.Terminal.Show(post, page => Write(page, post)));
+                .Select(Action (post) => () => context.Terminal.Show(post, page => Write(page, post)));
     }
 
     public static void Show(CommandContext context, MergedPage posts) =>

@@ -36,7 +36,8 @@ internal static class MessageCommands
         var ai = new Option<string?>("--ai") { Description = "Mark the text as written by this AI", HelpName = "NAME" };
         var command = new Command("message", "Send an encrypted message to a person or a circle")
         {
-            to, text, files, PostCommands.Alts, AttachmentUpload.KeepMetadata, PostCommands.Language, replyTo, MessageDraft.Expires, ai,
+            to, text, files, PostCommands.Alts, AttachmentUpload.KeepMetadata, PostCommands.Language, replyTo,
+            MessageDraft.Expires, ai,
         };
         command.Validators.Add(result =>
         {
@@ -150,7 +151,7 @@ internal static class MessageCommands
         if (device.History.IsArchiveLocked)
         {
             context.Terminal.Remark(
-                $"Your archive has earlier messages. Run 'vivim messages' on another device, or here: vivim messages restore --recovery FILE");
+                $"To open your archive, run 'vivim messages' on another device, or here 'vivim messages restore'.");
         }
     }
 }

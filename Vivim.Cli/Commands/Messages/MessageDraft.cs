@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Events;
 using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Input;
 using Vivim.Protocol.Media;
 using V1 = Vivim.Protocol.V1;
@@ -39,6 +41,11 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
     public async Task SendAsync(
         CommandContext context, MessageDevice device, string conversation, CancellationToken cancellationToken)
     {
+        if (Parent is { } parent && parent.Conversation != conversation && !IsAnswerToFriend(parent, conversation))
+        {
+            throw new CommandFailedException("MALFORMED", "the answered message belongs to another conversation");
+        }
+
         var message = Build();
         Sent sent;
         try
@@ -53,7 +60,7 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
             if (message.Attachments is [var first, ..]) message.Type = MessageRules.Classify(first.MediaType);
             sent = await device.SendAsync(conversation, message, context.Arguments.GetValue(Expires), cancellationToken);
         }
-        catch (Exception e) when (e is IOException or Protocol.Encoding.MalformedException or Client.VivimException { IsTransient: false })
+        catch (Exception e) when (e is IOException or MalformedException or VivimException { IsTransient: false })
         {
             await device.Attachments.ReleaseAsync(message.Attachments, cancellationToken);
             throw;
@@ -61,6 +68,9 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
 
         context.Terminal.ShowSent(sent, IsPost ? "post" : "message");
     }
+
+    private static bool IsAnswerToFriend(V1.SocialMessage parent, string conversation) =>
+        Conversation.IsOfFriends(parent.Conversation) && parent.Sender == conversation;
 
     private static async Task<V1.MessageAttachment> UploadAsync(
         CommandContext context, MessageDevice device, FileInfo file, CancellationToken cancellationToken)

@@ -59,10 +59,12 @@ internal static class MessageNames
     }
 
     /// <exception cref="CommandFailedException">CIRCLE_AMBIGUOUS.</exception>
-    public static T RequireOne<T>(string text, List<T> circles, Func<T, string> idOf) => circles is [var only]
-        ? only
-        : throw new CommandFailedException(
-            "CIRCLE_AMBIGUOUS", $"several circles are called '{text}', so give an id: {string.Join(", ", circles.Take(5).Select(idOf))}");
+    public static T RequireOne<T>(string text, List<T> circles, Func<T, string> idOf)
+    {
+        if (circles is [var only]) return only;
+        var ids = string.Join(", ", circles.Take(5).Select(idOf));
+        throw new CommandFailedException("CIRCLE_AMBIGUOUS", $"several circles are called '{text}', so give an id: {ids}");
+    }
 
     /// <summary>Finds a person, or <c>circle:NAME</c>, to write to.</summary>
     public static async Task<string> FindConversationAsync(

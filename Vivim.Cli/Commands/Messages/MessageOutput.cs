@@ -94,7 +94,7 @@ internal sealed class MessageOutput
         if (message.EarlierTexts.Count > 0) marks.Add("edited");
         if (message.IsPending) marks.Add("waits in your outbox");
         if (message.ExpiresMs > 0) marks.Add($"expires at {UtcTime.Of(message.ExpiresMs)}");
-        if (message.IsByFormerKey) marks.Add("signed by a key that has since been replaced or removed");
+        if (message.IsByFormerKey) marks.Add("came through a key that has since been replaced or removed");
         return marks;
     }
 
@@ -132,7 +132,7 @@ internal static class ReportOutput
         if (report.Unreadable > 0)
         {
             terminal.Warn($"messages that were not encrypted to this device: {report.Unreadable}. "
-                + "They appear once another of your devices has read them");
+                + "Your other devices pass on through the archive what they have read, unless it expires");
         }
     }
 

@@ -11,12 +11,12 @@ namespace Vivim.Cli.Commands.Messages;
 /// <summary>The posts for friends and circles, which only this device can read and merge into a feed or a search.</summary>
 internal sealed class PrivateFeed : IDisposable
 {
-    private readonly SigningKey key;
+    private readonly SigningKey ownedKey;
     private readonly HashSet<string> muted;
 
     private PrivateFeed(SigningKey key, MessageDevice device, HashSet<string> muted)
     {
-        this.key = key;
+        ownedKey = key;
         this.muted = muted;
         Device = device;
     }
@@ -27,7 +27,9 @@ internal sealed class PrivateFeed : IDisposable
     /// Receives the user's new posts.
     /// Without a key or a mailbox it returns null, and so it does with a warning after a failure.
     /// </summary>
-    public static async Task<PrivateFeed?> TryOpenAsync(CommandContext context, CancellationToken cancellationToken)
+    /// <param name="isWatched">Whether an empty mailbox counts too, since posts may yet come.</param>
+    public static async Task<PrivateFeed?> TryOpenAsync(
+        CommandContext context, CancellationToken cancellationToken, bool isWatched = false)
     {
         if (!context.HasKey) return null;
         var key = context.OpenKey();
@@ -35,13 +37,14 @@ internal sealed class PrivateFeed : IDisposable
         PrivateFeed? feed = null;
         try
         {
-            if (!await HasMailAsync(context, key, cancellationToken)) return null;
+            var items = await CountMailAsync(context, key, cancellationToken);
+            if (items is null || (items == 0 && !isWatched)) return null;
             device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.None, cancellationToken));
             var preferences = await context.Client.Feeds(key).PreferencesAsync(cancellationToken);
-            var muted = preferences.Where(one => one.Kind is V1.PreferenceKind.Mute or V1.PreferenceKind.Block)
+            var names = preferences.Where(one => one.Kind is V1.PreferenceKind.Mute or V1.PreferenceKind.Block)
                 .Select(one => one.Name);
-            return feed = new PrivateFeed(key, device, [.. muted]);
+            return feed = new PrivateFeed(key, device, [.. names]);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -60,27 +63,28 @@ internal sealed class PrivateFeed : IDisposable
     }
 
     /// <summary>Whether anything waits for the key's person. Somebody who never uses messages gets no store.</summary>
-    public static async Task<bool> HasMailAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken)
-    {
-        ErrorReason[] unable = [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.SignerNotAuthorized];
-        try
-        {
-            return (await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken)).Items.Count > 0;
-        }
-        catch (VivimException e) when (unable.Any(reason => reason.Name == e.Reason))
-        {
-            return false;
-        }
-    }
+    public static async Task<bool> HasMailAsync(
+        CommandContext context, SigningKey key, CancellationToken cancellationToken) =>
+        await CountMailAsync(context, key, cancellationToken) > 0;
 
     /// <summary>
-    /// Opens the feed only if this machine has the key's messages, so that a public post costs no further call.
+    /// Opens the device to tell private ids from public ones. It then knows its own posts whatever the node answers.
     /// </summary>
-    public static async Task<PrivateFeed?> TryOpenExistingAsync(CommandContext context, CancellationToken cancellationToken)
+    public static async Task<PrivateFeed?> OpenForLookupAsync(CommandContext context, CancellationToken cancellationToken)
     {
+        if (await TryOpenAsync(context, cancellationToken) is { } feed) return feed;
         if (!context.HasKey) return null;
-        using var key = context.OpenKey();
-        return DeviceFolder.Exists(context, key) ? await TryOpenAsync(context, cancellationToken) : null;
+        var key = context.OpenKey();
+        PrivateFeed? local = null;
+        try
+        {
+            if (!DeviceFolder.Exists(context, key)) return null;
+            return local = new PrivateFeed(key, await DeviceFolder.OpenAsync(context, key, cancellationToken), []);
+        }
+        finally
+        {
+            if (local is null) key.Dispose();
+        }
     }
 
     /// <summary>Lists the posts that are not deleted or muted, newest first.</summary>
@@ -95,13 +99,33 @@ internal sealed class PrivateFeed : IDisposable
         CommandContext context,
         string? conversation,
         Func<V1.SocialMessage, bool> isWanted,
-        CancellationToken cancellationToken) =>
-        MessageWatch.Read(context, Device, conversation, post => IsShown(post) && isWanted(post), cancellationToken)
-            .Select(Action (item) => () => item.Show(context.Terminal, MergedPage.ToJson(item.Message, item.Output.NameOf(item.Message.Sender))));
+        CancellationToken cancellationToken)
+    {
+        return MessageWatch.Read(context, Device, conversation, post => IsShown(post) && isWanted(post), cancellationToken)
+            .Select(Action (item) => () => Show(item));
+
+        void Show(WatchedMessage item) =>
+            item.Show(context.Terminal, MergedPage.ToJson(item.Message, item.Output.NameOf(item.Message.Sender)));
+    }
 
     public void Dispose()
     {
         Device.Dispose();
-        key.Dispose();
+        ownedKey.Dispose();
+    }
+
+    /// <returns>Null if the key or the node cannot use messages.</returns>
+    private static async Task<int?> CountMailAsync(
+        CommandContext context, SigningKey key, CancellationToken cancellationToken)
+    {
+        ErrorReason[] unable = [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.SignerNotAuthorized];
+        try
+        {
+            return (await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken)).Items.Count;
+        }
+        catch (VivimException e) when (unable.Any(reason => reason.Name == e.Reason))
+        {
+            return null;
+        }
     }
 }

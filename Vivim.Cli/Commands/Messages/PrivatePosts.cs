@@ -1,8 +1,11 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Messages;
@@ -36,7 +39,7 @@ internal static class PrivatePosts
         if (audience is not (null or Public)) return true;
         using var feed = parent is null && quoted is null
             ? null
-            : await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+            : await PrivateFeed.OpenForLookupAsync(context, cancellationToken);
         var answersPrivate = parent is not null && feed?.Device.FindMessageOrNull(parent.Digits) is not null;
         if ((answersPrivate && audience is Public)
             || (quoted is not null && feed?.Device.FindMessageOrNull(quoted.Digits) is not null))
@@ -44,10 +47,30 @@ internal static class PrivatePosts
             throw new CommandFailedException("POST_PRIVATE", "a public post cannot answer or quote a private one");
         }
 
-        return answersPrivate || (context.Arguments.GetValue(MessageDraft.Expires) is null
-            ? false
-            : throw new CommandFailedException(
-                "MALFORMED", "a public post cannot expire: add --to friends or --to circle:NAME"));
+        if (answersPrivate || context.Arguments.GetValue(MessageDraft.Expires) is null) return answersPrivate;
+        throw new CommandFailedException("MALFORMED", "a public post cannot expire: add --to friends or --to circle:NAME");
+    }
+
+    /// <summary>
+    /// Checks before any upload that a post is on the chain. It may be a private one that this device lacks, and then
+    /// the text must not reach the node.
+    /// </summary>
+    public static async Task RequirePublicAsync(CommandContext context, Hash256? post, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (post is null || await context.Client.CompleteIdAsync(V1.IdKind.Post, $"{post}", cancellationToken) is [_])
+            {
+                return;
+            }
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+        {
+            // A node of an earlier release has no private posts either.
+            return;
+        }
+
+        throw new CommandFailedException("POST_UNKNOWN", "neither the chain nor this device has such a post; check its id");
     }
 
     public static async Task PostAsync(
@@ -82,7 +105,7 @@ internal static class PrivatePosts
         Func<MessageDevice, V1.SocialMessage, Task<Sent>> change,
         CancellationToken cancellationToken)
     {
-        using var feed = await PrivateFeed.TryOpenExistingAsync(context, cancellationToken);
+        using var feed = await PrivateFeed.OpenForLookupAsync(context, cancellationToken);
         if (feed?.Device.FindMessageOrNull(context.Arguments.GetRequiredValue(post).Digits) is not { } found) return false;
         context.Terminal.ShowSent(await change(feed.Device, found), noun);
         return true;

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Vivim.Protocol.Circles;
+using static Vivim.Cli.Commands.Messages.CircleCommands;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Messages;
+
+/// <summary><c>vivim circle list|show</c>.</summary>
+internal static class CircleViews
+{
+    /// <summary>Bounds a search through the public circles, of which a page has 50.</summary>
+    private const int MaxPages = 200;
+
+    public static Command List(CommandRunner vivim)
+    {
+        var listed = new Option<bool>("--public") { Description = "The public circles that this operator knows" };
+        var command = new Command("list", "List your circles and invitations") { listed };
+        return vivim.Message(command, async (device, context, cancellationToken) =>
+        {
+            var rosters = device.ListCircles(V1.CircleRole.Invited).ToDictionary(roster => roster.Circle);
+            var found = context.Arguments.GetValue(listed)
+                ? await ListPublicAsync(context, cancellationToken)
+                : rosters.Values.Select(Summarize);
+            var circles = found.OrderBy(one => one.Terms.Name, StringComparer.Ordinal).Select(one => new
+            {
+                id = one.Circle,
+                one.Terms.Name,
+                one.Terms.Description,
+                visibility = Word(one.Terms.Kind),
+                one.Members,
+                role = rosters.TryGetValue(one.Circle, out var roster) ? Word(roster.RoleOf($"{device.Person}")) : "",
+            }).ToList();
+            var rows = circles.Select(object[] (one) => [one.Name, one.visibility, one.Members, one.role, one.id[..12]]);
+            context.Terminal.Show(new { circles }, page =>
+            {
+                if (circles.Count == 0) page.Line($"No circles.");
+                else page.Table(["name", "visibility", "members", "you", "id"], rows);
+            });
+        });
+    }
+
+    public static Command Show(CommandRunner vivim)
+    {
+        var circle = MessageNames.CircleArgument();
+        var command = new Command("show", "Show a circle and its members") { circle };
+        return vivim.Message(command, async (device, context, cancellationToken) =>
+        {
+            var roster = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited);
+            var persons = roster.Members.Select(one => one.Person);
+            var output = await MessageOutput.CreateAsync(context, device, persons, cancellationToken);
+            var members = roster.Members
+                .Select(one => new { did = one.Person, name = output.NameOf(one.Person), role = Word(one.Role) });
+            var terms = roster.Terms;
+            var visibility = Word(terms.Kind);
+            var json = new { id = roster.Circle, terms.Name, terms.Description, visibility, terms.Home, members };
+            context.Terminal.Show(json, page =>
+            {
+                page.Fields([("circle", json.id), ("name", terms.Name), ("visibility", visibility), ("home", terms.Home)]);
+                if (terms.Description.Length > 0) page.Quote(terms.Description);
+                foreach (var member in members) page.Line($"{member.role,-8}{output.Label(member.did)}");
+            });
+        });
+    }
+
+    public static V1.PublicCircle Summarize(V1.Roster roster) =>
+        new() { Circle = roster.Circle, Terms = roster.Terms, Members = (uint)roster.ListJoined().Count() };
+
+    public static async Task<List<V1.PublicCircle>> ListPublicAsync(
+        CommandContext context, CancellationToken cancellationToken)
+    {
+        using var key = context.OpenKey();
+        var service = context.Client.Messaging(key);
+        List<V1.PublicCircle> circles = [];
+        var token = "";
+        for (var pages = 0; pages == 0 || (token.Length > 0 && pages < MaxPages); pages++)
+        {
+            var page = await service.ListPublicCirclesAsync(token, cancellationToken);
+            circles.AddRange(
+                page.Circles.Where(one => one.Terms is not null && CircleId.Derive(one.Terms, one.Creator) == one.Circle));
+            token = page.NextPageToken;
+        }
+
+        return circles;
+    }
+}

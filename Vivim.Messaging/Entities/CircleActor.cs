@@ -5,8 +5,8 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one circle's log.</summary>
-internal sealed class CircleActor(string circle, EntityContext context) : StoredEntity<CircleCore, CircleCommand>(
-    Shared.Store)
+internal sealed class CircleActor(string circle, EntityContext context)
+    : StoredEntity<CircleCore, CircleCommand>(context)
 {
     public const string Region = "circles";
 

@@ -5,8 +5,8 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one person's mailbox, so that one quota holds on all nodes.</summary>
-internal sealed class MailboxActor(string owner, EntityContext context) : StoredEntity<MailboxCore, MailboxCommand>(
-    Shared.Store)
+internal sealed class MailboxActor(string owner, EntityContext context)
+    : StoredEntity<MailboxCore, MailboxCommand>(context)
 {
     public const string Region = "mailboxes";
 

@@ -1,4 +1,5 @@
 using Vivim.Client;
+using Vivim.Ledger.Execution;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Tests.Gateway;
@@ -25,6 +26,6 @@ public sealed class PricedChainTests
         await people[5].RegisterAsync();
 
         var status = await client.GetStatusAsync();
-        Assert.Equal((2U, 4U + (5 / 2)), (status.RulesVersion, status.WorkBits));
+        Assert.Equal((ExecutionRules.Newest, 4U + (5 / 2)), (status.RulesVersion, status.WorkBits));
     }
 }

@@ -224,7 +224,7 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     [InlineData("grpc.prot = 1", "vivim.grpc.prot", "host, port")]
     [InlineData("pool = 5", "vivim.pool", "pool")]
     [InlineData("data { folder = x }", "vivim.data.folder", "data")]
-    [InlineData("log-level = [a, b]", "vivim.log-level", "one value")]
+    [InlineData("pool.batch-delay = [1ms, 2ms]", "vivim.pool.batch-delay", "one value")]
     [InlineData("log-level = LOUD", "vivim.log-level", "DEBUG, INFO, WARNING, ERROR")]
     [InlineData("http.port = 70000", "vivim.http.port", "0 to 65535")]
     [InlineData("http.port = -1", "vivim.http.port", "0 to 65535")]

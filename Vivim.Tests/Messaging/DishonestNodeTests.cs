@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Crypto;
@@ -14,8 +13,6 @@ namespace Vivim.Tests.Messaging;
 [SystemTest(SystemPart.Messages)]
 public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<MessageNode>
 {
-    private string ChainId => node.Gateway.Node.Offers.Require<Vivim.Actors.Parts.NetworkIdentity>().Genesis.ChainId;
-
     [Theory]
     [InlineData("replayed", "replayed", "one two")]
     [InlineData("reordered", "out of order", "two")]
@@ -47,14 +44,15 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         var eve = await node.Install();
         var circle = await alice.CreateCircle(CircleKind.Private, bob);
         using var forged = SigningKey.Generate();
-        var spy = CreatePackage(bob.Did, forged);
+        var spy = KeyPackageSecrets.Create(
+            node.CreateIdentity(bob.Did, forged), DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         alice.Node.OnKeyPackages = answer =>
         {
             foreach (var person in answer.Persons) person.KeyPackages.Add(ByteString.CopyFrom(spy.KeyPackage.Encode()));
         };
         await alice.Sync();
         var roster = alice.Device.History.ListCircles().Single().Roster;
-        var join = Sign(eve, roster, new EntryBody { Change = new RosterChange { Action = RosterAction.Join } });
+        var join = node.Sign(eve, roster, new EntryBody { Change = new RosterChange { Action = RosterAction.Join } });
         alice.Node.OnRead = (request, page) =>
         {
             if (request.Circle != roster.Circle) return;
@@ -193,7 +191,7 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
                 Commit = ByteString.CopyFromUtf8("rubbish")
             },
         };
-        var entry = Sign(eve, roster, body, new EntryPayload { Sealed = box });
+        var entry = node.Sign(eve, roster, body, new EntryPayload { Sealed = box });
         await eve.Node.AppendEntryAsync(new() { Entry = entry, Home = roster.Terms.Home }, default);
 
         var warnings = (await bob.Sync()).Warnings;
@@ -213,10 +211,10 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         await alice.CreateCircle(CircleKind.Public);
         var roster = alice.Device.History.ListCircles().Single().Roster;
         var body = new EntryBody { Change = new RosterChange { Action = RosterAction.Join } };
-        var request = new AppendEntryRequest { Entry = Sign(eve, roster, body), Home = roster.Terms.Home };
+        var request = new AppendEntryRequest { Entry = node.Sign(eve, roster, body), Home = roster.Terms.Home };
         Assert.Equal("CIRCLE_FORBIDDEN", await ReasonOf(alice, request));
 
-        request.Entry = CircleEntry.Sign(body, null, alice.Key, ChainId);
+        request.Entry = CircleEntry.Sign(body, null, alice.Key, node.ChainId);
         Assert.Equal("SIGNER_NOT_AUTHORIZED", await ReasonOf(eve, request));
         request.Entry.Signature = ByteString.Empty;
         Assert.Equal("INVALID_ARGUMENT", await ReasonOf(eve, request));
@@ -286,24 +284,6 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
         return MlsGroup.Deserialize(store.ReadCircle(circle).Group.Span);
     }
 
-    private KeyPackageSecrets CreatePackage(Did person, SigningKey key)
-    {
-        var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
-        using var leaf = new SigningKey(seed);
-        var identity = new LeafIdentity(LeafCredential.Issue(person, key, leaf.PublicKey.Bytes, ChainId), seed);
-        return KeyPackageSecrets.Create(identity, DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-    }
-
-    private SignedEntry Sign(TestDevice sender, Roster roster, EntryBody body, EntryPayload? payload = null)
-    {
-        body.Circle = roster.Circle;
-        body.Sender = $"{sender.Did}";
-        body.Installation = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(PublicKey.Size));
-        body.Counter = 1;
-        body.RosterHash = roster.Hash;
-        return CircleEntry.Sign(body, payload, sender.Key, ChainId);
-    }
-
     private void Meddle(string meddling, ReadEntriesResponse page, LoggedEntry first, LoggedEntry second)
     {
         var body = EntryBody.Parser.ParseFrom(first.Entry.Body);
@@ -324,7 +304,7 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
             default:
                 using (var key = SigningKey.Generate())
                 {
-                    first.Entry = CircleEntry.Sign(body, EntryPayload.Parser.ParseFrom(first.Entry.Payload), key, ChainId);
+                    first.Entry = CircleEntry.Sign(body, EntryPayload.Parser.ParseFrom(first.Entry.Payload), key, node.ChainId);
                 }
 
                 break;

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
+using Vivim.Client;
+using Vivim.Protocol.V1;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
@@ -52,6 +54,21 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal("INVALID_ARGUMENT", await ReasonAsync("message alice myself --key alice"));
         await RunAsync("messages decline bob --key alice");
         Assert.Empty(await TextsAsync("messages --key alice"));
+    }
+
+    [Fact]
+    public async Task A_tool_call_shows_its_arguments_exactly_and_inside_the_bars()
+    {
+        using var client = VivimClient.Connect(gateway.Grpc);
+        using var agent = await TestDevice.Register(client, folder);
+        var tool = new MessageTool { CallId = "c1", Name = "search", Json = "{\n\"query\": \"a\u202Eb\"}" };
+        var draft = new SocialMessage { Type = MessageType.ToolCall, Content = new() { Ai = "model", Tool = tool } };
+        await agent.Device.SendAsync($"{(await RunAsync("id show bob"))["did"]}", draft, null, default);
+
+        var shown = await ShowAsync($"messages {agent.Did} --key bob");
+
+        Assert.Contains("tool-call c1: search", shown, StringComparison.Ordinal);
+        Assert.Contains("| \"query\": \"a\\u{202E}b\"", shown, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,12 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Vivim.Actors.Parts;
 using Vivim.Client;
+using Vivim.Devices.Crypto;
+using Vivim.Mls;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Messaging;
@@ -16,6 +24,8 @@ public sealed class MessageNode : IAsyncLifetime, IDisposable
     internal InnerGateway Gateway { get; private set; } = null!;
 
     internal VivimClient Client { get; private set; } = null!;
+
+    internal string ChainId => Gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId;
 
     public async Task InitializeAsync()
     {
@@ -46,5 +56,24 @@ public sealed class MessageNode : IAsyncLifetime, IDisposable
         var device = await Register();
         await device.Sync();
         return device;
+    }
+
+    /// <summary>Makes a leaf's identity outside any store.</summary>
+    internal LeafIdentity CreateIdentity(Did person, SigningKey key)
+    {
+        var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
+        using var leaf = new SigningKey(seed);
+        return new LeafIdentity(LeafCredential.Issue(person, key, leaf.PublicKey.Bytes, ChainId), seed);
+    }
+
+    /// <summary>Signs an entry as a new installation of a person.</summary>
+    internal SignedEntry Sign(TestDevice sender, Roster roster, EntryBody body, EntryPayload? payload = null)
+    {
+        body.Circle = roster.Circle;
+        body.Sender = $"{sender.Did}";
+        body.Installation = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(PublicKey.Size));
+        body.Counter = 1;
+        body.RosterHash = roster.Hash;
+        return CircleEntry.Sign(body, payload, sender.Key, ChainId);
     }
 }

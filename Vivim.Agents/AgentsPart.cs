@@ -8,6 +8,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Assistants;
 using Vivim.Agents.Budgets;
 using Vivim.Agents.Calls;
 using Vivim.Agents.Forms.V1;
@@ -16,6 +17,7 @@ using Vivim.Agents.Keys;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Prices;
 using Vivim.Agents.Providers;
+using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Secrets;
 using Vivim.Agents.Settings;
@@ -24,6 +26,7 @@ using Vivim.Agents.Tables;
 using Vivim.Agents.Tools;
 using Vivim.Agents.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents;
@@ -99,6 +102,14 @@ public sealed class AgentsPart : INodePart
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
         AddWorkers(node, settings, stores, node.Offers.Add(new Toolbox(tools, clock, log)));
         node.Offers.Add(ledger);
+        OfferToAssistants(node, calls, ledger);
+    }
+
+    private static void OfferToAssistants(PartContext node, AiCalls calls, KeyLedger ledger)
+    {
+        var offers = node.Offers;
+        offers.Add<IAssistantModels>(new AssistantModels(calls, new AgentBudgets(ledger)));
+        offers.Add<IAssistantTools>(new AssistantTools(offers.Require<IChain>(), offers.Require<ISocialReader>()));
     }
 
     private static AiStores OpenStores(PartContext node)

@@ -87,7 +87,12 @@ public sealed class AutonomyPart : INodePart
 
         yield return NodeStage.Workers;
         var socialTools = new SocialToolRegistry(
-            offers.Require<IChain>(), offers.Require<ISocialReader>(), offers.Require<IPostFileStore>(), store, node.Clock);
+            offers.Require<IChain>(),
+            offers.Require<ISocialReader>(),
+            offers.Require<IPostFileStore>(),
+            offers.Require<IMessenger>(),
+            store,
+            node.Clock);
         var runtime = offers.Add(CreateRuntime(node, settings, store, socialTools, log));
         var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
         var grants = CreateGrantRuntime(node, runtime, grantReads, socialTools, reasoner);

@@ -38,7 +38,11 @@ public sealed class GrantClient
         {
             await RemoveEndedDevicesAsync(owner, cancellationToken).ConfigureAwait(false);
             var device = new Device(
-                key, request.Name, Device.AgentPurpose, GrantPermissions.Derive(request.Tools), LastHeight: 0);
+                key,
+                request.Name,
+                GrantPermissions.DerivePurpose(request.Tools),
+                GrantPermissions.Derive(request.Tools),
+                LastHeight: 0);
             await owner.AddDeviceAsync(device, new Signature(created.Consent.Span), cancellationToken)
                 .ConfigureAwait(false);
         }
@@ -71,7 +75,8 @@ public sealed class GrantClient
     public async Task RemoveDeviceAsync(Person owner, V1.Grant grant, CancellationToken cancellationToken = default)
     {
         var identity = await client.GetIdentityAsync(owner.Did, cancellationToken).ConfigureAwait(false);
-        if (identity.Devices.Any(device => device.Key == grant.Device && device.Purpose == Device.AgentPurpose))
+        if (identity.Devices.Any(
+            device => device.Key == grant.Device && device.Purpose is Device.AgentPurpose or Device.AgentMessagesPurpose))
         {
             await owner.RemoveDeviceAsync(Did.Parse(grant.Device).Key, cancellationToken).ConfigureAwait(false);
         }

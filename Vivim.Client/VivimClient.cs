@@ -118,6 +118,9 @@ public sealed partial class VivimClient : IDisposable
     public IMessagingClient Messaging(SigningKey key) =>
         new MessagingClient(new TokenCalls(this, key, time), new V1.Messaging.MessagingClient(channel), time);
 
+    /// <summary>Reaches a person's assistant, with the signing key or a device that may message.</summary>
+    public ChatClient Chat(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Chat.ChatClient(channel), time);
+
     /// <summary>Manages the grants of a person's AI clients, with that person's key.</summary>
     public GrantClient Grants(SigningKey key) =>
         new(this, new TokenCalls(this, key, time), new V1.Grants.GrantsClient(channel));

@@ -21,10 +21,11 @@ public sealed class Attachments
         this.folder = folder;
     }
 
-    /// <summary>Encrypts and uploads a file as it is. The stream must be seekable, and at its start.</summary>
+    /// <summary>Encrypts and uploads a file as it is. The stream must be seekable.</summary>
     public async Task<MessageAttachment> UploadAsync(Stream file, string name, CancellationToken cancellation)
     {
         var header = new byte[MediaType.HeaderBytes];
+        file.Position = 0;
         var length = await file.ReadAtLeastAsync(header, header.Length, throwOnEndOfStream: false, cancellation);
         file.Position = 0;
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
+using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
@@ -45,6 +46,8 @@ public sealed class MessageDevice : IDisposable
 
     /// <summary>The files of messages.</summary>
     public Attachments Attachments { get; }
+
+    internal DeviceOptions Options => options;
 
     /// <summary>Opens or creates a device's store, which belongs to one key on one chain. It calls no node.</summary>
     /// <param name="path">A file in a folder of its own. It holds the messages and their keys unencrypted.</param>
@@ -97,6 +100,7 @@ public sealed class MessageDevice : IDisposable
     public Task<Sent> EditAsync(SocialMessage message, string text, CancellationToken cancellation)
     {
         RequireChangeable(message, isOwnOnly: true);
+        if (message.Poll is not null) throw new VivimException(ErrorReason.CircleForbidden.Name, "a poll cannot be edited");
         if (string.IsNullOrWhiteSpace(text) && message.Attachments.Count == 0)
         {
             throw new MalformedException("the text is empty");
@@ -114,6 +118,42 @@ public sealed class MessageDevice : IDisposable
         var react = new ReactToMessage { Target = message.Id, Emoji = emoji };
         return SendAsync(
             message.Conversation, new MessageEvent { React = react, ExpiresMs = message.ExpiresMs }, cancellation);
+    }
+
+    /// <summary>Casts the person's one vote in a poll.</summary>
+    /// <param name="option">Counts from 0.</param>
+    public Task<Sent> VoteAsync(SocialMessage message, uint option, CancellationToken cancellation)
+    {
+        var self = options.Person.ToString();
+        var problem = message.Poll switch
+        {
+            null => "the message is no poll",
+            var poll when option >= poll.Options.Count => $"the poll has {poll.Options.Count} options",
+            var poll when poll.Votes.Any(vote => vote.Person == self) => "you have voted, and a second vote does not count",
+            var poll when poll.ClosesMs <= options.Clock.GetUtcNow().ToUnixTimeMilliseconds() => "the poll is closed",
+            _ => null,
+        };
+        if (problem is not null) throw new VivimException(ErrorReason.CircleForbidden.Name, problem);
+        var vote = Polls.Sign(message.Id, self, option, options.Key, options.Genesis.ChainId);
+        var cast = new CastVote { Target = message.Id, Vote = vote };
+        var sent = new MessageEvent { Vote = cast, ExpiresMs = message.ExpiresMs };
+        return SendAsync(message.Conversation, sent, cancellation);
+    }
+
+    /// <summary>Lists, by person, the names of the AIs' devices that take part in that person's conversations.</summary>
+    public async Task<ILookup<string, string>> ListAgentsAsync(IReadOnlyList<string> persons, CancellationToken cancellation)
+    {
+        List<ProvenIdentity> identities = [];
+        foreach (var batch in persons.Select(Did.Parse).Chunk(ChainKeys.BatchSize))
+        {
+            identities.AddRange(await options.Client.ProveIdentitiesAsync(batch, options.Genesis, cancellation));
+        }
+
+        return identities.SelectMany(
+                identity => identity.Devices.Where(
+                    one => one is { UsesMessages: true, IsAgent: true } && one.IsValidAt(identity.Height + 1)),
+                (identity, device) => (Person: identity.Did.ToString(), device.Name))
+            .ToLookup(agent => agent.Person, agent => agent.Name);
     }
 
     /// <summary>Asks all devices to erase one of the person's messages, and frees its files.</summary>
@@ -189,6 +229,19 @@ public sealed class MessageDevice : IDisposable
 
     /// <summary>Closes the store.</summary>
     public void Dispose() => store.Dispose();
+
+    internal async Task AddTranslationsAsync(
+        string language, IEnumerable<(SocialMessage Message, string Text)> translations, CancellationToken cancellation)
+    {
+        using var turn = await store.LockAsync(cancellation);
+        // A message may have been erased while the model was reading it.
+        foreach (var (message, text) in translations.Where(one => History.Find(one.Message.Id) is [{ IsDeleted: false }]))
+        {
+            store.Stage(sql => TranslationTable.Add(sql, message, language, text));
+        }
+
+        store.Commit();
+    }
 
     private async Task<Sent> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
     {

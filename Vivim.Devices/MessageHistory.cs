@@ -55,6 +55,10 @@ public sealed class MessageHistory
     /// <summary>Finds up to five messages whose ids begin with some hexadecimal digits in lower case.</summary>
     public IReadOnlyList<SocialMessage> Find(string prefix) => View(store.Read(sql => EventTable.Complete(sql, prefix)));
 
+    /// <summary>Returns this reader's translation of a message's present text, or null.</summary>
+    public string? FindTranslation(SocialMessage message, string language) =>
+        store.Read(sql => TranslationTable.Find(sql, message, language));
+
     /// <summary>Lists the direct and the named circles, also those that the person has left.</summary>
     public IReadOnlyList<KnownCircle> ListCircles() =>
     [

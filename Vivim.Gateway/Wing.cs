@@ -2,8 +2,10 @@ using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Agents;
 using Vivim.Chain;
+using Vivim.Chats;
 using Vivim.Gateway.Admissions;
 using Vivim.Gateway.Ai;
+using Vivim.Gateway.Assistants;
 using Vivim.Gateway.Chain;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
@@ -29,6 +31,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
+        new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];

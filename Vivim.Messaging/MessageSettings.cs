@@ -2,6 +2,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.V1;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Messaging;
 
@@ -10,6 +11,9 @@ namespace Vivim.Messaging;
 internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArchiveBytes, Schedule Upkeep)
 {
     private const long MaxBytes = 1L << 50;
+
+    /// <summary>The section <c>chat.messages</c>.</summary>
+    public required ChatMessageOptions Options { get; init; }
 
     /// <exception cref="SettingsException">A value is invalid.</exception>
     public static MessageSettings From(SettingsReader reader)
@@ -30,6 +34,15 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
             reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650)),
             new Quotas(ofPerson, ofOperator),
             reader.Bytes("messages.max-archive-bytes", 0, MaxBytes),
-            new WorkerSection(reader, "gc").ReadSchedule("message-upkeep", "message-schedule"));
+            new WorkerSection(reader, "gc").ReadSchedule("message-upkeep", "message-schedule"))
+        {
+            Options = new ChatMessageOptions
+            {
+                AllowEditing = reader.Flag("chat.messages.allow-editing"),
+                AllowReactions = reader.Flag("chat.messages.allow-reactions"),
+                AllowThreads = reader.Flag("chat.messages.allow-threads"),
+                MaxAttachments = (uint)reader.Number("chat.messages.max-attachments", 0, 16),
+            },
+        };
     }
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
@@ -41,7 +42,7 @@ public sealed class MessagingPart : INodePart
         var database = Open(node);
         var isShared = database is SharedDatabase;
         if (!isShared) node.Databases.Add(node.Folder.PathOf(MessageData.File));
-        var store = node.Own(new MessageStore(database, isShared ? database : Open(node)));
+        var store = node.Own(new TableStore("message", database, isShared ? database : Open(node)));
         // A backup reads for long, and must not hold the connection of the mailboxes.
         node.Backup.Include(MessageData.Export, isShared ? database : Open(node));
 
@@ -99,7 +100,11 @@ public sealed class MessagingPart : INodePart
         }
 
         var operators = new OperatorClient(links, home, routes, mailboxes);
-        node.Offers.Add(new NodeMessaging(context, entities, intake, mailboxes, operators, home));
+        var messaging = new NodeMessaging(context, entities, intake, mailboxes, operators, home)
+        {
+            Options = settings.Options,
+        };
+        node.Offers.Add<IMessaging>(node.Offers.Add(messaging));
     }
 
     private static async Task<string> Upkeep(EntityContext context, TimeSpan keep, CancellationToken cancellation)

@@ -13,6 +13,7 @@ public enum SerializerId
     Agents = 7460,
     Autonomy = 7461,
     Messages = 7470,
+    Chat = 7480,
 
     /// <summary>The first id for parts that do not ship with the node.</summary>
     FirstUnlisted = 7900,

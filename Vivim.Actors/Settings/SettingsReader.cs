@@ -160,6 +160,17 @@ public sealed class SettingsReader
             : throw Wrong(
                 key, values[key], $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s with its unit, e.g. 500ms or 2s");
 
+    /// <summary>Reads US dollars a day, as millionths.</summary>
+    /// <exception cref="SettingsException">The value is not such an amount.</exception>
+    public long DailyBudget(string key)
+    {
+        const int MaxDollars = 1_000_000;
+        var text = Text(key);
+        var isNumber = decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
+        if (isNumber && dollars <= MaxDollars) return (long)(dollars * 1_000_000);
+        throw Wrong(key, PrintableText.Of(text, 200), $"US dollars a day from 0 to {MaxDollars}, e.g. 2.50");
+    }
+
     /// <summary>Checks two settings whose values may be valid separately but conflict with each other.</summary>
     /// <param name="otherwise">What would happen, and what to change.</param>
     /// <exception cref="SettingsException">The condition does not hold. The message names both values and their sources.</exception>

@@ -30,6 +30,9 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// <summary>The account's did:vivim, whether or not it is registered yet. For a device's key, set its owner.</summary>
     public Did Did { get; init; } = DeriveDid(key.PublicKey);
 
+    /// <summary>The key, for signatures outside the chain.</summary>
+    public SigningKey Key => key;
+
     private ulong Lifetime => Math.Min(ExpiryHeights, chain.Genesis.Parameters.MaxExpiryAhead);
 
     /// <summary>Derives the did:vivim whose signing key and only rotation key is this key.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Calls;
 using Vivim.Protocol;
@@ -15,7 +14,6 @@ internal sealed class AgentSection(SettingsReader reader, string name)
 
     private const string Section = "agents";
     private const int MaxNameLength = AgentDefinition.MaxNameLength;
-    private const int MaxBudgetDollars = 1_000_000;
 
     private static readonly Dictionary<string, AutonomyLevel> Levels = Enum.GetValues<AutonomyLevel>()
         .Where(level => level != AutonomyLevel.Unspecified)
@@ -24,16 +22,6 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     /// <summary>Reads all agents, ordered by name.</summary>
     public static List<AgentDefinition> ReadAll(SettingsReader reader, params string[] behaviors) =>
         [.. reader.ListSections(Section).Select(name => new AgentSection(reader, name).Read(behaviors))];
-
-    /// <summary>Reads US dollars a day, as millionths.</summary>
-    public static long ReadBudget(SettingsReader reader, string key)
-    {
-        var text = reader.Text(key);
-        var isNumber = decimal.TryParse(
-            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
-        if (isNumber && dollars <= MaxBudgetDollars) return (long)(dollars * 1_000_000);
-        throw reader.Wrong(key, PrintableText.Of(text, 200), $"US dollars a day from 0 to {MaxBudgetDollars}, e.g. 2.50");
-    }
 
     /// <summary>Creates the exception for an invalid setting.</summary>
     public SettingsException Reject(string setting, string allowed) =>
@@ -59,7 +47,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             CriticalTools = ReadList("critical-tools"),
             IsOnDemand = reader.Flag(Key("on-demand")),
             Model = ReadModel(),
-            DailyBudgetMicros = ReadBudget(reader, Key("budget")),
+            DailyBudgetMicros = reader.DailyBudget(Key("budget")),
             MaxTokens = (uint)reader.Number(Key("max-tokens"), 1, 10_000_000),
             MaxActsPerHour = (int)reader.Number(Key("max-acts-per-hour"), 0, 1_000_000),
             Weight = (uint)reader.Number(Key("weight"), 1, 1_000),

@@ -11,6 +11,7 @@ namespace Vivim.Agents.Dialects;
 /// It understands nothing, and says so.
 /// It repeats what follows "say".
 /// It calls an offered tool that the question names, with the question's JSON object as arguments.
+/// It knows the few phrases of <see cref="EmbeddedPhrases"/>.
 /// </summary>
 internal static class EmbeddedModel
 {
@@ -35,20 +36,27 @@ internal static class EmbeddedModel
     private static JsonObject CreateMessage(Prompt prompt, Turn last)
     {
         var question = last.JoinText().Decode().Trim();
+        if (EmbeddedPhrases.Match(prompt) is { } phrase) return CreateCall(phrase.Tool, phrase.Arguments.ToJsonString());
         if (last.Role == Role.User
             && prompt.Tools.Find(tool => question.Contains(tool.Name, StringComparison.Ordinal)) is { } named)
         {
             var start = question.IndexOf('{', StringComparison.Ordinal);
-            var function = new JsonObject { ["name"] = named.Name, ["arguments"] = start < 0 ? "{}" : question[start..] };
-            return new() { ["tool_calls"] = new JsonArray(new JsonObject { ["function"] = function }) };
+            return CreateCall(named.Name, start < 0 ? "{}" : question[start..]);
         }
 
         var text = last.Role == Role.Tool ? $"The tool has answered: {question}"
             : question.StartsWith("say ", StringComparison.OrdinalIgnoreCase) ? question["say ".Length..]
+            : EmbeddedPhrases.AreOffered(prompt) ? EmbeddedPhrases.Help
             : "I only repeat what follows 'say', and call a tool that you name. For a real model, run: vivim keys add";
         var content = prompt.Format is null
             ? $"{Signature} {text}"
             : JsonSerializer.Serialize(new { model = Signature, text });
         return new() { ["content"] = content };
+    }
+
+    private static JsonObject CreateCall(string tool, string arguments)
+    {
+        var function = new JsonObject { ["name"] = tool, ["arguments"] = arguments };
+        return new() { ["tool_calls"] = new JsonArray(new JsonObject { ["function"] = function }) };
     }
 }

@@ -37,7 +37,9 @@ public sealed class GrantReview
         ApproveGrantDecisionRequest request, Did owner, Device? device, CancellationToken cancellation)
     {
         var tool = (await Get(request.Id, owner, cancellation)).Decision.Call.Tool;
-        if (device is not null && GrantPermissions.Derive([tool]).Except(device.Permissions).Any())
+        var needsMessages = GrantPermissions.DerivePurpose([tool]) == Device.AgentMessagesPurpose;
+        if (device is not null
+            && (GrantPermissions.Derive([tool]).Except(device.Permissions).Any() || (needsMessages && !device.UsesMessages)))
         {
             throw ErrorReason.SignerNotAuthorized.Because(
                 $"the device {device.Name} may not do what {tool} does, so it cannot approve it");

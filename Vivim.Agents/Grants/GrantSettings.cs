@@ -1,5 +1,4 @@
 using Vivim.Actors.Settings;
-using Vivim.Agents.Definitions;
 
 namespace Vivim.Agents.Grants;
 
@@ -30,7 +29,7 @@ internal sealed record GrantSettings
         {
             Url = url,
             MaxActsPerHour = (uint)reader.Number("mcp.max-acts-per-hour", 0, 1_000_000),
-            MaxDailyBudgetMicros = AgentSection.ReadBudget(reader, "mcp.max-budget"),
+            MaxDailyBudgetMicros = reader.DailyBudget("mcp.max-budget"),
             ApprovalTimeoutMs = ReadMilliseconds("mcp.approval-timeout"),
             DelayMs = ReadMilliseconds("mcp.delay"),
         };

@@ -13,10 +13,13 @@ internal sealed class AgentBudgets(KeyLedger ledger)
     public const string KeyPrefix = Allocations.Prefix + "agent-";
 
     /// <summary>Creates the agent's key, or brings its daily limit in line with the settings.</summary>
-    public async Task Apply(AgentDefinition agent, CancellationToken cancellation)
+    public Task Apply(AgentDefinition agent, CancellationToken cancellation) =>
+        Apply(KeyPrefix + agent.Name, $"the agent {agent.Name}", agent.DailyBudgetMicros, cancellation);
+
+    /// <summary>Does the same for any key whose name begins with <see cref="Allocations.Prefix"/>.</summary>
+    public async Task Apply(string name, string holder, long dailyMicros, CancellationToken cancellation)
     {
-        var name = KeyPrefix + agent.Name;
-        var limit = new Allowance { Meter = ApiKeyMeter.MicrosPerDay, Limit = agent.DailyBudgetMicros };
+        var limit = new Allowance { Meter = ApiKeyMeter.MicrosPerDay, Limit = dailyMicros };
         var present = (await ledger.Keys(cancellation)).GetValueOrDefault(name)?.Key.Allowance(limit.Meter);
         if (present is null)
         {
@@ -25,7 +28,7 @@ internal sealed class AgentBudgets(KeyLedger ledger)
                 Name = name,
                 Permissions = new(),
                 Allowances = { limit },
-                AllocationReason = $"it is the budget of the agent {agent.Name}",
+                AllocationReason = $"it is the budget of {holder}",
             };
             await ledger.Change(new KeyCommand { Key = name, Create = new() { Key = key } }, cancellation);
         }

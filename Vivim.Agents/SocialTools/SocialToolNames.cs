@@ -39,10 +39,19 @@ public static class SocialToolNames
     /// <summary>Requests a friendship, or accepts a waiting request.</summary>
     public const string SendFriendRequest = "send_friend_request";
 
+    /// <summary>Sends an encrypted message to a person or a circle.</summary>
+    public const string SendMessage = "send_message";
+
+    /// <summary>Creates a circle, and invites people.</summary>
+    public const string CreateCircle = "create_circle";
+
+    /// <summary>Changes who is in a circle.</summary>
+    public const string ManageCircle = "manage_circle";
+
     /// <summary>All names, for checks that run before any tool exists.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         ReadFeed, ReadThread, ReadNotifications, ReadProfile, ReadGraph, Search, ExplainPost,
-        CreateContent, CreatePost, DeletePost, Follow, SendFriendRequest,
+        CreateContent, CreatePost, DeletePost, Follow, SendFriendRequest, SendMessage, CreateCircle, ManageCircle,
     ];
 }

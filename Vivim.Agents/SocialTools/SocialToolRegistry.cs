@@ -22,7 +22,12 @@ internal sealed class SocialToolRegistry
     private readonly TimeProvider clock;
 
     public SocialToolRegistry(
-        IChain chain, ISocialReader social, IPostFileStore files, AgentStore store, TimeProvider clock)
+        IChain chain,
+        ISocialReader social,
+        IPostFileStore files,
+        IMessenger messenger,
+        AgentStore store,
+        TimeProvider clock)
     {
         this.chain = chain;
         this.clock = clock;
@@ -32,6 +37,7 @@ internal sealed class SocialToolRegistry
             .. new ReadingTools(chain, social).Create(),
             .. new PostTools(chain, files, sender).Create(),
             .. new RelationTools(chain, sender).Create(),
+            .. new MessageTools(messenger).Create(),
         ];
     }
 

@@ -37,6 +37,14 @@ internal readonly record struct ToolArguments(JsonElement Json)
         _ => throw Reject(name, "a whole did:vivim; to find a person by name, search for people"),
     };
 
+    public List<string> GetPersons(string name) =>
+    [
+        .. GetObjects(name).Select(item => item.Json.GetString()).Distinct().Select(
+            text => Did.TryParse(text ?? "", out var did) && did.Method == DidMethod.Vivim
+                ? $"{did}"
+                : throw Reject(name, "a list of whole did:vivim; to find a person by name, search for people")),
+    ];
+
     public Did GetPerson(string name) => FindPerson(name) ?? throw Reject(name, "a did:vivim");
 
     public Hash256? FindPost(string name) => GetText(name) switch

@@ -18,9 +18,19 @@ internal static class ToolJson
         JsonElement value;
         try
         {
-            value = Encoding.UTF8.GetByteCount(json) <= maxBytes
-                ? JsonElement.Parse(json, Shallow)
-                : throw new JsonException();
+            var bytes = Encoding.UTF8.GetBytes(json);
+            if (bytes.Length > maxBytes) throw new JsonException();
+            // Only unescaping a text finds half a surrogate pair.
+            for (var reader = new Utf8JsonReader(bytes); reader.Read();)
+            {
+                if (reader.ValueIsEscaped) reader.GetString();
+            }
+
+            value = JsonElement.Parse(bytes, Shallow);
+        }
+        catch (InvalidOperationException)
+        {
+            throw otherwise.Because($"{what} must not hold half a surrogate pair");
         }
         catch (JsonException)
         {

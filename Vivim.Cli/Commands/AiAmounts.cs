@@ -44,6 +44,17 @@ internal static class AiAmounts
         ? sum.Limit
         : Refuse<long>(result, "a cost is such as 0.0012usd");
 
+    public static long? ReadDailyBudget(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value.Replace("usd/day", "", StringComparison.Ordinal)
+            .Replace("usd", "", StringComparison.Ordinal);
+        var isNumber = decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars);
+        return isNumber && dollars <= 1_000_000
+            ? (long)(dollars * MicrosPerDollar)
+            : Refuse<long?>(
+                result, $"{(result.Parent as OptionResult)?.Option.Name ?? "a budget"} is US dollars a day, such as 0.05");
+    }
+
     /// <summary>An option for a number of seconds, minutes, hours or days.</summary>
     public static Option<TimeSpan?> Duration(string name, string description) => new(name)
     {

@@ -1,3 +1,4 @@
+using Vivim.Cli.Commands.Chats;
 using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
@@ -38,7 +39,13 @@ internal static class CommandGroups
             FeedCommands.Notifications(runner),
             FeedCommands.Why(runner),
         ]),
-        new("Talk in private", [MessageCommands.Send(runner), MessageCommands.List(runner), CircleCommands.Build(runner)]),
+        new("Talk in private",
+        [
+            MessageCommands.Send(runner),
+            MessageCommands.List(runner),
+            CircleCommands.Build(runner),
+            ChatCommands.Build(runner),
+        ]),
         new("Find and follow people",
         [
             PeopleCommand.Build(runner),

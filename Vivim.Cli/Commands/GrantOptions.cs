@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Globalization;
 using V1 = Vivim.Protocol.V1;
 
@@ -21,7 +20,8 @@ internal sealed class GrantOptions
 
     private readonly Option<string[]> tools = new("--tool", "--tools")
     {
-        Description = "Allow create_post, delete_post, create_content, follow or send_friend_request. Repeat it, or use commas",
+        Description = "Allow create_post, delete_post, create_content, follow, send_friend_request, send_message, "
+            + "create_circle or manage_circle. Repeat it, or use commas",
         HelpName = "TOOL",
     };
 
@@ -39,7 +39,7 @@ internal sealed class GrantOptions
     {
         Description = "US dollars a day for the node's models, such as 0.05 (default: the most that the node allows)",
         HelpName = "USD",
-        CustomParser = ParseBudget,
+        CustomParser = AiAmounts.ReadDailyBudget,
     };
 
     private readonly Option<TimeSpan?> lifetime = AiAmounts.Duration(
@@ -90,18 +90,4 @@ internal sealed class GrantOptions
             return count;
         },
     };
-
-    private static long? ParseBudget(ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value.Replace("usd/day", "", StringComparison.Ordinal)
-            .Replace("usd", "", StringComparison.Ordinal);
-        if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var dollars)
-            && dollars <= 1_000_000)
-        {
-            return (long)(dollars * 1_000_000);
-        }
-
-        result.AddError("--budget is US dollars a day, such as 0.05");
-        return null;
-    }
 }

@@ -5,6 +5,7 @@ using Vivim.Cli.Mcp;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -42,6 +43,12 @@ internal static class McpCommands
             var owner = await context.PersonAsync(key, cancellationToken);
             var created = await context.Client.Grants(key).CreateAsync(
                 owner, terms.Read(context.Arguments), cancellationToken);
+            if (GrantPermissions.DerivePurpose(created.Grant.Tools) == Device.AgentMessagesPurpose)
+            {
+                context.Terminal.Warn(
+                    "your operator holds this grant's key, and could use it to read your new private messages");
+            }
+
             var configuration = context.Arguments.GetValue(stdio)
                 ? ClientConfiguration.ForStdio(created.Url, created.Token)
                 : ClientConfiguration.ForHttp(created.Url, created.Token);

@@ -97,6 +97,9 @@ public sealed class Terminal
             ? JsonOf(new { warning })
             : $"Warning: {PrintableText.Of(warning, PrintableText.MaxFieldLength).TrimEnd('.')}.");
 
+    /// <summary>Shows JSON whole on standard error, with its invisible characters escaped, before a question.</summary>
+    public void ShowForApproval(string json) => error.WriteLine(PrintableText.OfJson(json));
+
     /// <summary>Asks on standard error, even with <c>--json</c>. Only a yes is true.</summary>
     public async Task<bool> ConfirmAsync(PrintableLine question, CancellationToken cancellationToken)
     {

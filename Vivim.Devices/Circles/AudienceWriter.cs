@@ -39,10 +39,10 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         var circle = await writer.OpenAsync(
             new CircleTerms { Kind = CircleKind.Archive, Home = session.Home }, cancellation);
         var self = (await session.Directory.LoadAsync([session.Self], cancellation))[0];
-        var (identity, standings, _) = session.Chain[session.Self];
-        var keys = self.Keys.Where(key => !standings[key].IsAgent).Union(identity.Identity?.RotationKeys ?? []).ToList();
+        var keys = self.SealingKeys.Union(session.Chain[session.Self].Identity.Identity?.RotationKeys ?? []).ToList();
         var installations = self.Installations.Where(installed => keys.Contains(installed.Key)).ToList();
-        await GrantAsync(circle, [self with { Keys = keys, Installations = installations }], cancellation);
+        var owner = self with { Keys = keys, SealingKeys = keys, Installations = installations };
+        await GrantAsync(circle, [owner], cancellation);
         return circle;
     }
 
@@ -67,7 +67,7 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         }
 
         if (kind == CircleKind.Friends && reader.Installations.Count > 0) yield break;
-        foreach (var key in reader.Keys)
+        foreach (var key in reader.SealingKeys)
         {
             if (KeyDirectory.Convert(key) is { } converted)
             {

@@ -61,6 +61,9 @@ internal sealed class DeviceSession
     /// <summary>The name of the called node's operator.</summary>
     public string Home { get; set; } = "";
 
+    /// <summary>What that operator lets its people send.</summary>
+    public ChatMessageOptions? MessageOptions { get; set; }
+
     public SyncReport Report { get; } = new();
 
     /// <summary>Whether an AI uses this device. The device's keys must have been loaded.</summary>

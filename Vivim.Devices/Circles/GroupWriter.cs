@@ -156,7 +156,7 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         var plaintext = sent.Record.Event;
         var payload = new EntryPayload { PrivateMessage = ByteString.CopyFrom(group.Encrypt(plaintext.Span)) };
         if (leafless.Count == 0) return payload;
-        var keys = leafless.SelectMany(member => member.Keys).Select(KeyDirectory.Convert).OfType<byte[]>();
+        var keys = leafless.SelectMany(member => member.SealingKeys).Select(KeyDirectory.Convert).OfType<byte[]>();
         payload.Sealed = Boxes.Seal(circle.Id, session.Self, plaintext.Span, keys);
         return payload;
     }

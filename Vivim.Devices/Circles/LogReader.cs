@@ -186,7 +186,7 @@ internal sealed class LogReader(DeviceSession session)
         {
             // No event begins with a zero byte, so no member can take this id first.
             Id = Hash256.Of([0, .. entry.Id.Bytes]).ToString(),
-            Event = SystemMessages.Describe(entry, sequence),
+            Event = SystemMessages.Describe(entry, sequence, standing.IsAgent),
             Conversation = Conversation.OfCircle(circle.Id),
             Sequence = sequence,
             IsByFormerKey = standing.IsFormer,

@@ -54,6 +54,7 @@ internal sealed class Mailbox
     {
         var mailbox = await session.Service.GetMailboxAsync("", cancellation);
         session.Home = mailbox.Home;
+        session.MessageOptions = mailbox.Options;
         await session.Chain.LoadAsync([session.Self], cancellation);
         var self = session.Chain[session.Self];
         if (!self.Keys.ContainsKey(session.Options.Key.PublicKey))

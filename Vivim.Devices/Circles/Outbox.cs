@@ -23,6 +23,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         sent.Sender = session.Self;
         sent.TimestampMs = session.NowMs;
         MessageRules.Validate(sent, session.IsAgent);
+        OperatorOptions.Enforce(session.MessageOptions, sent);
         var bytes = sent.ToByteString();
         var waiting = session.Store.Read(EventTable.ListOutbox);
         var record = new ReceivedEvent

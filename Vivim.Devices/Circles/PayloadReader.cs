@@ -79,6 +79,12 @@ internal sealed class PayloadReader(DeviceSession session)
         var sent = CircleFields.Parse(MessageEvent.Parser, plaintext);
         if (sent.Sender != entry.Sender) throw new MalformedException("the message names another sender");
         MessageRules.Validate(sent, standing.IsAgent);
+        if (sent.Vote is { } cast
+            && (cast.Vote.Key != entry.Key || !Polls.Verify(cast.Target, entry.Sender, cast.Vote, session.ChainId)))
+        {
+            throw new MalformedException("the vote is not signed by its sender's key");
+        }
+
         var roster = circle.State.Roster;
         var record = new ReceivedEvent
         {
@@ -128,19 +134,27 @@ internal sealed class PayloadReader(DeviceSession session)
 
         foreach (var record in CircleFields.Parse(ArchiveSegment.Parser, plaintext).Events)
         {
-            if (record.Id != Hash256.Of(record.Event.Span).ToString())
+            try
             {
-                throw new MalformedException("an archived event has another id");
+                ValidateArchived(record);
+                record.IsByFormerKey |= standing.IsFormer;
+                session.Add(record, EventStage.Archived);
             }
-
-            MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);
-            if (!Conversation.IsValid(record.Conversation) || record.Sequence > LogReader.MaxSequence)
+            catch (MalformedException e)
             {
-                throw new MalformedException("an archived event has no valid conversation or sequence");
+                // A newer device may have archived it, and the segment's other events are still good.
+                session.Report.Warnings.Add($"an archived event is refused: {e.Message}");
             }
+        }
+    }
 
-            record.IsByFormerKey |= standing.IsFormer;
-            session.Add(record, EventStage.Archived);
+    private static void ValidateArchived(ReceivedEvent record)
+    {
+        if (record.Id != Hash256.Of(record.Event.Span).ToString()) throw new MalformedException("it has another id");
+        MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);
+        if (!Conversation.IsValid(record.Conversation) || record.Sequence > LogReader.MaxSequence)
+        {
+            throw new MalformedException("it has no valid conversation or sequence");
         }
     }
 }

@@ -19,6 +19,9 @@ public static class MessageRules
     /// <summary>The most files of one message.</summary>
     public const int MaxAttachments = 16;
 
+    /// <summary>The most messages that one message quotes.</summary>
+    public const int MaxShared = 200;
+
     /// <summary>The largest event, in bytes.</summary>
     internal const int MaxEventBytes = 192 << 10;
 
@@ -26,6 +29,7 @@ public static class MessageRules
     private const int MaxMetadataDepth = 16;
     private const int MaxLabelBytes = 255;
     private const int MaxAltBytes = 2_000;
+    private const int MaxPollOptions = 10;
 
     private static readonly long MaxTimeMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
@@ -73,6 +77,11 @@ public static class MessageRules
                 RequireId(sent.React.Target);
                 RequireSize(sent.React.Emoji, ReactAction.MaxBytes, "a reaction");
                 break;
+            case MessageEvent.ActionOneofCase.Vote:
+                RequireId(sent.Vote.Target);
+                Require(sent.Vote.Vote is { Person: "" }, "a vote is missing, or names its person");
+                Require(!isByAgent, "an agent's device may not vote");
+                break;
             default:
                 throw new MalformedException("the message is of a kind that this version does not know");
         }
@@ -109,6 +118,32 @@ public static class MessageRules
         Require(isOfTool == (content.Tool is not null), "only tool calls and their results name a tool, and they must");
         if (content.Tool is { } tool) Validate(tool);
         ValidateType(message, content);
+        if (message.Poll is null && message.Shared.Count == 0) return;
+        Require(message is { Type: MessageType.Text, IsPost: false }, "only a text message has a poll, or quotes others");
+        if (message.Poll is { } poll) Validate(poll);
+        Require(message.Shared.Count <= MaxShared, $"a message quotes at most {MaxShared} others");
+        foreach (var quoted in message.Shared) Validate(quoted);
+    }
+
+    private static void Validate(Poll poll)
+    {
+        var options = poll.Options;
+        Require(options.Count is >= 2 and <= MaxPollOptions, $"a poll has 2 to {MaxPollOptions} options");
+        Require(!options.Any(string.IsNullOrWhiteSpace), "an option is empty");
+        Require(options.Distinct().Count() == options.Count, "two options are the same");
+        foreach (var option in options) RequireSize(option, MaxLabelBytes, "an option");
+        Require(poll.ClosesMs > 0 && poll.ClosesMs <= MaxTimeMs, "a poll's end is no date");
+        Require(poll.Votes.Count == 0, "a poll may not state its votes");
+        if (poll.ShareWith.Length == 0) return;
+        Require(CircleFields.IsId(poll.ShareWith), "a circle's id has 64 hexadecimal digits");
+        Require(options is ["Allow", "Refuse"], "a request to share has the options Allow and Refuse");
+    }
+
+    private static void Validate(SharedMessage quoted)
+    {
+        CircleFields.ParsePerson(quoted.Author);
+        Require(quoted.TimestampMs >= 0 && quoted.TimestampMs <= MaxTimeMs, "the timestamp is no date");
+        RequireSize(quoted.Ai, MaxLabelBytes, "an AI's name");
     }
 
     private static void ValidateType(SocialMessage message, MessageContent content)

@@ -29,6 +29,14 @@ internal static class MessageView
         foreach (var change in EventTable.ListChanges(sql, record))
         {
             if (change.Event.React is { } react) reactions[change.Event.Sender] = react.Emoji;
+            // A vote that expired before its poll would make room for a second one.
+            if (change.Event.Vote is { } cast && message.Poll is { } poll && change.Event.ExpiresMs == message.ExpiresMs)
+            {
+                Polls.Count(poll, change.Event.Sender, cast.Vote, change.Record.Sequence);
+            }
+
+            // An edit would change what people have voted on.
+            if (message.Poll is not null) continue;
             if (change.Event.Edit is not { } edit || change.Event.Sender != message.Sender) continue;
             message.EarlierTexts.Add(message.Content.Text);
             message.Content.Text = edit.Text;

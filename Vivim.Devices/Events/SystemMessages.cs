@@ -9,7 +9,8 @@ namespace Vivim.Devices.Events;
 /// <summary>Tells a verified change of a roster as a message.</summary>
 internal static class SystemMessages
 {
-    public static ByteString Describe(CircleEntry entry, ulong sequence)
+    /// <param name="isByAgent">An AI's device has signed the entry.</param>
+    public static ByteString Describe(CircleEntry entry, ulong sequence, bool isByAgent)
     {
         var change = entry.Body.Change;
         var persons = change?.Persons ?? [];
@@ -31,11 +32,12 @@ internal static class SystemMessages
                 ["persons"] = Value.ForList([.. persons.Select(Value.ForString)]),
             },
         };
+        var content = new MessageContent { Text = text, Ai = isByAgent ? "agent" : "" };
         return new MessageEvent
         {
             Sender = entry.Body.Sender,
             TimestampMs = (long)(sequence / 1_000),
-            Message = new SocialMessage { Type = MessageType.System, Content = new() { Text = text }, Metadata = metadata },
+            Message = new SocialMessage { Type = MessageType.System, Content = content, Metadata = metadata },
         }.ToByteString();
     }
 }

@@ -27,7 +27,8 @@ internal sealed record PersonKeys(
 /// </summary>
 internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceStore store)
 {
-    private const int BatchSize = 50;
+    /// <summary>The most persons in one proof.</summary>
+    public const int BatchSize = 50;
 
     private readonly Dictionary<string, PersonKeys> persons = new(StringComparer.Ordinal);
     private readonly Dictionary<string, KnownKeys> known = new(StringComparer.Ordinal);

@@ -18,7 +18,11 @@ internal sealed record Installed(KeyPackage Package, PublicKey Key)
 /// <param name="Installations">Newest first.</param>
 /// <param name="IsUnknown">The person's operator has not answered.</param>
 internal sealed record Addressee(
-    string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<Installed> Installations, bool IsUnknown);
+    string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<Installed> Installations, bool IsUnknown)
+{
+    /// <summary>The keys to seal a box to. It leaves out an AI's, since an operator may hold those.</summary>
+    public required IReadOnlyList<PublicKey> SealingKeys { get; init; }
+}
 
 /// <summary>Fetches key packages, and keeps only those that a current key of the chain vouches for.</summary>
 internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, string chainId, TimeProvider clock)
@@ -38,6 +42,26 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
         }
     }
 
+    /// <summary>Returns null unless a package is valid now, and one of the person's keys vouches for it.</summary>
+    public static Installed? Verify(
+        string person, IReadOnlyList<PublicKey> keys, ByteString bytes, string chainId, DateTimeOffset now)
+    {
+        try
+        {
+            var package = KeyPackage.Decode(bytes.Span);
+            package.Validate(now);
+            return LeafCredential.Verify(package.Identity, package.SignatureKey, chainId) is { } credential
+                && credential.Person == person
+                && keys.Contains(credential.Key)
+                    ? new Installed(package, credential.Key)
+                    : null;
+        }
+        catch (MlsException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the persons' keys and packages as they are now.</summary>
     public async Task<List<Addressee>> LoadAsync(IReadOnlyList<string> persons, CancellationToken cancellation)
     {
@@ -50,30 +74,16 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
             foreach (var (i, person) in batch.Index())
             {
                 var listed = answer.Persons.ElementAtOrDefault(i) ?? new PersonKeyPackages { IsUnknown = true };
-                var installations = listed.KeyPackages.Select(bytes => Verify(person, bytes)).OfType<Installed>();
+                List<PublicKey> keys = [.. chain[person].Keys.Keys];
+                var installations = listed.KeyPackages
+                    .Select(bytes => Verify(person, keys, bytes, chainId, clock.GetUtcNow()))
+                    .OfType<Installed>();
                 var distinct = installations.DistinctBy(one => one.Id).ToList();
-                found.Add(new Addressee(person, [.. chain[person].Keys.Keys], distinct, listed.IsUnknown));
+                var sealingKeys = keys.FindAll(key => !chain[person].Keys[key].IsAgent);
+                found.Add(new Addressee(person, keys, distinct, listed.IsUnknown) { SealingKeys = sealingKeys });
             }
         }
 
         return found;
-    }
-
-    private Installed? Verify(string person, ByteString bytes)
-    {
-        try
-        {
-            var package = KeyPackage.Decode(bytes.Span);
-            package.Validate(clock.GetUtcNow());
-            return LeafCredential.Verify(package.Identity, package.SignatureKey, chainId) is { } credential
-                && credential.Person == person
-                && chain[person].Keys.ContainsKey(credential.Key)
-                    ? new Installed(package, credential.Key)
-                    : null;
-        }
-        catch (MlsException)
-        {
-            return null;
-        }
     }
 }

@@ -17,7 +17,9 @@ internal sealed class DeviceStore : IDisposable
         CREATE TABLE circle (id TEXT PRIMARY KEY, conversation TEXT NOT NULL, status INTEGER NOT NULL, state BLOB NOT NULL);
         """;
 
-    private static readonly Schema Schema = new(new Migration(1, Tables + EventTable.Schema));
+    private static readonly Schema Schema =
+        new(new Migration(1, Tables + EventTable.Schema), new Migration(2, TranslationTable.Schema));
+
     private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(20);
 

@@ -49,7 +49,8 @@ internal static class EventTable
 
     /// <summary>The id of the message that an event is, or changes.</summary>
     public static string TargetOf(EventRow row) =>
-        row.Event.Edit?.Target ?? row.Event.Delete?.Target ?? row.Event.React?.Target ?? row.Record.Id;
+        row.Event.Edit?.Target ?? row.Event.Delete?.Target ?? row.Event.React?.Target ?? row.Event.Vote?.Target
+            ?? row.Record.Id;
 
     /// <summary>
     /// Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.
@@ -90,7 +91,11 @@ internal static class EventTable
     public static bool Contains(Sql sql, string conversation, ulong sequence) =>
         sql.Query($"{Select} conversation = @p0 AND sequence = @p1", _ => true, conversation, (long)sequence).Count > 0;
 
-    public static void Remove(Sql sql, string id) => sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
+    public static void Remove(Sql sql, string id)
+    {
+        sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
+        TranslationTable.Remove(sql, id);
+    }
 
     public static void MarkArchived(Sql sql, IEnumerable<string> ids) =>
         sql.ExecuteEach("UPDATE event SET stage = 2 WHERE id = @p0", ids.Select(object[] (id) => [id]));
@@ -142,6 +147,7 @@ internal static class EventTable
         {
             var message = row.Event.Message;
             if (message.Type == MessageType.System) continue;
+            TranslationTable.Remove(sql, row.Record.Id);
             row.Event.Message = new SocialMessage
             {
                 Type = message.Type,

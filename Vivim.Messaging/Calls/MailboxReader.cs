@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Actors.Stores;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
@@ -13,7 +14,7 @@ namespace Vivim.Messaging.Calls;
 /// <summary>
 /// Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.
 /// </summary>
-internal sealed class MailboxReader(MessageStore store, IChain chain, IBlockList blocks, TimeProvider clock)
+internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList blocks, TimeProvider clock)
 {
     private const int MailboxPageSize = 500;
     private const int PublicPageSize = 50;

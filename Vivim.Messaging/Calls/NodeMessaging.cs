@@ -15,7 +15,7 @@ namespace Vivim.Messaging.Calls;
 /// <summary>
 /// The calls of messaging.proto, for the gateway. Each refuses by throwing <see cref="CallRefusedException"/>. Thread-safe.
 /// </summary>
-public sealed class NodeMessaging
+public sealed class NodeMessaging : IMessaging
 {
     /// <summary>The size of a page of entries, unless one entry is larger.</summary>
     public const int PageBytes = EntryTable.PageBytes;
@@ -49,6 +49,27 @@ public sealed class NodeMessaging
         this.home = home;
     }
 
+    /// <inheritdoc/>
+    public required ChatMessageOptions Options { get; init; }
+
+    /// <inheritdoc/>
+    public Task<string> GetHome(CancellationToken cancellation) => home.GetName(cancellation);
+
+    /// <inheritdoc/>
+    public Task<CircleHead?> FindCircle(string circle, CancellationToken cancellation) => context.Store.Read(
+        sql => CircleTable.FindRoster(sql, circle) is { } roster
+            ? new CircleHead(roster, CircleTable.ReadPosition(sql, circle).Epoch)
+            : null,
+        cancellation);
+
+    /// <inheritdoc/>
+    public Task<List<Roster>> ListRosters(Did person, CancellationToken cancellation) => context.Store.Read(
+        sql => MemberTable.ListCircles(sql, person.ToString(), MaxWatchedCircles)
+            .Select(circle => CircleTable.FindRoster(sql, circle))
+            .OfType<Roster>()
+            .ToList(),
+        cancellation);
+
     /// <summary>Lists one page of the reader's circles.</summary>
     public async Task<GetMailboxResponse> GetMailbox(
         Reader reader, GetMailboxRequest request, CancellationToken cancellation)
@@ -56,6 +77,7 @@ public sealed class NodeMessaging
         var response = await mailboxes.ListMailbox(reader, ValidatePageToken(request.PageToken), cancellation);
         response.Home = await home.GetName(cancellation);
         response.HasPeers = operators.IsEnabled;
+        response.Options = Options;
         return response;
     }
 

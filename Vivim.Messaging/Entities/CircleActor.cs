@@ -1,12 +1,14 @@
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one circle's log.</summary>
 internal sealed class CircleActor(string circle, EntityContext context)
-    : StoredEntity<CircleCore, CircleCommand>(context)
+    : StoredEntity<CircleCore, CircleCommand>(context.Store)
 {
     public const string Region = "circles";
 
@@ -15,16 +17,21 @@ internal sealed class CircleActor(string circle, EntityContext context)
         CircleTable.ReadPosition(sql, circle),
         CircleTable.FindRoster(sql, circle),
         CircleTable.ListSources(sql, circle, CircleCore.MaxSources),
-        Shared.MaxArchiveBytes);
+        context.MaxArchiveBytes);
 
-    protected override EntityAnswer Handle(CircleCore core, CircleCommand command)
+    protected override object Handle(CircleCore core, CircleCommand command)
     {
         var head = core.Head;
-        var sequence = core.Handle(command, Shared.NowMs);
+        var sequence = core.Handle(command, context.NowMs);
         return new EntityAnswer { Sequence = sequence, IsRepeat = sequence <= head };
     }
 
-    protected override EntityWrite? TakeWrite(CircleCore core) => core.TakeCommit() is { } commit
-        ? new EntityWrite(sql => CircleTable.Write(sql, commit), [circle, .. commit.Members.Select(one => one.Row.Person)])
-        : null;
+    protected override object Refuse(CallRefusedException refusal) => new EntityAnswer { Refusal = refusal.ToRefusal() };
+
+    protected override EntityWrite? TakeWrite(CircleCore core)
+    {
+        if (core.TakeCommit() is not { } commit) return null;
+        string[] topics = [circle, .. commit.Members.Select(one => one.Row.Person)];
+        return new EntityWrite(sql => CircleTable.Write(sql, commit), () => context.Signals.Publish(topics));
+    }
 }

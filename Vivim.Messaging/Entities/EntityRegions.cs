@@ -3,14 +3,14 @@ using Akka.Cluster.Sharding;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
-using Vivim.Messaging.Tables;
+using Vivim.Actors.Stores;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Messaging.Entities;
 
 /// <summary>What all circles and mailboxes of a node share.</summary>
-internal sealed record EntityContext(MessageStore Store, ChangeSignals Signals, long MaxArchiveBytes, TimeProvider Clock)
+internal sealed record EntityContext(TableStore Store, ChangeSignals Signals, long MaxArchiveBytes, TimeProvider Clock)
 {
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 }
@@ -29,12 +29,12 @@ internal sealed class EntityRegions(ActorSystem system)
         var settings = ShardRegions.Settings(system).WithPassivateIdleAfter(IdleTimeout);
         await sharding.StartAsync(
             CircleActor.Region,
-            id => Props.CreateBy(new Producer<CircleActor>(() => new CircleActor(id, context))),
+            id => EntityProps.Create(() => new CircleActor(id, context)),
             settings,
             HashCodeMessageExtractor.Create(Shards, message => (message as CircleCommand)?.Circle));
         await sharding.StartAsync(
             MailboxActor.Region,
-            owner => Props.CreateBy(new Producer<MailboxActor>(() => new MailboxActor(owner, context))),
+            owner => EntityProps.Create(() => new MailboxActor(owner, context)),
             settings,
             HashCodeMessageExtractor.Create(Shards, message => (message as MailboxCommand)?.Owner));
         return new EntityRegions(system);
@@ -60,19 +60,6 @@ internal sealed class EntityRegions(ActorSystem system)
         catch (AskTimeoutException)
         {
             throw ErrorReason.NotAnswered.Because($"the region {region} does not answer: try again shortly");
-        }
-    }
-
-    /// <summary>Props made from an expression would compile it for each entity.</summary>
-    private sealed class Producer<TActor>(Func<TActor> create) : IIndirectActorProducer
-        where TActor : ActorBase
-    {
-        public Type ActorType => typeof(TActor);
-
-        public ActorBase Produce() => create();
-
-        public void Release(ActorBase actor)
-        {
         }
     }
 }

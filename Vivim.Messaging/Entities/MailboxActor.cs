@@ -1,24 +1,28 @@
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Entities;
 
 /// <summary>The single writer of one person's mailbox, so that one quota holds on all nodes.</summary>
 internal sealed class MailboxActor(string owner, EntityContext context)
-    : StoredEntity<MailboxCore, MailboxCommand>(context)
+    : StoredEntity<MailboxCore, MailboxCommand>(context.Store)
 {
     public const string Region = "mailboxes";
 
     protected override MailboxCore Load(Sql sql) =>
         new(owner, MailboxTable.Read(sql, owner), MailboxTable.ListContacts(sql, owner));
 
-    protected override EntityAnswer Handle(MailboxCore core, MailboxCommand command)
+    protected override object Handle(MailboxCore core, MailboxCommand command)
     {
-        core.Handle(command, Shared.NowMs);
+        core.Handle(command, context.NowMs);
         return new EntityAnswer();
     }
 
+    protected override object Refuse(CallRefusedException refusal) => new EntityAnswer { Refusal = refusal.ToRefusal() };
+
     protected override EntityWrite? TakeWrite(MailboxCore core) =>
-        core.TakeCommit() is { } commit ? new EntityWrite(sql => MailboxTable.Write(sql, commit), []) : null;
+        core.TakeCommit() is { } commit ? new EntityWrite(sql => MailboxTable.Write(sql, commit)) : null;
 }

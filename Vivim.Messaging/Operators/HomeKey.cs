@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
@@ -9,7 +10,7 @@ namespace Vivim.Messaging.Operators;
 /// <summary>
 /// The name of this cluster among operators, and the proof that a peer speaks for such a name. Thread-safe.
 /// </summary>
-internal sealed class HomeKey(MessageStore store, string chainId)
+internal sealed class HomeKey(TableStore store, string chainId)
 {
     private readonly Lock gate = new();
     private Task<Loaded>? loading;

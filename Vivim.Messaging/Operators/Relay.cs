@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 
@@ -8,7 +9,7 @@ namespace Vivim.Messaging.Operators;
 /// Sends the logs of this home to the operators of their members. What is due stands in the tables, so an outage or a
 /// restart loses nothing. Signals only make it prompt.
 /// </summary>
-internal sealed class Relay(MessageStore store, HomeKey home, Routes routes, OperatorLinks links, TimeProvider clock)
+internal sealed class Relay(TableStore store, HomeKey home, Routes routes, OperatorLinks links, TimeProvider clock)
 {
     /// <summary>How often <see cref="Run"/> should be called.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
@@ -8,7 +9,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Operators;
 
 /// <summary>Pushes logs to one operator, so that a slow one delays no other. Only <see cref="Relay"/> calls it.</summary>
-internal sealed class RelayLane(string self, string @operator, MessageStore store, OperatorLinks links, TimeProvider clock)
+internal sealed class RelayLane(string self, string @operator, TableStore store, OperatorLinks links, TimeProvider clock)
 {
     private const int Concurrency = 8;
 

@@ -1,3 +1,4 @@
+using Vivim.Actors.Stores;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -10,7 +11,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Operators;
 
 /// <summary>Finds on the chain where persons have their mailboxes, and keeps the table of routes current.</summary>
-internal sealed class Routes(IChain chain, MessageStore store)
+internal sealed class Routes(IChain chain, TableStore store)
 {
     private const string Caller = "messages";
 

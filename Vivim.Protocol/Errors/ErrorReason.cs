@@ -298,6 +298,20 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.ResourceExhausted, "the message names the quota: wait until it renews, or ask the operator");
     public static readonly ErrorReason HomeUnreachable =
         Temporary(StatusCode.Unavailable, "the circle's operator does not answer: send the same entry again later");
+
+    // Chat
+    public static readonly ErrorReason ChatThreadUnknown =
+        Row(StatusCode.NotFound, "name a thread of yours: vivim chat list");
+    public static readonly ErrorReason ChatForbidden =
+        Row(StatusCode.PermissionDenied, "the operator has turned this off; the message names the setting");
+    public static readonly ErrorReason ChatLimited =
+        Row(StatusCode.ResourceExhausted, "the message names the limit of threads or calls, and what to do");
+    public static readonly ErrorReason ChatBusy =
+        Row(StatusCode.FailedPrecondition, "wait for the running answer, or stop it");
+    public static readonly ErrorReason ToolCallClosed =
+        Row(StatusCode.FailedPrecondition, "the call has been answered, or has timed out: read the thread again");
+    public static readonly ErrorReason ProviderNeeded =
+        Row(StatusCode.FailedPrecondition, "the embedded model cannot do this: ask the operator for an AI budget");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -44,6 +44,12 @@ public sealed class SigningDomain
     /// <summary>For a cluster's word that a peer speaks for its circles and mailboxes (docs/spec/messages.md).</summary>
     public static readonly SigningDomain HomePeer = new("vivim/home-peer/v1");
 
+    /// <summary>For a person's vote in a poll (docs/spec/messages.md).</summary>
+    public static readonly SigningDomain PollVote = new("vivim/poll-vote/v1");
+
+    /// <summary>For a person's approval of an assistant's tool call (docs/spec/chat.md).</summary>
+    public static readonly SigningDomain ToolApproval = new("vivim/tool-approval/v1");
+
     private SigningDomain(string name) => Name = name;
 
     /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>

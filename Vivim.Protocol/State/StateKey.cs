@@ -129,9 +129,12 @@ public static class StateKey
             ? new PublicKey(validator)
             : throw new MalformedException("not the key of a proposal or jail");
 
-    /// <summary>Whether a key has the tag of an account, an identity, its devices or an edge.</summary>
+    /// <summary>
+    /// Whether a key has the tag of an account, an identity, its key log, devices or endpoints, or an edge.
+    /// </summary>
     public static bool IsOfPerson(ReadOnlySpan<byte> key) =>
-        key is [AccountTag or IdentityTag or DevicesTag or EdgeTag, ..] && key.Length <= MaxSize;
+        key is [AccountTag or IdentityTag or KeyLogTag or DevicesTag or EndpointsTag or EdgeTag, ..]
+        && key.Length <= MaxSize;
 
     /// <summary>Extracts the follower and the followee from an edge's key.</summary>
     /// <exception cref="MalformedException">The input is not the key of an edge.</exception>

@@ -73,7 +73,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing),
         typeof(ConsensusTimer), typeof(PendingState), typeof(Vivim.Actors.Peers.PeerLane), typeof(Vivim.Actors.Peers.PeerGreeting),
         typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
-        typeof(LogFilter),
+        typeof(LogFilter), typeof(Vivim.Actors.Stores.EntityWrite),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
     ];
 

@@ -55,6 +55,7 @@ internal sealed class HostileNode : IAsyncDisposable
         SupervisionReflection.Descriptor, WorkersReflection.Descriptor, PeersReflection.Descriptor, KeysReflection.Descriptor,
         AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
         MessagingReflection.Descriptor,
+        ChatReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =

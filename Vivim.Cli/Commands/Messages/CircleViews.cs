@@ -48,8 +48,15 @@ internal static class CircleViews
             var roster = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited);
             var persons = roster.Members.Select(one => one.Person);
             var output = await MessageOutput.CreateAsync(context, device, persons, cancellationToken);
-            var members = roster.Members
-                .Select(one => new { did = one.Person, name = output.NameOf(one.Person), role = Word(one.Role) });
+            var agents = await device.ListAgentsAsync([.. persons], cancellationToken);
+            var members = roster.Members.Select(
+                one => new
+                {
+                    did = one.Person,
+                    name = output.NameOf(one.Person),
+                    role = Word(one.Role),
+                    ai = agents[one.Person],
+                });
             var terms = roster.Terms;
             var visibility = Word(terms.Kind);
             var json = new { id = roster.Circle, terms.Name, terms.Description, visibility, terms.Home, members };
@@ -57,7 +64,11 @@ internal static class CircleViews
             {
                 page.Fields([("circle", json.id), ("name", terms.Name), ("visibility", visibility), ("home", terms.Home)]);
                 if (terms.Description.Length > 0) page.Quote(terms.Description);
-                foreach (var member in members) page.Line($"{member.role,-8}{output.Label(member.did)}");
+                foreach (var member in members)
+                {
+                    page.Line($"{member.role,-8}{output.Label(member.did)}");
+                    foreach (var name in member.ai) page.Line($"AI      {name}, for {output.Label(member.did)}");
+                }
             });
         });
     }

@@ -77,6 +77,11 @@ internal sealed class MessageOutput
         page.Line($"from {Label(message.Sender)} to {audience} at {UtcTime.Of(message.TimestampMs)}");
         if (ListMarks(message) is [_, ..] marks) page.Line($"{string.Join(", ", marks)}");
         if (message.Content.Ai.Length > 0) page.Line($"written by the AI {message.Content.Ai}");
+        if (message.Metadata?.Fields.GetValueOrDefault("cost_micros") is { HasNumberValue: true } cost)
+        {
+            page.Line($"cost its sender {AiAmounts.Dollars((long)cost.NumberValue)}");
+        }
+
         if (message.ReplyTo.Length > 0) page.Line($"replies to {message.ReplyTo}");
         WriteContent(page, message);
         foreach (var group in message.Reactions.GroupBy(reaction => reaction.Emoji))
@@ -98,7 +103,7 @@ internal sealed class MessageOutput
         return marks;
     }
 
-    private static void WriteContent(Page page, V1.SocialMessage message)
+    private void WriteContent(Page page, V1.SocialMessage message)
     {
         var content = message.Content;
         // Only this program's own words stand outside the bars, so no text can pass for a change of the members.
@@ -110,10 +115,30 @@ internal sealed class MessageOutput
             page.QuoteExactly(tool.Json);
         }
 
+        if (message.Poll is { } poll) WritePoll(page, poll);
+        foreach (var quoted in message.Shared)
+        {
+            var author = quoted.Ai.Length > 0 ? $"the AI {quoted.Ai} of {Label(quoted.Author)}" : Label(quoted.Author);
+            page.Line($"quotes {author} at {UtcTime.Of(quoted.TimestampMs)}");
+            page.Quote(quoted.Text);
+        }
+
         foreach (var (i, file) in message.Attachments.Index())
         {
             page.Line($"{KebabCase.Of($"{MessageRules.Classify(file.MediaType)}")} {i + 1}, {file.Size} bytes");
             page.Quote($"{file.Name} ({file.MediaType}){(file.Alt.Length > 0 ? $": {file.Alt}" : "")}");
+        }
+    }
+
+    private void WritePoll(Page page, V1.Poll poll)
+    {
+        page.Line($"poll until {UtcTime.Of(poll.ClosesMs)}");
+        if (poll.ShareWith.Length > 0) page.Line($"option 1 lets your earlier messages go to the circle {poll.ShareWith}");
+        foreach (var (i, option) in poll.Options.Index())
+        {
+            var voters = poll.Votes.Where(vote => vote.Option == i).Select(vote => Label(vote.Person)).ToList();
+            page.Line($"option {i + 1}, votes: {voters.Count}{(voters.Count > 0 ? $" ({string.Join(", ", voters)})" : "")}");
+            page.Quote(option);
         }
     }
 }

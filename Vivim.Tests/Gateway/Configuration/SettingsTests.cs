@@ -10,6 +10,7 @@ using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Settings;
 using Vivim.Chain.Hosting;
+using Vivim.Chats.Settings;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Messaging;
@@ -53,6 +54,12 @@ public sealed class SettingsTests : IDisposable
         ["ai.prices"] = Repository.PathOf("hocon", "prices.json"),
         ["ai.proxy.address"] = "socks5://proxy:1080",
         ["ai.proxy.password-file"] = Secret,
+        ["chat.daily-budget"] = "2.50",
+        ["chat.ai.provider"] = "openai",
+        ["chat.ai.temperature"] = "0.5",
+        ["chat.messages.max-attachments"] = "4",
+        ["chat.threads.max-bytes"] = "1GiB",
+        ["chat.tools.timeout"] = "1h",
         ["messages.keep"] = "30d",
         ["messages.daily-bytes"] = "1GiB",
         ["messages.daily-operator-bytes"] = "1GiB",
@@ -378,6 +385,7 @@ public sealed class SettingsTests : IDisposable
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
+            + Describe(ChatSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

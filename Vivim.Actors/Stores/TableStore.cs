@@ -3,16 +3,18 @@ using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Actors.Stores;
 
-/// <summary>The threads that may block on the tables of circles and mailboxes. Thread-safe.</summary>
+/// <summary>The threads that may block on a part's tables. Thread-safe.</summary>
+/// <param name="name">Names the threads.</param>
 /// <param name="readers">A second connection, so that no read waits for a sync.</param>
-internal sealed class MessageStore(SqlDatabase writer, SqlDatabase readers) : IDisposable
+public sealed class TableStore(string name, SqlDatabase writer, SqlDatabase readers) : IDisposable
 {
-    private readonly BlockingThreads writeThread = new("message writes", 1);
-    private readonly BlockingThreads readThreads = new("message reads", 2);
+    private readonly BlockingThreads writeThread = new($"{name} writes", 1);
+    private readonly BlockingThreads readThreads = new($"{name} reads", 2);
     private readonly ConcurrentQueue<PendingCommit> waiting = new();
 
+    /// <summary>Reads what is committed.</summary>
     public Task<T> Read<T>(Func<Sql, T> read, CancellationToken cancellation) =>
         readThreads.Run(() => readers.Read(read), cancellation);
 
@@ -45,6 +47,7 @@ internal sealed class MessageStore(SqlDatabase writer, SqlDatabase readers) : ID
         return commit.Done.Task;
     }
 
+    /// <summary>Ends the threads. The databases stay open.</summary>
     public void Dispose()
     {
         writeThread.Dispose();

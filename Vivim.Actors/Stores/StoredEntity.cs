@@ -1,43 +1,42 @@
 using System.Data.Common;
 using Akka.Actor;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Actors.Stores;
 
 /// <summary>An entity's changes.</summary>
 /// <param name="Write">Returns false if another incarnation has written the rows.</param>
-/// <param name="Topics">Whose watchers to wake afterwards.</param>
-internal sealed record EntityWrite(Func<Sql, bool> Write, IReadOnlyList<string> Topics);
+/// <param name="OnDurable">Runs after the commit, outside the actor.</param>
+public sealed record EntityWrite(Func<Sql, bool> Write, Action? OnDurable = null);
 
 /// <summary>
 /// A sharded entity that recovers its core from its own rows, and answers a command only when its effects are durable.
 /// Commands that arrive during a commit share the next. After a failed commit it restarts, and loads again (ADR 38).
 /// </summary>
-internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : UntypedActor
+public abstract class StoredEntity<TCore, TCommand>(TableStore store) : UntypedActor
     where TCore : class
 {
-    private static readonly EntityAnswer Unavailable = new()
-    {
-        Refusal = ErrorReason.DatabaseUnavailable.Because().ToRefusal(),
-    };
-
     private TCore? core;
     private List<Reply> waiting = [];
     private List<Reply>? committing;
 
-    protected EntityContext Shared => context;
+    private object Unavailable => Refuse(ErrorReason.DatabaseUnavailable.Because());
 
     /// <summary>Runs on a thread of the store.</summary>
     protected abstract TCore Load(Sql sql);
 
+    /// <summary>Applies a command, and returns its answer.</summary>
     /// <exception cref="CallRefusedException">The command is refused.</exception>
-    protected abstract EntityAnswer Handle(TCore core, TCommand command);
+    protected abstract object Handle(TCore core, TCommand command);
+
+    /// <summary>Returns the answer that carries a refusal to another node.</summary>
+    protected abstract object Refuse(CallRefusedException refusal);
 
     /// <summary>Returns the write of the core's changes, or null if there is none.</summary>
     protected abstract EntityWrite? TakeWrite(TCore core);
 
+    /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -64,7 +63,7 @@ internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : U
     {
         try
         {
-            core = await context.Store.Read(Load, CancellationToken.None);
+            core = await store.Read(Load, CancellationToken.None);
         }
         catch (Exception e) when (e is DbException or CallRefusedException)
         {
@@ -77,14 +76,14 @@ internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : U
 
     private void Execute(TCore loaded, TCommand command)
     {
-        EntityAnswer answer;
+        object answer;
         try
         {
             answer = Handle(loaded, command);
         }
         catch (CallRefusedException refusal)
         {
-            answer = new EntityAnswer { Refusal = refusal.ToRefusal() };
+            answer = Refuse(refusal);
         }
 
         waiting.Add(new Reply(Sender, answer));
@@ -112,8 +111,8 @@ internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : U
 
     private async Task<bool> Commit(EntityWrite write)
     {
-        var isWritten = await context.Store.Commit(write.Write).ConfigureAwait(false);
-        if (isWritten && write.Topics.Count > 0) context.Signals.Publish(write.Topics);
+        var isWritten = await store.Commit(write.Write).ConfigureAwait(false);
+        if (isWritten) write.OnDurable?.Invoke();
         return isWritten;
     }
 
@@ -130,7 +129,7 @@ internal abstract class StoredEntity<TCore, TCommand>(EntityContext context) : U
         CommitWaiting(loaded);
     }
 
-    private sealed record Reply(IActorRef To, EntityAnswer Answer);
+    private sealed record Reply(IActorRef To, object Answer);
 
     private sealed record Committed(List<Reply> Replies, Exception? Failure) : INoSerializationVerificationNeeded;
 }

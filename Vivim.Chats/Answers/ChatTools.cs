@@ -1,0 +1,116 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Vivim.Agents.Assistants;
+using Vivim.Agents.Grants;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Chats.Answers;
+
+/// <summary>The tools of an assistant: reads, acts and components. The node runs only the reads. Thread-safe.</summary>
+internal sealed class ChatTools
+{
+    /// <summary>The longest arguments, in bytes.</summary>
+    public const int MaxArgumentBytes = 48 << 10;
+
+    private const int MaxResultLength = 12_000;
+    private const int MaxNameLength = 64;
+    private const string Origin = "chat";
+
+    private readonly IAssistantTools reads;
+    private readonly ChatToolOptions options;
+    private readonly List<ToolDeclaration> all;
+
+    public ChatTools(IAssistantTools reads, ChatToolOptions options)
+    {
+        this.reads = reads;
+        this.options = options;
+        all = [.. LoadDeclarations(), .. reads.Reading];
+    }
+
+    /// <summary>What the model is offered.</summary>
+    public IReadOnlyList<ToolDeclaration> Offered => options.Enabled ? all : [];
+
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public void Validate(string tool, string arguments) =>
+        reads.Validate(all.Single(one => one.Name == tool), arguments, MaxArgumentBytes);
+
+    /// <summary>Checks a model's call, and runs it if it needs nobody's approval. The model is told of a failure.</summary>
+    public async Task<ChatToolCall> Begin(string owner, ModelToolCall wanted, CancellationToken cancellation)
+    {
+        var tool = Offered.FirstOrDefault(one => one.Name == wanted.Name);
+        var call = new ChatToolCall
+        {
+            Name = tool?.Name ?? CleanName(wanted.Name),
+            Kind = Classify(tool),
+            Arguments = wanted.Arguments,
+            State = ChatToolState.Pending,
+        };
+        try
+        {
+            if (tool is null) throw ErrorReason.InvalidArgument.Because("there is no such tool");
+            Validate(tool.Name, call.Arguments);
+        }
+        catch (CallRefusedException refusal)
+        {
+            return new ChatToolCall(call) { State = ChatToolState.Failed, Result = refusal.Message };
+        }
+
+        if (call.Kind == ChatToolKind.Component)
+        {
+            return new ChatToolCall(call) { State = ChatToolState.Done, Result = "The user sees it." };
+        }
+
+        return call.Kind == ChatToolKind.Read && options.AutoExecute
+            ? await Read(owner, call, call.Arguments, cancellation)
+            : call;
+    }
+
+    /// <summary>Runs a tool that reads, and returns the call with its outcome.</summary>
+    public async Task<ChatToolCall> Read(string owner, ChatToolCall call, string arguments, CancellationToken cancellation)
+    {
+        try
+        {
+            var json = await reads.Read(new Reader(Did.Parse(owner), Origin), call.Name, arguments, cancellation);
+            return new ChatToolCall(call) { State = ChatToolState.Done, Result = Shorten(json) };
+        }
+        catch (CallRefusedException refusal)
+        {
+            return new ChatToolCall(call) { State = ChatToolState.Failed, Result = refusal.Message };
+        }
+    }
+
+    private static string Shorten(string json) => json.Length <= MaxResultLength
+        ? json
+        : json[..(char.IsHighSurrogate(json[MaxResultLength - 1]) ? MaxResultLength - 1 : MaxResultLength)] + " [cut]";
+
+    /// <summary>The name returns in later prompts, where providers take only these characters.</summary>
+    private static string CleanName(string name) =>
+        new string([.. name.Where(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-').Take(MaxNameLength)])
+            is { Length: > 0 } cleaned
+            ? cleaned
+            : "unnamed";
+
+    private static IEnumerable<ToolDeclaration> LoadDeclarations()
+    {
+        using var file = typeof(ChatTools).Assembly.GetManifestResourceStream("tools.json")!;
+        foreach (var (name, node) in JsonNode.Parse(file)!.AsObject())
+        {
+            var schema = node!.AsObject();
+            schema.Remove("description", out var description);
+            schema["type"] = "object";
+            schema["additionalProperties"] = false;
+            var effect = name.StartsWith("show_", StringComparison.Ordinal) ? ToolEffect.None : ToolEffect.Compensable;
+            yield return new ToolDeclaration(name, $"{description}", JsonElement.Parse(schema.ToJsonString()), effect);
+        }
+    }
+
+    private ChatToolKind Classify(ToolDeclaration? tool) => tool switch
+    {
+        null => ChatToolKind.Unspecified,
+        { Effect: not ToolEffect.None } => ChatToolKind.Act,
+        _ => reads.Reading.Contains(tool) ? ChatToolKind.Read : ChatToolKind.Component,
+    };
+}

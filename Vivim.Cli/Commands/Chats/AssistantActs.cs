@@ -1,0 +1,157 @@
+using System.Text.Json.Nodes;
+using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Devices;
+using Vivim.Devices.Events;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.State;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Chats;
+
+/// <summary>Runs an assistant's approved acts with the person's own key (docs/spec/chat.md#tools).</summary>
+internal sealed class AssistantActs(CommandContext context, Person person, MessageDevice device)
+{
+    private const string CreatePost = "create_post";
+
+    /// <summary>Replaces a circle's name by its id, so that the approval names one circle.</summary>
+    public void Resolve(string tool, JsonObject arguments)
+    {
+        if (tool != CreatePost) return;
+        if (ReadText(arguments, "visibility") == "circle")
+        {
+            arguments["circle"] = device.FindCircle(ReadText(arguments, "circle")).Circle;
+        }
+        else
+        {
+            arguments.Remove("circle");
+        }
+    }
+
+    /// <returns>What the model is told.</returns>
+    public Task<string> RunAsync(string tool, JsonObject arguments, CancellationToken cancellationToken) => tool switch
+    {
+        CreatePost => PostAsync(arguments, cancellationToken),
+        "send_friend_request" => BefriendAsync(arguments, cancellationToken),
+        "create_circle" => CreateCircleAsync(arguments, cancellationToken),
+        _ => throw new CommandFailedException("TOOL_UNKNOWN", $"this version cannot run the tool {tool}"),
+    };
+
+    private static string ReadText(JsonObject arguments, string name) => $"{arguments[name]}";
+
+    private static List<string> ReadList(JsonObject arguments, string name) =>
+        [.. (arguments[name] as JsonArray ?? []).Select(item => $"{item}").Distinct()];
+
+    private static V1.SocialMessage CreateText(string text) =>
+        new() { Type = V1.MessageType.Text, Content = new() { Text = text } };
+
+    private async Task<string> PostAsync(JsonObject arguments, CancellationToken cancellationToken)
+    {
+        var text = ReadText(arguments, "content");
+        var conversation = ReadText(arguments, "visibility") switch
+        {
+            "public" => null,
+            "friends" => Conversation.OfFriends(device.Person),
+            "circle" => Conversation.OfCircle(ReadText(arguments, "circle")),
+            _ => throw new CommandFailedException("MALFORMED", "the visibility is public, friends or circle"),
+        };
+        List<Attachment> attachments = [];
+        var message = new V1.SocialMessage(CreateText(text)) { IsPost = true };
+        foreach (var cid in ReadList(arguments, "attachments"))
+        {
+            await using var file = await FetchAsync(cid, cancellationToken);
+            if (conversation is null) attachments.Add(await person.AttachAsync(file, cancellationToken: cancellationToken));
+            else message.Attachments.Add(await device.Attachments.UploadAsync(file, "attachment", cancellationToken));
+        }
+
+        if (conversation is null)
+        {
+            var draft = new Draft(text) { Attachments = attachments };
+            await person.PostAsync(draft, cancellationToken: cancellationToken);
+            return "The post is published.";
+        }
+
+        if (message.Attachments is [var first, ..]) message.Type = MessageRules.Classify(first.MediaType);
+        return Describe(await device.SendAsync(conversation, message, lifetime: null, cancellationToken), "post");
+    }
+
+    private async Task<string> BefriendAsync(JsonObject arguments, CancellationToken cancellationToken)
+    {
+        var other = CircleFields.ParsePerson(ReadText(arguments, "did"));
+        var key = SocialKey.Friendship(person.Did, other);
+        var value = (await ProofCommands.LatestFactAsync(context, key, cancellationToken)).ValueOf(key);
+        var isAsked = value is { } bytes && FriendshipRecord.FromBytes(bytes.Span) is { IsAccepted: false } open
+            && open.Requester == other;
+        var step = isAsked ? V1.FriendshipStep.Accept : V1.FriendshipStep.Request;
+        await person.ChangeFriendshipAsync(other, step, cancellationToken);
+        var outcome = isAsked ? "The two are friends now." : "The friend request is sent.";
+        var text = ReadText(arguments, "message");
+        if (string.IsNullOrWhiteSpace(text)) return outcome;
+        try
+        {
+            var sent = await device.SendAsync(Conversation.With(other), CreateText(text), null, cancellationToken);
+            return $"{outcome} {Describe(sent, "message")}";
+        }
+        catch (VivimException e)
+        {
+            return $"{outcome} Its message is not: {e.Reason}.";
+        }
+    }
+
+    private async Task<string> CreateCircleAsync(JsonObject arguments, CancellationToken cancellationToken)
+    {
+        if (!Enum.TryParse<V1.CircleKind>(ReadText(arguments, "visibility"), ignoreCase: true, out var kind)
+            || !kind.IsNamed())
+        {
+            throw new CommandFailedException("MALFORMED", "the visibility is public, private or invite");
+        }
+
+        var members = ReadList(arguments, "members").FindAll(member => member != device.Person.ToString());
+        var id = await device.CreateCircleAsync(
+            kind, ReadText(arguments, "name"), ReadText(arguments, "description"), cancellationToken);
+        if (members.Count == 0) return "The circle is created.";
+        try
+        {
+            var change = new V1.RosterChange { Action = V1.RosterAction.Invite, Persons = { members } };
+            await device.ChangeCircleAsync(id, change, cancellationToken);
+            return "The circle is created, and its members are invited.";
+        }
+        catch (VivimException e)
+        {
+            return $"The circle is created, but its members are not invited: {e.Reason}.";
+        }
+    }
+
+    private async Task<FileStream> FetchAsync(string text, CancellationToken cancellationToken)
+    {
+        if (!Cid.TryParse(text, out var cid)) throw new CommandFailedException("MALFORMED", Cid.Form);
+        var file = new FileStream(
+            Path.GetTempFileName(),
+            new FileStreamOptions
+            {
+                Mode = FileMode.Open,
+                Access = FileAccess.ReadWrite,
+                Options = FileOptions.DeleteOnClose,
+            });
+        try
+        {
+            using var key = context.OpenKey();
+            await context.Client.Content(key).GetAsync(cid, file, cancellationToken: cancellationToken);
+            file.Position = 0;
+            return file;
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+    }
+
+    private string Describe(Sent sent, string noun)
+    {
+        context.Terminal.ShowWarnings(sent.Report);
+        return sent.IsDelivered ? $"The {noun} is sent." : $"The {noun} waits in the outbox.";
+    }
+}

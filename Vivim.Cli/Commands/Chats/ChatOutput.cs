@@ -1,0 +1,64 @@
+using Vivim.Cli.Output;
+using Vivim.Protocol;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Chats;
+
+/// <summary>Shows an assistant's messages, costs and options.</summary>
+internal static class ChatOutput
+{
+    public static void Write(Page page, V1.ChatThreadMessage message)
+    {
+        if (message.Role == V1.ChatAuthor.Person)
+        {
+            page.Line($"{message.Number} you{(message.Replaces > 0 ? $", in place of {message.Replaces}" : "")}");
+        }
+        else
+        {
+            page.Line($"{message.Number} AI, {KebabCase.Of($"{message.State}")}, {Describe(message.Charge)}");
+        }
+
+        if (message.Text.Length > 0) page.Quote(message.Text);
+        if (message.Failure.Length > 0) page.Line($"{message.Failure}");
+        foreach (var call in message.ToolCalls)
+        {
+            page.Line($"tool {call.Name}: {KebabCase.Of($"{call.State}")}");
+            page.QuoteExactly(call.Approval?.Arguments ?? call.Arguments);
+            if (call.State == V1.ChatToolState.Failed) page.Quote(call.Result);
+        }
+
+        if (message.ToolCalls.Any(call => call.State == V1.ChatToolState.Pending))
+        {
+            page.Line($"To answer: vivim chat approve, or vivim chat decline");
+        }
+
+        page.Line($"");
+    }
+
+    public static void Write(Page page, V1.GetChatConfigResponse answer)
+    {
+        var threads = answer.Config?.ThreadOptions ?? new();
+        var messages = answer.Config?.MessageOptions ?? new();
+        var tools = answer.Config?.ToolOptions ?? new();
+        var allowance = answer.Allowance ?? new();
+        page.Fields(
+        [
+            ("model", answer.Model.Length > 0 ? answer.Model : "none: no key serves the configured one"),
+            ("budget", Describe(allowance)),
+            ("calls", $"{allowance.Calls} of {allowance.DailyCalls} today"),
+            ("threads", $"at most {threads.MaxThreads}{(threads.CreateNew ? "" : ", and no new ones")}"),
+            ("tools", !tools.Enabled ? "off" : tools.AutoExecute ? "acts wait for you" : "all wait for you"),
+            ("editing", messages.AllowEditing),
+            ("reactions", messages.AllowReactions),
+            ("replies", messages.AllowThreads),
+            ("attachments", messages.MaxAttachments),
+        ]);
+    }
+
+    public static string Describe(V1.ChatAllowance allowance) =>
+        $"{AiAmounts.Dollars(allowance.DailyBudgetMicros)} a day, {AiAmounts.Dollars(allowance.SpentMicros)} spent today";
+
+    public static string Describe(V1.ChatCharge? charge) => charge is { Model.Length: > 0 }
+        ? $"{charge.Model}, {(charge.IsUpperBound ? "at most " : "")}{AiAmounts.Dollars(charge.Micros)}"
+        : "no cost";
+}

@@ -1,0 +1,63 @@
+using Vivim.Client;
+using Vivim.Faults.Network;
+using Vivim.Protocol.V1;
+using Vivim.Tests.Gateway;
+using Vivim.Tests.Gateway.Clustering;
+using Vivim.Tests.Messaging;
+
+namespace Vivim.Tests.Chats;
+
+/// <summary>Two processes on PostgreSQL.</summary>
+[Collection(ClusterCollection.Name)]
+[SystemTest(SystemPart.Cluster)]
+public sealed class ChatClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
+{
+    [PostgresFact]
+    public async Task A_thread_is_the_same_at_every_node_and_its_card_outlives_the_node_that_has_made_it()
+    {
+        using var folder = new TemporaryFolder();
+        using NodeFiles firstFiles = new(), secondFiles = new();
+        var seed = FreePort.Next();
+        var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
+        await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
+        await using var second = await NodeProcess.StartAsync(
+            prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
+        // With this many persons, the killed node has some of their entities.
+        var persons = await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => TestDevice.Register(second.Client, folder)));
+        var request = new SendChatMessageRequest { Thread = $"{Guid.NewGuid():n}", Text = "post hello", Id = "once" };
+        foreach (var person in persons)
+        {
+            await Eventually.Async(async () => (await first.Client.GetIdentityAsync(person.Did)).Found);
+            await second.Client.Chat(person.Key).SendAsync(request);
+            var update = await first.Client.Chat(person.Key).WatchThreadAsync(request.Thread, after: 0).LastAsync();
+            Assert.Equal(ChatAnswerState.Waiting, update.Message.State);
+        }
+
+        await second.KillAsync();
+
+        foreach (var person in persons)
+        {
+            var chat = first.Client.Chat(person.Key);
+            await Eventually.Async(() => IsAnswered(chat.SendAsync(request)));
+            await chat.CloseToolAsync(new() { Thread = request.Thread, Message = 2, State = ChatToolState.Declined });
+            await chat.WatchThreadAsync(request.Thread, after: 0).CountAsync();
+            var messages = (await chat.ReadThreadAsync(request.Thread)).Messages;
+            Assert.Equal(ChatToolState.Declined, Assert.Single(messages[1].ToolCalls).State);
+            Assert.Equal((3, 2u), (messages.Count, (await chat.GetConfigAsync()).Allowance.Calls));
+            person.Dispose();
+        }
+    }
+
+    private static async Task<bool> IsAnswered(Task call)
+    {
+        try
+        {
+            await call;
+            return true;
+        }
+        catch (VivimException e) when (e.IsTransient)
+        {
+            return false;
+        }
+    }
+}

@@ -1,9 +1,10 @@
 import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
+import { patchTsMls } from "./patch-ts-mls.ts";
 
 export default defineConfig({
-  plugins: [react(), tailwindcss()],
+  plugins: [react(), tailwindcss(), patchTsMls()],
   worker: { format: "es" },
   server: {
     host: "127.0.0.1",
@@ -21,8 +22,8 @@ export default defineConfig({
     // The content security policy allows no data: URLs.
     assetsInlineLimit: 0,
     cssCodeSplit: false,
-    // In uncompressed kB. The libraries share one file.
-    chunkSizeWarningLimit: 600,
+    // In uncompressed kB. The libraries share one file, and the chat loads as one.
+    chunkSizeWarningLimit: 750,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
     rolldownOptions: {

@@ -3,8 +3,9 @@ import { createRoot } from "react-dom/client";
 import { App, preloadOnInput } from "./app/App.tsx";
 import { watchNavigation } from "./app/navigation.ts";
 import { refreshAfter, startRefreshing } from "./app/refresh.ts";
-import { device, loadDevice } from "./device/device.ts";
+import { device, getViewer, loadDevice } from "./device/device.ts";
 import { subscribe } from "./device/tabs.ts";
+import { startMessages } from "./messages/summary.ts";
 import { fetchGenesis, watchChain } from "./node/chain.ts";
 import { queryClient } from "./node/query-client.ts";
 import { retry } from "./node/retry.ts";
@@ -33,6 +34,7 @@ async function start(): Promise<void> {
   subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));
   await trackOutbox(refreshAfter);
   if (device.session) startSender();
+  if (getViewer()) startMessages().catch(console.warn);
   startRefreshing();
   watchChain();
   watchNavigation();

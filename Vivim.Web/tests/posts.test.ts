@@ -30,7 +30,7 @@ test("the user's reaction counts even if the node does not list it", () => {
 });
 
 test("the user's replies to a blocked person stay in their thread", () => {
-  const post = (id: string, replyTo: string, author = "me") => ({ id, replyTo, author, cursor: "" });
+  const post = (id: string, replyTo: string, author = "me") => ({ id, replyTo, author, cursor: "", timeMs: 0n });
   const exchange = [post("mine1", "blocked1"), post("mine2", "blocked2"), post("theirs", "muted", "other")];
   assert.deepEqual(findHiddenParents("blocked1", exchange, "me"), ["blocked2"]);
   assert.deepEqual(findHiddenParents("mine1", exchange, "me"), ["blocked2"]);

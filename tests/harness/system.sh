@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp messages cluster clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages chat cluster clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -36,6 +36,12 @@ system_mcp() {
 
 system_messages() { run_system_tests Messages; }
 
+system_chat() {
+  run_system_tests Chat
+  install_web || return
+  step "the chat in Chromium" 15 run_playwright chat.spec --grep-invert @soak
+}
+
 system_cluster() {
   install_debian postgresql prometheus
   run_system_tests Cluster
@@ -56,7 +62,7 @@ system_web() {
   install_web || return
   step "the web app's built files are current" 3 run_web_npm run check
   step "the web app's unit tests" 3 run_web_npm test
-  step "the web app in Chromium" 15 run_playwright --grep-invert @soak
+  step "the web app in Chromium" 15 run_playwright --grep-invert "@soak|chat\.spec"
 }
 
 system_deploy() {

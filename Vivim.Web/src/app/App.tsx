@@ -12,7 +12,7 @@ import { Shell } from "./Shell.tsx";
 
 const loadSecondaryRoutes = () => import("./SecondaryRoutes.tsx").catch(throwLoadError);
 
-// Feeds, the composer and the outbox are not lazy, because they must open while the node is down.
+// Feeds and the outbox are not lazy, because they must open while the node is down.
 const SecondaryRoutes = lazy(loadSecondaryRoutes);
 const JoinPage = lazy(() => import("../identity/JoinPage.tsx").catch(throwLoadError));
 const SignInPage = lazy(() => import("../identity/SignInPage.tsx").catch(throwLoadError));

@@ -4,6 +4,7 @@ import {
   Globe,
   House,
   type LucideIcon,
+  MessageCircle,
   Search,
   Settings,
   SquarePen,
@@ -13,6 +14,8 @@ import type { ReactNode } from "react";
 import { Link, useLocation } from "wouter";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
+import { useStore } from "../device/store.ts";
+import { unreadChats } from "../messages/summary.ts";
 import { useUnreadCount } from "../notifications/queries.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
@@ -26,6 +29,7 @@ import { AccountLinks } from "./SignInPrompt.tsx";
 export function NavBar(): ReactNode {
   const viewer = getViewer();
   const unread = useUnreadCount();
+  const chats = useStore(unreadChats);
   return (
     <header
       className={cn(
@@ -43,6 +47,7 @@ export function NavBar(): ReactNode {
         {viewer && (
           <>
             <NavLink href="/notifications" icon={Bell} label="Notifications" unread={unread} />
+            <NavLink href="/chat" icon={MessageCircle} label="Chat" unread={chats > 0 ? `${chats}` : ""} />
             <NavLink href="/friends" icon={UsersRound} label="Friends" />
             <NavLink href={`/profile/${viewer}`} icon={CircleUserRound} label="Profile" />
           </>
@@ -65,7 +70,7 @@ function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): 
       aria-current={isCurrent ? "page" : undefined}
 
       className={cn(
-        "flex h-14 grow items-center gap-4 rounded-full px-3 text-lg -outline-offset-2 max-xl:justify-center sm:h-12 sm:hover:bg-muted",
+        "flex h-14 grow items-center gap-4 rounded-full text-lg -outline-offset-2 max-xl:justify-center sm:h-12 sm:px-3 sm:hover:bg-muted",
         isCurrent && "font-bold text-primary",
         className,
       )}
@@ -85,12 +90,17 @@ function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): 
 }
 
 function ViewerControls({ did }: { did: string }): ReactNode {
+  const [path] = useLocation();
   return (
     <>
       <Button
         size="lg"
         onClick={() => openComposer({ kind: "new" })}
-        className="max-xl:w-12 max-xl:px-0 max-sm:fixed max-sm:end-4 max-sm:bottom-18 max-sm:size-14 max-sm:shadow-lg"
+        className={cn(
+          "max-xl:w-12 max-xl:px-0 max-sm:fixed max-sm:end-4 max-sm:bottom-18 max-sm:size-14 max-sm:shadow-lg",
+          // It would cover the chat's composer.
+          path.startsWith("/chat") && "max-sm:hidden",
+        )}
       >
         <SquarePen />
         <span className="max-xl:sr-only">New post</span>

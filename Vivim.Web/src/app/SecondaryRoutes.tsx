@@ -1,7 +1,8 @@
 import { KeyRound } from "lucide-react";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode } from "react";
 import { Redirect, Route, Switch } from "wouter";
 import { getViewer } from "../device/device.ts";
+import { throwLoadError } from "../node/errors.ts";
 import { NotificationsPage } from "../notifications/NotificationsPage.tsx";
 import { FollowsPage } from "../people/FollowsPage.tsx";
 import { FriendsPage } from "../people/FriendsPage.tsx";
@@ -16,6 +17,8 @@ import { Page } from "./Page.tsx";
 import { SettingsPage } from "./SettingsPage.tsx";
 import { AccountLinks } from "./SignInPrompt.tsx";
 
+const ChatPage = lazy(() => import("../chat/ChatPage.tsx").catch(throwLoadError));
+
 /** The views that the first feed does not need. They load together, as one file. */
 export default function SecondaryRoutes(): ReactNode {
   const viewer = getViewer();
@@ -28,6 +31,7 @@ export default function SecondaryRoutes(): ReactNode {
       <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
       <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>
       <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
+      <Route path="/chat/:target?">{({ target }) => requireAccount(<ChatPage segment={target} />)}</Route>
       <Route path="/settings" component={SettingsPage} />
       <Route component={NotFoundPage} />
     </Switch>

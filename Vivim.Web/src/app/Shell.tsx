@@ -8,6 +8,7 @@ import { getSearchHref } from "../search/query.ts";
 import { SearchBox } from "../search/SearchBox.tsx";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { cn } from "../ui/cn.ts";
 import { ListSkeleton } from "../ui/list.tsx";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { NavBar } from "./NavBar.tsx";
@@ -19,6 +20,7 @@ import { SignInPrompt } from "./SignInPrompt.tsx";
 /** The three columns around every social view. */
 export function Shell({ children }: { children: ReactNode }): ReactNode {
   const [path] = useLocation();
+  const isChat = path.startsWith("/chat");
   return (
     <div className="flex justify-center">
       <Button className="fixed start-2 top-2 z-40 not-focus:-translate-y-20" onClick={focusContent}>
@@ -28,7 +30,10 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       <main
         tabIndex={-1}
         aria-labelledby="page-title"
-        className="min-h-dvh w-full min-w-0 pb-36 outline-none sm:max-w-150 sm:border-x"
+        className={cn(
+          "min-h-dvh w-full min-w-0 outline-none sm:border-x",
+          isChat ? "lg:max-w-242" : "pb-36 sm:max-w-150",
+        )}
       >
         {!isSecureContext && (
           <Alert variant="warning" className="rounded-none">
@@ -54,8 +59,11 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
           <Suspense fallback={<ListSkeleton />}>{children}</Suspense>
         </ErrorBoundary>
       </main>
-      <aside className="sticky top-0 flex h-dvh w-92 shrink-0 flex-col gap-4 overflow-y-auto py-3 ps-6 pe-2 max-lg:hidden">
-        {!path.startsWith("/search") && (
+      <aside
+        hidden={isChat}
+        className="sticky top-0 flex h-dvh w-92 shrink-0 flex-col gap-4 overflow-y-auto py-3 ps-6 pe-2 max-lg:hidden"
+      >
+        {!path.startsWith("/search") && !isChat && (
           <>
             <QuickSearch />
             <Suggestions />

@@ -1,19 +1,25 @@
 // A post from its draft to the outbox.
+import type { Attachment } from "../device/database.ts";
+import { requireSession } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { ofFriends } from "../messages/events/conversation.ts";
+import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { getCachedName } from "../people/queries.ts";
+import { getExtension } from "../pictures/formats.ts";
 import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "../protocol/document.ts";
 import { fromHex, utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
 import { decodeMentions, type EditableText, encodeMentions, listMentions } from "../text/mentions.ts";
 import { cleanText } from "../text/plain.ts";
+import { toast } from "../ui/toast.tsx";
 import { type DraftPicture, loadPicture } from "./drafts.ts";
 
 /** What the composer is open for. */
 export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"; post: FeedPost };
 
-/** A post as it is being written. */
-export type PostDraft = EditableText & { pictures: DraftPicture[] };
+/** A post as it is being written. Its audience is "public", "friends", or a circle's conversation. */
+export type PostDraft = EditableText & { pictures: DraftPicture[]; audience: string };
 
 const MAX_MENTIONS = 16;
 
@@ -24,8 +30,8 @@ export function getDraftKey(target: ComposeTarget): string {
 
 /** An empty draft, or for an edit the post as it is. */
 export function createDraft(target: ComposeTarget): PostDraft {
-  if (target.kind !== "edit") return { text: "", mentions: {}, pictures: [] };
-  return { ...decodeMentions(target.post.text, getCachedName), pictures: target.post.attachments };
+  if (target.kind !== "edit") return { text: "", mentions: {}, pictures: [], audience: "public" };
+  return { ...decodeMentions(target.post.text, getCachedName), pictures: target.post.attachments, audience: "public" };
 }
 
 /** The text as it will be published. */
@@ -57,6 +63,7 @@ export async function submitDraft(target: ComposeTarget, draft: PostDraft): Prom
   const text = getFinalText(draft);
   const pictures = draft.pictures.map((picture) => ({ ...picture, alt: cleanText(picture.alt) }));
   const attachments = await Promise.all(pictures.map(loadPicture));
+  if (draft.audience !== "public") return postPrivately(draft.audience, text, attachments);
   if (target.kind === "edit") {
     const { id, language } = target.post;
     return enqueue("Edit a post", { case: "editPost", value: { post: fromHex(id) } }, { text, language, attachments });
@@ -67,4 +74,14 @@ export async function submitDraft(target: ComposeTarget, draft: PostDraft): Prom
     quote: target.kind === "quote" ? fromHex(target.post.id) : undefined,
   };
   return enqueue("Publish a post", { case: "post", value }, { text, attachments });
+}
+
+async function postPrivately(audience: string, text: string, attachments: Attachment[]): Promise<void> {
+  const { sendMessage } = await import("../messages/operations.ts").catch(throwLoadError);
+  const conversation = audience === "friends" ? ofFriends(requireSession().did) : audience;
+  const files = attachments.flatMap(({ file, mediaType, alt }) =>
+    file ? { file, mediaType, alt, name: `picture${getExtension(mediaType)}` } : [],
+  );
+  const { isDelivered } = await sendMessage(conversation, { isPost: true, content: { text } }, files);
+  toast(isDelivered ? "Your post is sent." : "Your post waits until the node answers.");
 }

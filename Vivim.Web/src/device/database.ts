@@ -1,6 +1,7 @@
 // What the app keeps in IndexedDB.
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import type { Caption } from "../protocol/document.ts";
+import { toHex } from "../protocol/encoding.ts";
 import type { Key, signTransaction } from "../protocol/signing.ts";
 
 /** `isConfirmed` turns true once a proof has shown that the key signs for the DID. */
@@ -38,6 +39,9 @@ interface Schema extends DBSchema {
 
 /** Makes a transaction wait for the disk, so that a power loss cannot undo what the app has acted on. */
 export const DURABLE = { durability: "strict" } as const;
+
+/** Each key keeps its private messages in a database of its own. */
+export const getMessagesName = (publicKey: Uint8Array): string => `vivim-messages/${toHex(publicKey)}`;
 
 let connection: Promise<IDBPDatabase<Schema>> | undefined;
 

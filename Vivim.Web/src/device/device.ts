@@ -1,7 +1,8 @@
 // This browser as a device: the genesis that it has pinned, and the key that it holds.
+import { deleteDB } from "idb";
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import { newKey } from "../protocol/signing.ts";
-import { DURABLE, type Entry, openDatabase, type Session } from "./database.ts";
+import { DURABLE, type Entry, getMessagesName, openDatabase, type Session } from "./database.ts";
 import { publish } from "./tabs.ts";
 
 /** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
@@ -58,8 +59,9 @@ export async function confirmSession(): Promise<void> {
   publish("deviceChanged", null);
 }
 
-/** Deletes the key, the pinned genesis, the outbox and the drafts, and reloads every tab. */
+/** Deletes the key, the pinned genesis, the messages, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
+  if (device.session) await deleteDB(getMessagesName(device.session.key.publicKey));
   const database = await openDatabase();
   const names = [...database.objectStoreNames];
   const transaction = database.transaction(names, "readwrite", DURABLE);

@@ -27,6 +27,10 @@ type Messages = {
   /** Somebody has done something that concerns the user, at this height. */
   notified: bigint;
   connection: Connection;
+  /** The private messages in this browser have changed. */
+  messagesChanged: null;
+  /** Why the device has refused entries, and what it could not do. */
+  messageWarnings: string[];
 };
 
 const channel = new BroadcastChannel("vivim");

@@ -9,7 +9,7 @@ import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
 import { Waiting } from "../ui/screen.tsx";
 import { createGrant } from "./create.ts";
-import { formatConfiguration, LEVELS, type Terms, TOOLS } from "./terms.ts";
+import { formatConfiguration, LEVELS, needsMessages, type Terms, TOOLS } from "./terms.ts";
 
 type Props = { onClose: () => void };
 
@@ -90,6 +90,12 @@ function TermsForm({ isPending, error, onSubmit, onClose }: FormProps): ReactNod
             </Choice>
           ))}
         </Choices>
+        {needsMessages(tools) && (
+          <Alert variant="warning">
+            The client becomes a visible member of all your conversations. It reads none of them, but your operator
+            holds its key, and could.
+          </Alert>
+        )}
         {canAct && (
           <Choices legend="Level" hint="At every level but manual, whoever has the token can approve in your place.">
             {LEVELS.map((one) => (

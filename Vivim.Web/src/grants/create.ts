@@ -1,6 +1,7 @@
 // Makes a grant with this browser's signing key: docs/spec/grants.md#making-a-grant.
 import { device, requireSession } from "../device/device.ts";
 import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
+import { AGENT_MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { proveKeys } from "../node/facts.ts";
 import { decodeBody } from "../outbox/entry.ts";
 import { enqueue, enqueueAndWait, listEntries } from "../outbox/outbox.ts";
@@ -9,7 +10,7 @@ import { ensure } from "../protocol/encoding.ts";
 import { isSignedBy } from "../protocol/signature.ts";
 import { encodeConsent } from "../protocol/signing.ts";
 import { grants, refreshGrants } from "./queries.ts";
-import { derivePermissions, type Terms } from "./terms.ts";
+import { derivePermissions, needsMessages, type Terms } from "./terms.ts";
 
 const AGENT_PURPOSE = "agent";
 const DAY_MS = 86_400_000;
@@ -25,7 +26,8 @@ export async function createGrant({ name, tools, level, lifetimeDays }: Terms, s
     ensure(isSignedBy(keyOf(grant.device), statement, consent), "the grant's key has not consented");
     await removeEndedDevices(signal);
     // Only the key comes from the node, which thus cannot obtain more than the user has ticked.
-    const entry = { key: grant.device, name, purpose: AGENT_PURPOSE, permissions: derivePermissions(tools) };
+    const purpose = needsMessages(tools) ? AGENT_MESSAGES_PURPOSE : AGENT_PURPOSE;
+    const entry = { key: grant.device, name, purpose, permissions: derivePermissions(tools) };
     await enqueueAndWait(`Add the device ${name}`, { case: "addDevice", value: { device: entry, consent } }, signal);
     return token;
   } catch (error) {
@@ -52,7 +54,9 @@ async function removeEndedDevices(signal: AbortSignal): Promise<void> {
   for (const grant of listed.grants) {
     const hasEnded = grant.state === GrantState.EXPIRED || grant.state === GrantState.REVOKED;
     // The proof keeps a node from naming one of the user's own devices.
-    const isAgent = devices.some(({ key, purpose }) => key === grant.device && purpose === AGENT_PURPOSE);
+    const isAgent = devices.some(
+      ({ key, purpose }) => key === grant.device && [AGENT_PURPOSE, AGENT_MESSAGES_PURPOSE].includes(purpose),
+    );
     if (hasEnded && isAgent && !leaving.includes(grant.device)) await removeDevice(grant);
   }
 }

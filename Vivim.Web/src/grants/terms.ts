@@ -5,7 +5,7 @@ import { DevicePermission } from "../gen/vivim/v1/transaction_pb.js";
 /** Rates and the budget are left to the node. A grant without tools only reads. */
 export type Terms = { name: string; tools: string[]; level: AutonomyLevel; lifetimeDays: number };
 
-type Tool = { name: string; effect: string; permission?: DevicePermission };
+type Tool = { name: string; effect: string; permission?: DevicePermission; usesMessages?: boolean };
 
 /** The tools with an effect. Storing a file sends no transaction, so it needs no permission. */
 export const TOOLS: Tool[] = [
@@ -14,6 +14,9 @@ export const TOOLS: Tool[] = [
   { name: "create_content", effect: "Store public files" },
   { name: "follow", effect: "Follow and unfollow", permission: DevicePermission.FOLLOW },
   { name: "send_friend_request", effect: "Ask for and accept friendships", permission: DevicePermission.FRIEND },
+  { name: "send_message", effect: "Send private messages", usesMessages: true },
+  { name: "create_circle", effect: "Create circles", usesMessages: true },
+  { name: "manage_circle", effect: "Change who is in your circles", usesMessages: true },
 ];
 
 /** The levels, from the strictest. */
@@ -23,9 +26,13 @@ export const LEVELS = [
   {
     level: AutonomyLevel.ASSISTED,
     name: "Assisted",
-    rule: "It acts after a delay in which you can deny, but you approve each deletion.",
+    rule: "It acts after a delay in which you can deny, but you approve each deletion and change of a circle.",
   },
-  { level: AutonomyLevel.AUTONOMOUS, name: "Autonomous", rule: "It acts at once, but you approve each deletion." },
+  {
+    level: AutonomyLevel.AUTONOMOUS,
+    name: "Autonomous",
+    rule: "It acts at once, but you approve each deletion and change of a circle.",
+  },
   { level: AutonomyLevel.FULLY_AUTONOMOUS, name: "Fully autonomous", rule: "It acts and deletes without asking." },
 ];
 
@@ -33,6 +40,11 @@ export const LEVELS = [
 export function derivePermissions(tools: string[]): DevicePermission[] {
   const needed = new Set(TOOLS.flatMap(({ name, permission }) => (tools.includes(name) ? (permission ?? []) : [])));
   return needed.size > 0 ? [...needed].sort((a, b) => a - b) : [DevicePermission.TOKEN];
+}
+
+/** Whether the grant's device must take part in private messages. */
+export function needsMessages(tools: string[]): boolean {
+  return TOOLS.some(({ name, usesMessages }) => usesMessages && tools.includes(name));
 }
 
 /** The server's entry in `mcp.json`, as most AI clients read it. */

@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { device, requireSession } from "../device/device.ts";
+import { MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { didKey } from "../protocol/did.ts";
 import type { DeviceRecord } from "../protocol/records.ts";
@@ -48,7 +49,7 @@ export function ApproveDeviceDialog({ devices, onClose }: { devices: DeviceRecor
           <Input required value={name} onChange={(event) => setName(event.target.value)} />
         </Field>
         <Alert variant="warning">
-          The device can post and act as you. Approve only a request that you made yourself.
+          The device can read your messages, and post and act as you. Approve only a request that you made yourself.
         </Alert>
         <ErrorAlert error={approve.error} />
         <DialogFooter>
@@ -85,6 +86,6 @@ async function approveDevice(typedRequest: string, typedName: string, devices: D
   if (!/^[\w.-]{1,32}$/.test(name)) {
     throw new Error("A device name has 1 to 32 characters: A to Z, digits, hyphens, dots or underscores.");
   }
-  const entry = { key, name, purpose: "device", permissions: APP_PERMISSIONS };
+  const entry = { key, name, purpose: MESSAGES_PURPOSE, permissions: APP_PERMISSIONS };
   await enqueue(`Approve the device ${name}`, { case: "addDevice", value: { device: entry, consent } });
 }

@@ -3,34 +3,46 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { beginSession, device } from "../device/device.ts";
 import type { KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
 import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
+import { keepOpeners } from "../messages/openers.ts";
 import { proveKeys } from "../node/facts.ts";
 import { identities } from "../node/identities.ts";
 import { deliver } from "../outbox/delivery.ts";
 import { createEntry } from "../outbox/entry.ts";
 import { didKey, didOf, identifierOf, keyOf } from "../protocol/did.ts";
 import { ensure, equal, sha256, toHex, u8 } from "../protocol/encoding.ts";
-import { formatCode, parseCode, PREFIX_BYTES, rotationKey, SECRET_BYTES } from "../protocol/recovery.ts";
-import { type Key, newKey, signConsent } from "../protocol/signing.ts";
+import { formatCode, parseCode, PREFIX_BYTES, rotationKey, rotationSeed, SECRET_BYTES } from "../protocol/recovery.ts";
+import { type Key, keyFromSeed, signConsent } from "../protocol/signing.ts";
 
 /** An account that exists only in memory. */
-export type NewAccount = { did: string; key: Key; recoveryCode: string; registration: RegisterIdentity };
+export type NewAccount = {
+  did: string;
+  key: Key;
+  seed: Uint8Array;
+  recoveryCode: string;
+  registration: RegisterIdentity;
+};
+
+/** A seed is never stored: only the non-extractable keys that come from it. */
+const generateSeed = () => crypto.getRandomValues(new Uint8Array(32));
 
 /** Generates an account's keys. It stores and sends nothing, so the user can save the recovery code first. */
 export async function generateAccount(): Promise<NewAccount> {
   const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
   const recoveryKey = await rotationKey(secret);
-  const key = await newKey();
+  const seed = generateSeed();
+  const key = await keyFromSeed(seed);
   const signingKey = didKey(key.publicKey);
   const registration = create(RegisterIdentitySchema, {
     signingKey,
     rotationKeys: [didKey(recoveryKey.publicKey), signingKey],
   });
   const did = didOf(toBinary(RegisterIdentitySchema, registration));
-  return { did, key, registration, recoveryCode: formatCode(secret, identifierOf(did)) };
+  return { did, key, seed, registration, recoveryCode: formatCode(secret, identifierOf(did)) };
 }
 
 /** Stores the key, and puts the registration and the profile into the outbox. */
-export async function registerAccount({ did, key, registration }: NewAccount, name: string): Promise<void> {
+export async function registerAccount({ did, key, seed, registration }: NewAccount, name: string): Promise<void> {
+  await keepOpeners(seed);
   await beginSession({ did, key, isConfirmed: false }, [
     createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
     createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
@@ -41,7 +53,9 @@ export async function registerAccount({ did, key, registration }: NewAccount, na
 export async function requestApproval(did: string): Promise<void> {
   const { signingKey } = await proveKeys(did);
   if (!signingKey) throw new Error("Nobody on this chain has that DID.");
-  await beginSession({ did, key: await newKey(), isConfirmed: false });
+  const seed = generateSeed();
+  await keepOpeners(seed);
+  await beginSession({ did, key: await keyFromSeed(seed), isConfirmed: false });
 }
 
 /** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */
@@ -61,7 +75,8 @@ export async function recoverAccount(typedCode: string, onRetry: (error: unknown
     );
   }
 
-  const key = await newKey();
+  const seed = generateSeed();
+  const key = await keyFromSeed(seed);
   const signingKey = didKey(key.publicKey);
   const value = {
     identity: did,
@@ -76,6 +91,7 @@ export async function recoverAccount(typedCode: string, onRetry: (error: unknown
     key: recoveryKey,
     onRetry,
   });
+  await keepOpeners(seed, rotationSeed(code.secret));
   await beginSession({ did, key, isConfirmed: false });
 }
 

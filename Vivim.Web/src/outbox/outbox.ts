@@ -18,11 +18,16 @@ export async function enqueue(summary: string, action: Action, content?: Content
  * Adds an action that is of no use without its caller, and returns once the chain has accepted it.
  * A refusal or `signal` discards the entry, unless it is signed and still under way.
  */
-export async function enqueueAndWait(summary: string, action: Action, signal: AbortSignal): Promise<void> {
+export async function enqueueAndWait(
+  summary: string,
+  action: Action,
+  signal: AbortSignal,
+  content?: Content,
+): Promise<void> {
   signal.throwIfAborted();
   const database = await openDatabase();
   // No tab can report on the entry before these listeners exist: they follow in the task that commits it.
-  const id = await addEntry(summary, action);
+  const id = await addEntry(summary, action, content);
   if (id === undefined) throw new Error("This action is already in the outbox.");
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const abort = () => reject(signal.reason);

@@ -3,6 +3,7 @@ import { Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
+import { getChatHref } from "../chat/address.ts";
 import { getViewer } from "../device/device.ts";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
@@ -86,6 +87,11 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
               <EditButton profile={profile} />
             ) : (
               <>
+                {getViewer() && (
+                  <Button asChild size="sm" variant="secondary">
+                    <Link href={getChatHref(did)}>Message</Link>
+                  </Button>
+                )}
                 <FriendButton person={profile} />
                 <FollowButton person={profile} />
               </>

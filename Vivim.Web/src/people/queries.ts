@@ -6,7 +6,7 @@ import { people } from "../node/clients.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
-import { isDid, parseDid, parseShortDid } from "../protocol/did.ts";
+import { identifierOf, isDid, parseDid, parseShortDid } from "../protocol/did.ts";
 import { ensure, toHex } from "../protocol/encoding.ts";
 
 /** Enough to name somebody. */
@@ -56,12 +56,15 @@ export function usePeopleSearch(query: string | undefined, limit = 50): UseQuery
 
 async function searchPeople(query: string, limit: number, signal: AbortSignal): Promise<PersonProfile[]> {
   const minHeight = getMinHeight();
-  const prefix = parseShortDid(query);
+  const whole = parseDid(query);
+  // The node's search leaves out a person who has no profile.
+  const prefix = whole ? identifierOf(whole).subarray(0, 10) : parseShortDid(query);
   if (prefix) {
     const { identities } = await import("../node/identities.ts").catch(throwLoadError);
     const { did } = await identities.completeDid({ prefix: toHex(prefix), minHeight }, { signal });
     // A long name can look like a short DID, so the search goes on if nobody has it.
-    if (did) return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles;
+    if (did && (!whole || did === whole))
+      return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles;
   }
-  return (await people.searchPeople({ query: parseDid(query) ?? query, limit, minHeight }, { signal })).profiles;
+  return (await people.searchPeople({ query: whole ?? query, limit, minHeight }, { signal })).profiles;
 }

@@ -43,7 +43,8 @@ export function useFriendStatus(did: string): FriendStatus | undefined {
   }
 }
 
-async function proveFriendStatus(did: string): Promise<FriendStatus> {
+/** Proves the user's friendship with a person. */
+export async function proveFriendStatus(did: string): Promise<FriendStatus> {
   const viewer = getViewer();
   if (!viewer) return "none";
   const { value } = await prove(stateKey.friendship(viewer, did));

@@ -9,7 +9,8 @@ import { cn } from "../ui/cn.ts";
 import { useNearViewport } from "../ui/hooks.ts";
 import { BlobImage } from "./BlobImage.tsx";
 
-const MAX_PICTURE_BYTES = 20_000_000;
+/** A larger picture is offered as a download. */
+export const MAX_PICTURE_BYTES = 20_000_000;
 
 /** `onUnsupported` is called if the file is too large, or this browser cannot decode it. */
 type Props = { picture: Attachment; className?: string; onUnsupported?: () => void };

@@ -4,6 +4,9 @@ import { cidOf } from "../protocol/cid.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { isHeic } from "./formats.ts";
 
+/** The longest side of a picture in a post or a message, in pixels. */
+export const PICTURE_SIDE = 2_048;
+
 const MAX_SOURCE_MB = 50;
 const MAX_OPAQUE_PNG_BYTES = 1_000_000;
 const JPEG_QUALITY = 0.86;

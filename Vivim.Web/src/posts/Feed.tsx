@@ -1,20 +1,25 @@
 import { ArrowUp } from "lucide-react";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
 import { showPageStart } from "../app/navigation.ts";
 import { getViewer } from "../device/device.ts";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { throwLoadError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Button } from "../ui/button.tsx";
 import { LoadMore, QueryFallback } from "../ui/list.tsx";
 import { PendingPost, usePendingPosts } from "./PendingPost.tsx";
 import { Post } from "./Post.tsx";
+import { useMergedRows } from "./private-posts.ts";
 import { useFeed } from "./useFeed.ts";
+
+const PrivatePost = lazy(() => import("../chat/PrivatePost.tsx").catch(throwLoadError));
 
 type Props = { kind: FeedKind; subject?: string; empty: ReactNode };
 
 /** A list of posts, newest first. Other people's new posts wait behind a button, so that it never jumps. */
 export function Feed({ kind, subject = "", empty }: Props): ReactNode {
   const { query, posts, newer, showNewer } = useFeed(kind, subject);
+  const rows = useMergedRows(kind, subject, posts, query.data !== undefined && !query.hasNextPage);
   const unsent = usePendingPosts(posts);
   const hasOwnPosts = kind === FeedKind.PROFILE ? subject === getViewer() : kind !== FeedKind.SEARCH;
   const pending = hasOwnPosts ? unsent.toReversed() : [];
@@ -43,11 +48,11 @@ export function Feed({ kind, subject = "", empty }: Props): ReactNode {
       {pending.map((post) => (
         <PendingPost key={post.id} pending={post} />
       ))}
-      {posts.map(({ id }) => (
-        <Post key={id} id={id} />
+      {rows.map(({ id, isPrivate }) => (
+        <Suspense key={id}>{isPrivate ? <PrivatePost id={id} /> : <Post id={id} />}</Suspense>
       ))}
       {!query.data && <QueryFallback query={query} />}
-      {query.data && !query.hasNextPage && posts.length + pending.length === 0 && empty}
+      {query.data && !query.hasNextPage && rows.length + pending.length === 0 && empty}
       <LoadMore query={query} />
     </div>
   );

@@ -7,7 +7,7 @@ import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
 
 /** What never changes about a post. */
-export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo">;
+export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo" | "timeMs">;
 
 /** One page of a feed. `firstCursor` is that of the first post that the node has listed. */
 export type PostPage = { posts: PostRef[]; firstCursor: string; nextPageToken: string };

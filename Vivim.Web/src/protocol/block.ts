@@ -70,22 +70,29 @@ export function verifyCertificate(certified: CertifiedHeader, set: ValidatorSet)
   return signers;
 }
 
-/**
- * Finds a transaction in a block, verifies its signature, and returns the signer's key.
- * The id covers the body, so the block needs no certificate.
- */
-export function signerOf(block: Uint8Array, chainId: string, id: Uint8Array): Uint8Array {
+/** Finds a transaction in a block, and verifies its signature. The id covers the body, so the block needs no certificate. */
+export function findTransaction(
+  block: Uint8Array,
+  chainId: string,
+  id: Uint8Array,
+): { body: Uint8Array; signer: Uint8Array } {
   const reader = new Reader(block);
   readHeader(reader);
   const count = reader.u32();
   for (let i = 0; i < count; i++) {
-    const message = frame("vivim/transaction/v1", chainId, reader.bytes(4096));
+    const body = reader.bytes(4096);
+    const message = frame("vivim/transaction/v1", chainId, body);
     const signer = reader.raw(32);
     const signature = reader.raw(64);
     if (equal(sha256(message), id)) {
       ensure(isSignedBy(signer, message, signature), "the transaction has a bad signature");
-      return signer;
+      return { body, signer };
     }
   }
   throw new Invalid("the block lacks the transaction");
+}
+
+/** Returns the key that has signed a transaction of a block. */
+export function signerOf(block: Uint8Array, chainId: string, id: Uint8Array): Uint8Array {
+  return findTransaction(block, chainId, id).signer;
 }

@@ -13,9 +13,11 @@ const DOMAIN = "vivim/recovery/v1";
 
 const checksum = (secret: Uint8Array, prefix: Uint8Array) => sha256(text(DOMAIN), secret, prefix).subarray(0, 4);
 
-/** Derives the identity's strongest rotation key from the code's secret. */
-export const rotationKey = (secret: Uint8Array): Promise<Key> =>
-  keyFromSeed(hkdf(hash, secret, utf8(DOMAIN), utf8("rotation"), 32));
+/** Derives the seed of the identity's strongest rotation key from the code's secret. */
+export const rotationSeed = (secret: Uint8Array): Uint8Array => hkdf(hash, secret, utf8(DOMAIN), utf8("rotation"), 32);
+
+/** Derives that key. */
+export const rotationKey = (secret: Uint8Array): Promise<Key> => keyFromSeed(rotationSeed(secret));
 
 /** Formats a code as 12 groups of 4 characters. */
 export function formatCode(secret: Uint8Array, identifier: Uint8Array): string {

@@ -32,7 +32,8 @@ export async function keyFromSeed(seed: Uint8Array): Promise<Key> {
   return { privateKey, publicKey: base64urlnopad.decode(x!) };
 }
 
-async function sign(key: Key, message: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+/** Signs a framed message. */
+export async function sign(key: Key, message: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, message));
 }
 

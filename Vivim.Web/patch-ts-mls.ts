@@ -1,0 +1,43 @@
+// Corrects ts-mls 1.6.4 as it is bundled: docs/internals/interop.md#mls. The build fails if a patch no longer applies.
+import type { Plugin } from "vite";
+
+const FOLDER = "/node_modules/ts-mls/dist/src/";
+
+const PATCHES = [
+  {
+    // RFC 9420 §12.4.3.1 only asks the nodes between a leaf and the listing node to list that leaf too.
+    file: "clientState.js",
+    before: "!arraysEqual(dpNode.parent.unmergedLeaves, n.parent.unmergedLeaves)",
+    after: "dp.indexOf(parentIdx) < dp.indexOf(i) && !dpNode.parent.unmergedLeaves.includes(unmergedLeaf)",
+  },
+  {
+    // The same commit may have given the leaf to somebody else.
+    file: "clientState.js",
+    before: "mutatedTree[leafToNodeIndex(toLeafIndex(state.privatePath.leafIndex))] === undefined",
+    after: "grouped.remove.some(({ proposal }) => proposal.remove.removed === state.privatePath.leafIndex)",
+  },
+  {
+    // Without a path, a commit of adds brings no fresh randomness, and a restored store would repeat its keys.
+    file: "createCommit.js",
+    before: "newPrivateKey] = res.needsUpdatePath",
+    after: "newPrivateKey] = true",
+  },
+];
+
+/** The Vite plugin. It also leaves out the libraries of the cipher suites that we do not use. */
+export function patchTsMls(): Plugin {
+  return {
+    name: "patch-ts-mls",
+    config: () => ({ optimizeDeps: { exclude: ["ts-mls"] } }),
+    transform(source, id) {
+      const file = id.split("?")[0]?.split(FOLDER)[1];
+      if (file === undefined) return undefined;
+      let code = source.replaceAll(/import\("@(?:hpke|noble)\/[^"]+"\)/g, "Promise.reject()");
+      for (const { before, after } of PATCHES.filter((patch) => patch.file === file)) {
+        if (!code.includes(before)) this.error(`ts-mls has changed: ${file} lacks ${before}`);
+        code = code.replace(before, after);
+      }
+      return { code, map: null };
+    },
+  };
+}

@@ -1,0 +1,112 @@
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { MessageCircle } from "lucide-react";
+import { type ReactNode, useEffect, useState } from "react";
+import { Link } from "wouter";
+import { Page } from "../app/Page.tsx";
+import { requireSession } from "../device/device.ts";
+import { subscribe } from "../device/tabs.ts";
+import { isConversation, isOfFriends } from "../messages/events/conversation.ts";
+import { reasonOf } from "../messages/failures.ts";
+import { sync } from "../messages/operations.ts";
+import { Alert, ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { cn } from "../ui/cn.ts";
+import { EmptyState } from "../ui/list.tsx";
+import { ASSISTANT, findThread, getChatHref } from "./address.ts";
+import { AssistantThread } from "./assistant/AssistantThread.tsx";
+import { ChatList } from "./ChatList.tsx";
+import { ConversationThread } from "./conversation/ConversationThread.tsx";
+import { NewChatMenu } from "./NewChatMenu.tsx";
+
+const MAX_WARNINGS = 3;
+
+/** One list of people, circles and assistants, beside the open chat. A narrow screen shows one of the two. */
+export default function ChatPage({ segment = "" }: { segment?: string }): ReactNode {
+  // Some programs escape the colons of a shared link.
+  const target = segment.replace(/%3a/gi, ":");
+  return (
+    <div className="flex h-[calc(100dvh-3.5rem)] flex-col sm:h-dvh">
+      <div className={cn("shrink-0", target && "max-md:sr-only")}>
+        <Page title="Chat" aside={<NewChatMenu />}>
+          {null}
+        </Page>
+      </div>
+      <DeviceNotices />
+      <div className="flex min-h-0 grow">
+        <nav
+          aria-label="Chats"
+          className={cn("w-full shrink-0 overflow-y-auto md:w-72 md:border-e", target && "max-md:hidden")}
+        >
+          <ChatList current={target} />
+        </nav>
+        <div className={cn("flex min-w-0 grow flex-col", !target && "max-md:hidden")}>{renderTarget(target)}</div>
+      </div>
+    </div>
+  );
+}
+
+function renderTarget(target: string): ReactNode {
+  const thread = findThread(target);
+  if (thread || target === ASSISTANT) return <AssistantThread key={target} id={thread} />;
+  if (isConversation(target) && !isOfFriends(target) && target !== requireSession().did) {
+    return <ConversationThread key={target} id={target} />;
+  }
+  const action = (
+    <Button asChild>
+      <Link href={getChatHref(ASSISTANT)}>Ask your assistant</Link>
+    </Button>
+  );
+  return (
+    <EmptyState icon={MessageCircle} title={target ? "There is no such chat" : "Choose a chat"} action={action}>
+      Messages to people and circles are encrypted in this browser. No operator can read them.
+    </EmptyState>
+  );
+}
+
+/** Says why this browser cannot receive, and what it has refused. */
+function DeviceNotices(): ReactNode {
+  const { error, refetch } = useQuery({
+    queryKey: ["mailbox"],
+    queryFn: () => sync("if-missing").then(() => true),
+    staleTime: 0,
+  });
+  const move = useMutation({ mutationFn: () => sync("move") });
+  const [warnings, setWarnings] = useState<string[]>([]);
+  useEffect(() => subscribe("messageWarnings", (added) => setWarnings([...new Set(added)].slice(0, MAX_WARNINGS))), []);
+  useEffect(() => subscribe("streamOpened", () => refetch()), [refetch]);
+  useEffect(() => subscribe("sent", () => error && refetch()), [error, refetch]);
+
+  const reason = reasonOf(error);
+  if (reason === "SIGNER_NOT_AUTHORIZED") {
+    return (
+      <Alert variant="warning" className="m-2">
+        This browser is approved without messages. Sign out in Settings, and have it approved again. At the command
+        line, add <code>--allow message</code>.
+      </Alert>
+    );
+  }
+  if (reason === "MAILBOX_ELSEWHERE") {
+    return (
+      <Alert variant="warning" className="m-2">
+        Your mailbox is at another operator. Open its app, or{" "}
+        <button type="button" className="link" onClick={() => move.mutate()}>
+          move the mailbox here
+        </button>
+        .
+      </Alert>
+    );
+  }
+  if (warnings.length === 0) return <ErrorAlert error={error ?? move.error} className="m-2" />;
+  return (
+    <Alert variant="warning" className="m-2">
+      {warnings.map((warning) => (
+        <p key={warning} className="line-clamp-2">
+          {warning}
+        </p>
+      ))}
+      <button type="button" className="link" onClick={() => setWarnings([])}>
+        Dismiss
+      </button>
+    </Alert>
+  );
+}

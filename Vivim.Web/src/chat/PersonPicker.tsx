@@ -1,0 +1,55 @@
+import { type ReactNode, useState } from "react";
+import { requireSession } from "../device/device.ts";
+import { Avatar } from "../people/Avatar.tsx";
+import { Name } from "../people/Name.tsx";
+import { usePeopleSearch } from "../people/queries.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Field } from "../ui/field.tsx";
+import { useDebounced } from "../ui/hooks.ts";
+import { Input } from "../ui/input.tsx";
+
+const DEBOUNCE_MS = 150;
+const MAX_RESULTS = 6;
+
+type Props = { label: string; excluded: string[]; onPick: (did: string) => void };
+
+/** Finds another person by name or DID. */
+export function PersonPicker({ label, excluded, onPick }: Props): ReactNode {
+  const [typed, setTyped] = useState("");
+  const query = useDebounced(typed.trim().replace(/^@/, ""), DEBOUNCE_MS);
+  const search = usePeopleSearch(query || undefined, MAX_RESULTS);
+  const found = search.data?.filter(({ did }) => did !== requireSession().did && !excluded.includes(did));
+
+  function pick(did: string): void {
+    setTyped("");
+    onPick(did);
+  }
+
+  return (
+    <div className="grid grid-cols-1 gap-1">
+      <Field label={label}>
+        <Input
+          type="search"
+          value={typed}
+          onChange={(event) => setTyped(event.target.value)}
+          // Enter must not submit the form around it.
+          onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
+        />
+      </Field>
+      <ErrorAlert error={search.error} />
+      {typed && found?.length === 0 && <p className="p-2 text-sm text-muted-foreground">Nobody found.</p>}
+      {typed &&
+        found?.map(({ did }) => (
+          <button
+            key={did}
+            type="button"
+            className="flex items-center gap-3 rounded-xl p-2 hover:bg-muted"
+            onClick={() => pick(did)}
+          >
+            <Avatar did={did} className="size-8" />
+            <Name did={did} />
+          </button>
+        ))}
+    </div>
+  );
+}

@@ -1,0 +1,59 @@
+import { Lock } from "lucide-react";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { requireSession } from "../device/device.ts";
+import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
+import { isOfFriends } from "../messages/events/conversation.ts";
+import { useHiddenPeople } from "../moderation/preferences.ts";
+import { AvatarLink } from "../people/Avatar.tsx";
+import { NameLink } from "../people/Name.tsx";
+import { formatAge, formatDateTime } from "../text/format.ts";
+import { Badge } from "../ui/badge.tsx";
+import { getChatHref } from "./address.ts";
+import { formatCircle } from "./ChatIdentity.tsx";
+import { MessageBody } from "./conversation/MessageBody.tsx";
+import { MessageMenu } from "./conversation/MessageMenu.tsx";
+import { EarlierTexts } from "./EarlierTexts.tsx";
+import { useConversations, useMessage, useMessageOptions } from "./queries.ts";
+
+/** A post for friends or a circle, which this browser has decrypted. */
+export default function PrivatePost({ id }: { id: string }): ReactNode {
+  const post = useMessage(id).data;
+  const circle = useConversations().data?.find((one) => one.id === post?.conversation);
+  const hidden = useHiddenPeople().data;
+  const options = useMessageOptions();
+  if (!post || hidden?.mute.includes(post.sender) || hidden?.block.includes(post.sender)) return null;
+
+  const { sender, conversation, earlierTexts } = post;
+  const isOwn = sender === requireSession().did;
+  const isForFriends = isOfFriends(conversation);
+  const canWrite = isForFriends ? isOwn : (circle?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
+  const timeMs = post.sequence / 1_000n;
+  return (
+    <article className="flex gap-3 border-b px-4 py-3">
+      <AvatarLink did={sender} />
+      <div className="grid min-w-0 grow grid-cols-1 gap-1">
+        <div className="flex items-center gap-1.5">
+          <NameLink did={sender} />
+          <span title={formatDateTime(timeMs)} className="grow text-sm whitespace-nowrap text-muted-foreground">
+            · {post.isPending ? "not sent yet" : formatAge(Number(timeMs), Date.now())}
+          </span>
+          <MessageMenu message={post} options={canWrite ? options : undefined} />
+        </div>
+        <MessageBody message={post} />
+        {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
+        <div className="mt-1 flex items-center gap-3 text-sm">
+          <Badge variant="success" className="min-w-0">
+            <Lock className="shrink-0" />
+            <span className="truncate">{isForFriends ? "Friends" : `Circle ${formatCircle(circle?.roster)}`}</span>
+          </Badge>
+          {!(isForFriends && isOwn) && (
+            <Link href={getChatHref(isForFriends ? sender : conversation)} className="link shrink-0">
+              {isForFriends ? "Answer by message" : "Open the circle"}
+            </Link>
+          )}
+        </div>
+      </div>
+    </article>
+  );
+}

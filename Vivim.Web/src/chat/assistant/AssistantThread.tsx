@@ -1,0 +1,192 @@
+import { type AppendMessage, type MessageState, ThreadPrimitive, useExternalStoreRuntime } from "@assistant-ui/react";
+import { useIsMutating, useMutation } from "@tanstack/react-query";
+import { Ellipsis, Share2, Sparkles, Trash2 } from "lucide-react";
+import { type ReactNode, useCallback, useMemo, useState } from "react";
+import { navigate } from "wouter/use-browser-location";
+import { requireSession } from "../../device/device.ts";
+import { ChatAnswerState, type ChatThreadMessage, ChatAuthor } from "../../gen/vivim/v1/chat_pb.js";
+import { queryClient } from "../../node/query-client.ts";
+import { ErrorAlert } from "../../ui/alert.tsx";
+import { Button } from "../../ui/button.tsx";
+import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
+import { DropdownMenu, DropdownMenuItem } from "../../ui/dropdown-menu.tsx";
+import { EmptyState, QueryFallback } from "../../ui/list.tsx";
+import { toast, toastError } from "../../ui/toast.tsx";
+import { ASSISTANT, getChatHref, ofThread } from "../address.ts";
+import { AiBadge, ChatIcon } from "../ChatIdentity.tsx";
+import { EditDialog } from "../EditDialog.tsx";
+import { chat, EMBEDDED, formatDollars, useChatConfig } from "../service.ts";
+import { ShareDialog } from "../ShareDialog.tsx";
+import { type Quote, shareQuotes } from "../sharing.ts";
+import { ChatComposer, getText, LoadEarlier, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
+import { Answer, convertMessage, Question } from "./AssistantMessage.tsx";
+import { ask, loadEarlier, selectCurrent, useThread } from "./threads.ts";
+
+const SUGGESTIONS = ["Post hello to my friends", "Create a circle called Family", "Make a poll: Lunch? Soup, salad"];
+const NONE: ChatThreadMessage[] = [];
+
+/** A thread with the user's assistant. Without an id, the first question creates one. */
+export function AssistantThread({ id }: { id: string | undefined }): ReactNode {
+  const [thread] = useState(() => id ?? crypto.randomUUID().replaceAll("-", ""));
+  const query = useThread(id);
+  const all = query.data ?? NONE;
+  const messages = useMemo(() => selectCurrent(all), [all]);
+  const [edited, setEdited] = useState<ChatThreadMessage>();
+  const canEdit = useChatConfig().data?.config?.messageOptions?.allowEditing;
+  const isRunning = messages.at(-1)?.state === ChatAnswerState.RUNNING;
+  const isActing = useIsMutating({ mutationKey: ["tool", thread] }) > 0;
+  const first = all[0]?.number ?? 1n;
+
+  const send = useMutation({
+    mutationFn: (text: string) => ask(thread, text),
+    onSuccess: () => id ?? navigate(getChatHref(ofThread(thread)), { replace: true }),
+    onError: (_, text) => restoreDraft(id ?? ASSISTANT, text),
+  });
+  const runtime = useExternalStoreRuntime({
+    messages,
+    convertMessage: useCallback((message: ChatThreadMessage) => convertMessage(thread, message), [thread]),
+    isRunning,
+    // A question would end the call whose act is still running.
+    isSendDisabled: send.isPending || isActing,
+    hasEarlier: first > 1n,
+    onLoadEarlier: () => loadEarlier(thread, first).catch(toastError),
+    onNew: async (message: AppendMessage) => send.mutate(getText(message)),
+    onCancel: () => chat.stopChatAnswer({ thread }).then(() => undefined, toastError),
+  });
+
+  function renderMessage({ metadata }: MessageState): ReactNode {
+    const message = metadata.custom.source as ChatThreadMessage | undefined;
+    if (message?.role !== ChatAuthor.PERSON) return message && <Answer message={message} />;
+    const isLast = message.number === messages.findLast(({ role }) => role === ChatAuthor.PERSON)?.number;
+    const earlier = all.filter(
+      ({ role, number }) => role === ChatAuthor.PERSON && number >= message.replaces && number < message.number,
+    );
+    return (
+      <Question
+        message={message}
+        earlier={earlier.map(({ text }) => text)}
+        onEdit={canEdit && isLast && !isRunning ? () => setEdited(message) : undefined}
+      />
+    );
+  }
+
+  return (
+    <>
+      <ThreadFrame
+        runtime={runtime}
+        draftKey={id ?? ASSISTANT}
+        header={<Header thread={id} messages={messages} />}
+        intro={
+          !id ? <Welcome /> : !query.data ? <QueryFallback query={query} rows={2} /> : first > 1n && <LoadEarlier />
+        }
+        renderMessage={renderMessage}
+        footer={
+          <>
+            <ErrorAlert error={send.error} />
+            <ChatComposer placeholder="Ask your assistant" isRunning={isRunning} />
+          </>
+        }
+      />
+      {edited && (
+        <EditDialog
+          text={edited.text}
+          description="The assistant answers again."
+          onSave={(text) => ask(thread, text, true)}
+          onClose={() => setEdited(undefined)}
+        />
+      )}
+    </>
+  );
+}
+
+function Welcome(): ReactNode {
+  const { data } = useChatConfig();
+  const suggestions = data?.config?.toolOptions?.enabled && (
+    <div className="flex flex-wrap justify-center gap-2">
+      {SUGGESTIONS.map((prompt) => (
+        <ThreadPrimitive.Suggestion key={prompt} prompt={prompt} send asChild>
+          <Button variant="outline" size="sm">
+            {prompt}
+          </Button>
+        </ThreadPrimitive.Suggestion>
+      ))}
+    </div>
+  );
+  return (
+    <EmptyState icon={Sparkles} title="Your assistant" action={suggestions}>
+      It acts only when you approve. Your operator stores these threads, and can read them.
+      {data?.model === EMBEDDED && " You have the embedded model, which knows only a few English phrases."}
+    </EmptyState>
+  );
+}
+
+function Header({ thread, messages }: { thread: string | undefined; messages: ChatThreadMessage[] }): ReactNode {
+  const { model, allowance } = useChatConfig().data ?? {};
+  const [dialog, setDialog] = useState<"share" | "delete">();
+  const onClose = () => setDialog(undefined);
+  const hasBudget = allowance !== undefined && allowance.dailyBudgetMicros > 0n;
+
+  async function remove(): Promise<void> {
+    await chat.deleteChatThread({ thread });
+    navigate("/chat", { replace: true });
+    await queryClient.invalidateQueries({ queryKey: ["chat", "threads"] });
+  }
+
+  const trigger = (
+    <Button variant="ghost" size="icon" aria-label="Thread options">
+      <Ellipsis />
+    </Button>
+  );
+  return (
+    <>
+      <ChatIcon icon={Sparkles} />
+      <div className="min-w-0 grow">
+        <h2 className="flex items-center gap-2 font-semibold">
+          Assistant <AiBadge name={model} />
+        </h2>
+        <p className="truncate text-xs text-muted-foreground">
+          Not end-to-end encrypted
+          {hasBudget &&
+            ` · ${formatDollars(allowance.spentMicros)} of ${formatDollars(allowance.dailyBudgetMicros)} today`}
+        </p>
+      </div>
+      {thread && (
+        <DropdownMenu trigger={trigger}>
+          <DropdownMenuItem onSelect={() => setDialog("share")}>
+            <Share2 />
+            Share to a circle
+          </DropdownMenuItem>
+          <DropdownMenuItem onSelect={() => setDialog("delete")}>
+            <Trash2 />
+            Delete thread
+          </DropdownMenuItem>
+        </DropdownMenu>
+      )}
+      {dialog === "share" && (
+        <ShareDialog
+          description="Its members get the questions and answers that are shown here."
+          onShare={({ circle }) =>
+            shareQuotes(messages.filter(({ text }) => text).map(quote), circle).then(() =>
+              toast("The thread is shared."),
+            )
+          }
+          onClose={onClose}
+        />
+      )}
+      {dialog === "delete" && (
+        <ConfirmDialog
+          title="Delete this thread?"
+          description="The node erases its messages."
+          confirmLabel="Delete"
+          onConfirm={remove}
+          onClose={onClose}
+        />
+      )}
+    </>
+  );
+}
+
+function quote({ role, text, createdMs, charge }: ChatThreadMessage): Quote {
+  const ai = role === ChatAuthor.PERSON ? "" : charge?.model || "assistant";
+  return { author: requireSession().did, timestampMs: createdMs, text, ai };
+}

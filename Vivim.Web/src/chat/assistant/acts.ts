@@ -1,0 +1,66 @@
+// Runs the assistant's approved acts with this browser's key: docs/spec/chat.md#tools. Each returns what the model is told.
+import type { z } from "zod";
+import { requireSession } from "../../device/device.ts";
+import { FriendshipStep } from "../../gen/vivim/v1/transaction_pb.js";
+import { ofCircle, ofFriends } from "../../messages/events/conversation.ts";
+import { createCircle, type Sent, sendMessage } from "../../messages/operations.ts";
+import { describeError } from "../../node/errors.ts";
+import { download } from "../../node/files.ts";
+import { enqueueAndWait } from "../../outbox/outbox.ts";
+import { proveFriendStatus } from "../../people/relations.ts";
+import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
+import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
+import { listMentions } from "../../text/mentions.ts";
+import { toCircleDraft } from "../CircleFields.tsx";
+import type { circleSchema, friendRequestSchema, postSchema } from "./schemas.ts";
+
+/** An approved act goes on even if the user leaves its card. */
+const NEVER = new AbortController().signal;
+
+const describe = ({ isDelivered }: Sent, noun: string) =>
+  `The ${noun} ${isDelivered ? "is sent" : "waits in the outbox"}.`;
+
+/** Publishes a post, or encrypts it to its audience. */
+export async function createPost({
+  content: text,
+  visibility,
+  circle = "",
+  attachments = [],
+}: z.infer<typeof postSchema>): Promise<string> {
+  const pictures = await Promise.all(
+    attachments.map(async (cid) =>
+      preparePicture(new File([await download(cid, MAX_PICTURE_BYTES, NEVER)], cid), PICTURE_SIDE),
+    ),
+  );
+  if (visibility === "public") {
+    const action = { case: "post", value: { mentions: listMentions(text) } } as const;
+    await enqueueAndWait("Publish a post", action, NEVER, { text, attachments: pictures });
+    return "The post is published.";
+  }
+  const conversation = visibility === "friends" ? ofFriends(requireSession().did) : ofCircle(circle);
+  const files = pictures.map(({ file, mediaType }) => ({ file, mediaType, name: "picture", alt: "" }));
+  return describe(await sendMessage(conversation, { isPost: true, content: { text } }, files), "post");
+}
+
+/** Asks for a friendship on the chain. The text goes as an encrypted message, which a stranger sees as a request. */
+export async function sendFriendRequest({ did, message = "" }: z.infer<typeof friendRequestSchema>): Promise<string> {
+  const status = await proveFriendStatus(did);
+  if (status === "friends") throw new Error("You are friends already.");
+  if (status === "outgoing") throw new Error("You have asked this person already.");
+  const step = status === "incoming" ? FriendshipStep.ACCEPT : FriendshipStep.REQUEST;
+  await enqueueAndWait("Send a friend request", { case: "changeFriendship", value: { person: did, step } }, NEVER);
+  const outcome = status === "incoming" ? "The two are friends now." : "The friend request is sent.";
+  if (!message.trim()) return outcome;
+  try {
+    return `${outcome} ${describe(await sendMessage(did, { content: { text: message } }), "message")}`;
+  } catch (error) {
+    return `${outcome} Its message is not: ${describeError(error)}`;
+  }
+}
+
+/** Creates a circle, and invites its members. */
+export async function createCircleWith(values: z.infer<typeof circleSchema>): Promise<string> {
+  const { problem } = await createCircle(toCircleDraft(values));
+  if (problem) return problem;
+  return values.members?.length ? "The circle is created, and its members are invited." : "The circle is created.";
+}

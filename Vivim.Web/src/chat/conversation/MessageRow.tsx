@@ -1,0 +1,110 @@
+import { MessagePrimitive } from "@assistant-ui/react";
+import { Reply } from "lucide-react";
+import type { ReactNode } from "react";
+import { requireSession } from "../../device/device.ts";
+import { MessageType } from "../../gen/vivim/v1/message_pb.js";
+import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
+import type { Message } from "../../messages/events/view.ts";
+import { AvatarLink } from "../../people/Avatar.tsx";
+import { Mention, NameLink } from "../../people/Name.tsx";
+import { isDid } from "../../protocol/did.ts";
+import { formatDateTime } from "../../text/format.ts";
+import { excerpt } from "../../text/plain.ts";
+import { cn } from "../../ui/cn.ts";
+import { EarlierTexts } from "../EarlierTexts.tsx";
+import { useMessage } from "../queries.ts";
+import { AiBadge } from "../ChatIdentity.tsx";
+import { describeMessage } from "./describe.ts";
+import { MessageBody } from "./MessageBody.tsx";
+import { MessageMenu } from "./MessageMenu.tsx";
+
+/** Without options, the user cannot write to the conversation. */
+type Props = {
+  message: Message;
+  translation?: string;
+  options?: ChatMessageOptions;
+  onReply: (message: Message) => void;
+};
+
+const VERBS: Record<string, string> = {
+  create: "created the circle",
+  invite: "invited",
+  join: "joined",
+  leave: "left",
+  remove: "removed",
+};
+
+/** One message of an encrypted conversation. */
+export function MessageRow({ message, translation, options, onReply }: Props): ReactNode {
+  if (message.type === MessageType.SYSTEM) return <SystemLine message={message} />;
+  const { sender, reactions, earlierTexts } = message;
+  const isOwn = sender === requireSession().did;
+  const notes = [
+    message.isPost && "Post",
+    message.isPending ? "Not sent yet" : formatDateTime(message.sequence / 1_000n),
+    message.expiresMs > 0n && `expires ${formatDateTime(message.expiresMs)}`,
+    message.isByFormerKey && "signed by a key that has since been removed",
+  ];
+  return (
+    <MessagePrimitive.Root asChild>
+      <article className={cn("flex items-start gap-2", isOwn && "flex-row-reverse")}>
+        {!isOwn && <AvatarLink did={sender} className="size-8" />}
+        <div className={cn("flex max-w-[80%] min-w-0 flex-col gap-0.5", isOwn ? "items-end" : "items-start")}>
+          <div className={cn("flex max-w-full text-sm", isOwn && "sr-only")}>
+            {isOwn ? "You" : <NameLink did={sender} />}
+          </div>
+          <div
+            className={cn(
+              "max-w-full rounded-2xl px-3.5 py-2",
+              isOwn ? "rounded-se-md bg-accent" : "rounded-ss-md bg-muted",
+            )}
+          >
+            {message.replyTo && <Parent id={message.replyTo} />}
+            <MessageBody message={message} translation={translation} canVote={options !== undefined} />
+          </div>
+          {reactions.length > 0 && (
+            <ul aria-label="Reactions" className="flex flex-wrap gap-1 text-sm">
+              {[...Map.groupBy(reactions, ({ emoji }) => emoji)].map(([emoji, { length }]) => (
+                <li key={emoji} className="overflow-hidden rounded-full border px-2">
+                  <bdi>{excerpt(emoji, 4)}</bdi> {length}
+                </li>
+              ))}
+            </ul>
+          )}
+          {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
+          <p className="text-xs text-muted-foreground">{notes.filter(Boolean).join(" · ")}</p>
+        </div>
+        {!message.isDeleted && <MessageMenu message={message} options={options} onReply={onReply} />}
+      </article>
+    </MessagePrimitive.Root>
+  );
+}
+
+function Parent({ id }: { id: string }): ReactNode {
+  const { data: parent } = useMessage(id);
+  return (
+    <p className="mb-1 flex items-center gap-1 text-sm text-muted-foreground">
+      <Reply role="img" aria-label="In reply to" className="size-3.5 shrink-0" />
+      <bdi className="truncate">{parent ? describeMessage(parent) : "An earlier message"}</bdi>
+    </p>
+  );
+}
+
+/** It stands outside the bubbles, so that no text can pass for a change of the members. */
+function SystemLine({ message: { sender, content, metadata } }: { message: Message }): ReactNode {
+  const { action, persons, role } = metadata ?? {};
+  const named = (Array.isArray(persons) ? persons : []).filter(
+    (one) => typeof one === "string" && isDid(one),
+  ) as string[];
+  return (
+    <MessagePrimitive.Root className="text-center text-sm text-muted-foreground">
+      <Mention did={sender} /> {content.ai && <AiBadge name={content.ai} />}{" "}
+      {VERBS[`${action}`] ?? `gave the role ${role} to`}{" "}
+      {named.map((did) => (
+        <span key={did}>
+          <Mention did={did} />{" "}
+        </span>
+      ))}
+    </MessagePrimitive.Root>
+  );
+}

@@ -1,0 +1,58 @@
+// What stands between a conversation's messages and its composer.
+import { useMutation } from "@tanstack/react-query";
+import { X } from "lucide-react";
+import type { ReactNode } from "react";
+import { navigate } from "wouter/use-browser-location";
+import { RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { findCircle } from "../../messages/events/conversation.ts";
+import { answerContact, changeCircle } from "../../messages/operations.ts";
+import { ErrorAlert } from "../../ui/alert.tsx";
+import { Button } from "../../ui/button.tsx";
+
+/** A line or a box that the user can close. */
+export function Closable({
+  label,
+  onClose,
+  children,
+}: {
+  label: string;
+  onClose: () => unknown;
+  children: ReactNode;
+}): ReactNode {
+  return (
+    <div className="flex items-start gap-2 rounded-xl bg-muted ps-3 text-sm">
+      <div className="min-w-0 grow self-center py-1.5">{children}</div>
+      <Button variant="ghost" size="icon" aria-label={label} className="[&_svg]:size-4" onClick={() => void onClose()}>
+        <X />
+      </Button>
+    </div>
+  );
+}
+
+/** Lets the user accept or decline a stranger's messages, or an invitation. */
+export function RequestBar({ id }: { id: string }): ReactNode {
+  const circle = findCircle(id);
+  const answer = useMutation({
+    mutationFn: (isAccepted: boolean) =>
+      circle
+        ? changeCircle(circle, { action: isAccepted ? RosterAction.JOIN : RosterAction.LEAVE })
+        : answerContact(id, isAccepted),
+    onSuccess: (_, isAccepted) => isAccepted || navigate("/chat"),
+  });
+  return (
+    <>
+      <div className="flex flex-wrap items-center gap-2">
+        <p className="grow text-sm">
+          {circle ? "You are invited to this circle." : "This person would like to write to you."}
+        </p>
+        <Button variant="secondary" size="sm" disabled={answer.isPending} onClick={() => answer.mutate(false)}>
+          Decline
+        </Button>
+        <Button size="sm" disabled={answer.isPending} onClick={() => answer.mutate(true)}>
+          {circle ? "Join" : "Accept"}
+        </Button>
+      </div>
+      <ErrorAlert error={answer.error} />
+    </>
+  );
+}

@@ -1,0 +1,62 @@
+// The views' reads of this browser's messages. The device invalidates the key "messages" after each change.
+import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
+import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
+import { readRecord } from "../messages/database.ts";
+import type { Message } from "../messages/events/view.ts";
+import { type Conversation, findMessage, listConversations, listMessages } from "../messages/history.ts";
+import { AGENT_MESSAGES_PURPOSE, usesMessages } from "../messages/keys/records.ts";
+import { getDatabase } from "../messages/store.ts";
+import { prove } from "../node/facts.ts";
+import { parseDevices, stateKey } from "../protocol/records.ts";
+
+/** An AI's device that takes part in its person's conversations. */
+export type Agent = { person: string; name: string };
+
+/** The user's conversations, the latest first. */
+export function useConversations(): UseQueryResult<Conversation[]> {
+  return useQuery({ queryKey: ["messages", "conversations"], queryFn: listConversations });
+}
+
+/** The circles that the user has joined. Undefined while they load. */
+export function useJoinedCircles(): Conversation[] | undefined {
+  return useConversations().data?.filter(({ roster, role }) => roster?.terms?.name && role >= CircleRole.MEMBER);
+}
+
+/** A conversation's last messages, oldest first. */
+export function useMessages(conversation: string, limit: number): UseQueryResult<Message[]> {
+  return useQuery({
+    queryKey: ["messages", "list", conversation, limit],
+    queryFn: () => listMessages(conversation, limit),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+}
+
+/** One message. Null if this browser lacks it. */
+export function useMessage(id: string): UseQueryResult<Message | null> {
+  return useQuery({ queryKey: ["messages", "one", id], queryFn: async () => (await findMessage(id)) ?? null });
+}
+
+/** What the operator lets the user send. Undefined until this browser has first reached its mailbox. */
+export function useMessageOptions(): ChatMessageOptions | undefined {
+  const read = async () => (await readRecord(await getDatabase(), "options")) ?? null;
+  return useQuery({ queryKey: ["messages", "options"], queryFn: read, staleTime: 0 }).data ?? undefined;
+}
+
+/** The AIs among some persons' devices, from proofs. */
+export function useAgents(persons: string[]): UseQueryResult<Agent[]> {
+  return useQuery({
+    queryKey: ["agents", persons],
+    queryFn: async () => (await Promise.all(persons.map(proveAgents))).flat(),
+    staleTime: 0,
+    refetchInterval: 60_000,
+  });
+}
+
+async function proveAgents(person: string): Promise<Agent[]> {
+  const { value, basis } = await prove(stateKey.devices(person));
+  return parseDevices(value)
+    .filter((one) => one.purpose === AGENT_MESSAGES_PURPOSE && usesMessages(one, basis.height - 1n))
+    .map(({ name }) => ({ person, name }));
+}

@@ -1,0 +1,181 @@
+import { useMutation } from "@tanstack/react-query";
+import { ImagePlus } from "lucide-react";
+import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
+import { AudienceSelect } from "../chat/AudienceSelect.tsx";
+import { requireSession } from "../device/device.ts";
+import { describeError } from "../node/errors.ts";
+import { Avatar } from "../people/Avatar.tsx";
+import { PictureInput } from "../pictures/PictureInput.tsx";
+import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
+import { QuotedPost } from "../posts/QuotedPost.tsx";
+import { MAX_ATTACHMENTS } from "../protocol/document.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { DraftPictures } from "./DraftPictures.tsx";
+import { type DraftState, storePicture, useDraft } from "./drafts.ts";
+import { LengthCounter } from "./LengthCounter.tsx";
+import { MentionTextarea } from "./MentionTextarea.tsx";
+import {
+  type ComposeTarget,
+  createDraft,
+  getDraftKey,
+  getFinalText,
+  isEmptyPost,
+  type PostDraft,
+  submitDraft,
+  validateDraft,
+} from "./post-draft.ts";
+
+const TEXTS = {
+  new: { title: "New post", placeholder: "Share something", submit: "Post" },
+  reply: { title: "Reply", placeholder: "Write your reply", submit: "Reply" },
+  quote: { title: "Quote post", placeholder: "Add a comment", submit: "Post" },
+  edit: { title: "Edit post", placeholder: "Write the new text", submit: "Save" },
+};
+
+type Props = { target: ComposeTarget; onClose: () => void };
+
+/** Writes a post, a reply, a quote or an edit. */
+export default function ComposeDialog(props: Props): ReactNode {
+  return <DraftDialog key={getDraftKey(props.target)} {...props} />;
+}
+
+function DraftDialog({ target, onClose }: Props): ReactNode {
+  const draftKey = getDraftKey(target);
+  const { draft, update, discard } = useDraft(draftKey, () => createDraft(target));
+  const [isDiscarding, setDiscarding] = useState(false);
+  const attach = useMutation({
+    mutationFn: (files: File[]) => addPictures(files, draftKey, update),
+    scope: { id: draftKey },
+  });
+  const submit = useMutation({ mutationFn: (current: PostDraft) => submitDraft(target, current), onSuccess: finish });
+
+  const texts = TEXTS[target.kind];
+  const text = getFinalText(draft);
+  const problem = validateDraft(draft);
+  const isEmpty = isEmptyPost(target, draft);
+  const hasInput = draft.text !== "" || draft.pictures.length > 0;
+  const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
+
+  function finish(): void {
+    discard();
+    onClose();
+  }
+
+  function handleKeyDown(event: KeyboardEvent): void {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    if (canSubmit && !event.repeat) submit.mutate(draft);
+  }
+
+  function handleFiles(event: ClipboardEvent | DragEvent, { files, types }: DataTransfer): void {
+    // Office programs put a picture of the copied text beside the text itself.
+    if (files.length === 0 || types.includes("text/rtf")) return;
+    event.preventDefault();
+    attach.mutate([...files]);
+  }
+
+  return (
+    <Dialog
+      title={texts.title}
+      className="max-w-xl gap-3 pb-3"
+      onClose={onClose}
+      onKeyDown={handleKeyDown}
+      onEscapeKeyDown={leaveEscapeToPicker}
+      onPaste={(event) => handleFiles(event, event.clipboardData)}
+      onDrop={(event) => handleFiles(event, event.dataTransfer)}
+      onDragOver={(event) => event.preventDefault()}
+    >
+      {target.kind === "reply" && <ReferencedPost id={target.post.id} />}
+      <div className="flex gap-3">
+        <Avatar did={requireSession().did} />
+        <MentionTextarea value={draft} placeholder={texts.placeholder} onChange={update} />
+      </div>
+      {target.kind === "new" && (
+        <AudienceSelect
+          aria-label="Audience"
+          className="h-9 w-fit max-w-full rounded-full text-sm"
+          value={draft.audience}
+          onChange={(audience) => update({ audience })}
+        />
+      )}
+      <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
+      <div role="status" className="text-xs text-muted-foreground">
+        {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text or a picture.</p>}
+        {draft.audience !== "public" && <p>This post is encrypted. Only its present audience can read it.</p>}
+        {attach.isPending && <p>Preparing pictures…</p>}
+        {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
+        {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}
+      </div>
+      {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
+      <ErrorAlert error={problem ?? submit.error ?? attach.error} />
+      <div className="-mx-5 flex items-center gap-3 border-t ps-3 pe-4 pt-3">
+        <div className="flex grow items-center gap-1">
+          <PictureInput
+            multiple
+            variant="ghost"
+            size="icon"
+            className="text-primary"
+            aria-label="Add pictures"
+            title="Add pictures"
+            onPick={attach.mutate}
+          >
+            <ImagePlus />
+          </PictureInput>
+          {hasInput && (
+            <Button variant="ghost" size="sm" className="px-2.5" onClick={() => setDiscarding(true)}>
+              Discard
+            </Button>
+          )}
+        </div>
+        <LengthCounter text={text} />
+        <Button disabled={!canSubmit} onClick={() => submit.mutate(draft)}>
+          {texts.submit}
+        </Button>
+      </div>
+      {isDiscarding && (
+        <ConfirmDialog
+          title="Discard this draft?"
+          description="To keep it for later, just close the composer."
+          confirmLabel="Discard"
+          onConfirm={async () => finish()}
+          onClose={() => setDiscarding(false)}
+        />
+      )}
+    </Dialog>
+  );
+}
+
+function ReferencedPost({ id }: { id: string }): ReactNode {
+  return (
+    <div inert className="*:max-h-40 *:overflow-hidden">
+      <QuotedPost id={id} />
+    </div>
+  );
+}
+
+function leaveEscapeToPicker(event: Event): void {
+  if ((event.target as Element).hasAttribute("aria-activedescendant")) event.preventDefault();
+}
+
+/** Adds every file that it can, and then throws if any was refused. */
+async function addPictures(files: File[], draftKey: string, update: DraftState<PostDraft>["update"]): Promise<void> {
+  const problems = new Set<string>();
+  const tooMany = `A post can have at most ${MAX_ATTACHMENTS} pictures.`;
+  for (const file of files) {
+    try {
+      const picture = await storePicture(draftKey, await preparePicture(file, PICTURE_SIDE));
+      update(({ pictures }) => {
+        if (pictures.length >= MAX_ATTACHMENTS) throw new Error(tooMany);
+        if (pictures.some(({ cid }) => cid === picture.cid)) throw new Error("That picture is already attached.");
+        return { pictures: [...pictures, picture] };
+      });
+    } catch (error) {
+      problems.add(describeError(error));
+      if (problems.has(tooMany)) break;
+    }
+  }
+  if (problems.size > 0) throw new Error([...problems].join(" "));
+}

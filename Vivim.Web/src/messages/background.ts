@@ -1,0 +1,69 @@
+// Keeps the device level with the mailbox while the app is open. One tab holds the stream for all.
+import { runAsLeader, subscribe } from "../device/tabs.ts";
+import { isRetryable } from "../node/errors.ts";
+import { queryClient } from "../node/query-client.ts";
+import { backOff } from "../node/retry.ts";
+import { listConversations, listPosts } from "./history.ts";
+import { sync } from "./operations.ts";
+import { messaging } from "./service.ts";
+import { privatePosts, unreadChats } from "./summary.ts";
+
+/** The node signals at least every 30 s. */
+const IDLE_TIMEOUT_MS = 75_000;
+
+/** A key that may not use messages stays so, and a mailbox rarely moves. */
+const REFUSED_PAUSE_MS = 60_000;
+
+/** Starts to receive, and keeps this tab's views current. */
+export function watchMailbox(): void {
+  subscribe("messagesChanged", refresh);
+  void refresh();
+  runAsLeader("mailbox", async () => {
+    for (let attempt = 0; ; attempt++) {
+      try {
+        await follow(() => (attempt = 0));
+      } catch (error) {
+        if (!isRetryable(error)) await new Promise((resolve) => setTimeout(resolve, REFUSED_PAUSE_MS));
+      }
+      await backOff(attempt);
+    }
+  });
+}
+
+async function follow(onSynchronized: () => void): Promise<void> {
+  const idle = new AbortController();
+  let timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+  try {
+    const signals = messaging.watchMailbox({}, { signal: idle.signal, timeoutMs: 0 })[Symbol.asyncIterator]();
+    while (!(await signals.next()).done) {
+      clearTimeout(timer);
+      await sync();
+      onSynchronized();
+      timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+    }
+  } finally {
+    clearTimeout(timer);
+    idle.abort();
+  }
+}
+
+async function refresh(): Promise<void> {
+  // Invalidating alone would let a first read finish, which may predate the change.
+  const filter = { queryKey: ["messages"] };
+  void queryClient.cancelQueries(filter).then(() => queryClient.invalidateQueries(filter));
+  try {
+    const [conversations, posts] = await Promise.all([listConversations(), listPosts()]);
+    unreadChats.set(conversations.filter(({ isUnread }) => isUnread).length);
+    privatePosts.set(
+      posts.map(({ id, sender, sequence, content }) => ({
+        id,
+        author: sender,
+        timeMs: sequence / 1_000n,
+        text: content.text,
+      })),
+    );
+  } catch (error) {
+    // The user has signed out in another tab.
+    console.warn(error);
+  }
+}

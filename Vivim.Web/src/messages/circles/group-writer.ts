@@ -1,0 +1,140 @@
+// Encrypts to a direct or named circle: docs/spec/messages.md#before-each-send. The same entry first makes the MLS
+// group equal to the roster and the chain.
+import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
+import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import { equal, fromHex, Invalid, toHex } from "../../protocol/encoding.ts";
+import { chunk } from "../bytes.ts";
+import { seal } from "../crypto/boxes.ts";
+import * as mls from "../crypto/mls.ts";
+import { issueCredential, verifyCredential } from "../crypto/signatures.ts";
+import type { Effects } from "../database.ts";
+import { decodeEvent } from "../events/table.ts";
+import { Refusal } from "../failures.ts";
+import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { append, type Draft } from "./log-writer.ts";
+import { getPeer, listJoined, roleOf } from "./roster.ts";
+import { OPENING, type Session } from "./session.ts";
+
+/** The group to encrypt in, the commit that leads to it, and the members who have no leaf there. */
+type Reconciled = { group: mls.Group; staged?: mls.Staged; isRestart: boolean; leafless: Addressee[] };
+
+const MAX_LEAVES = 1_000;
+
+/** Sends an event. Without one, it only renews the group. */
+export function writeToGroup(session: Session, circle: LocalCircle, record?: ReceivedEvent): Promise<void> {
+  return append(session, circle, () => build(session, circle, record));
+}
+
+async function build(session: Session, circle: LocalCircle, record: ReceivedEvent | undefined): Promise<Draft> {
+  const { roster } = circle;
+  if (roleOf(roster, session.self) < CircleRole.MEMBER) {
+    throw new Refusal("CIRCLE_FORBIDDEN", "Only the circle's members may write to it.");
+  }
+  const members = await loadAddressees(session.chain, listJoined(roster));
+  const { staged, isRestart, leafless, ...reconciled } = await reconcileOrRestart(session, circle, members);
+  let { group } = reconciled;
+  const effects: Effects = { committer: OPENING };
+  let payload: Draft["payload"];
+  const event = record && decodeEvent(record);
+  if (record) {
+    const encrypted = await mls.encrypt(group, record.event);
+    group = encrypted.next;
+    // Somebody who has never opened their messages has no key package, but keys on the chain.
+    const keys = leafless.flatMap((member) =>
+      member.sealingKeys.flatMap((key) => [convertKey(key)].filter((one) => !!one)),
+    );
+    const context = { circle: circle.id, sender: session.self };
+    payload = {
+      privateMessage: encrypted.message,
+      sealed: leafless.length > 0 ? await seal(context, record.event, keys) : undefined,
+    };
+    const others = listJoined(roster).filter((person) => person !== session.self);
+    effects.event = { ...record, recipients: event?.action.case === "message" ? others : [] };
+  }
+  if (staged) effects.nextGroup = mls.encodeGroup(group);
+  else circle.group = group;
+
+  const packet = {
+    epoch: circle.state.epoch,
+    recipient: getPeer(roster, session.self),
+    isRestart,
+    commit: isRestart ? undefined : staged?.commit,
+    welcome: staged?.welcome,
+  };
+  return { body: { content: { case: "packet", value: packet }, expiresMs: event?.expiresMs }, payload, effects };
+}
+
+/** A member can hand out a group that takes no further commit. */
+async function reconcileOrRestart(session: Session, circle: LocalCircle, members: Addressee[]): Promise<Reconciled> {
+  const { group } = circle;
+  if (group && equal(mls.getOwnLeaf(group).id, session.installation.id)) {
+    try {
+      return await reconcile(session, group, members, circle.state.committer !== OPENING);
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+      circle.loseGroup();
+    }
+  }
+  const { id, state } = session.installation;
+  const created = await mls.createGroup(fromHex(circle.id), await issueCredential(id), state.seed);
+  return { ...(await reconcile(session, created, members, true)), isRestart: true };
+}
+
+async function reconcile(
+  session: Session,
+  group: mls.Group,
+  all: Addressee[],
+  mustCommit: boolean,
+): Promise<Reconciled> {
+  // One place is kept for this installation, which need not be among its person's newest.
+  const share = Math.floor((MAX_LEAVES - 1) / all.length);
+  const members = all.map((member) => ({ ...member, installations: member.installations.slice(0, share) }));
+  const own = mls.getOwnLeaf(group);
+  const kept = new Map([[toHex(own.id), session.self]]);
+  const removes: number[] = [];
+  for (const leaf of mls.listLeaves(group).filter(({ index }) => index !== own.index)) {
+    const person = findOwner(leaf, members);
+    if (person && !kept.has(toHex(leaf.id))) kept.set(toHex(leaf.id), person);
+    else removes.push(leaf.index);
+  }
+  const adds: mls.KeyPackage[] = [];
+  for (const { person, installations } of members) {
+    for (const { id, keyPackage } of installations.filter(({ id }) => !kept.has(id))) {
+      kept.set(id, person);
+      adds.push(keyPackage);
+    }
+  }
+
+  const staged = mustCommit || adds.length + removes.length > 0 ? await commitMost(group, adds, removes) : undefined;
+  const next = staged?.next ?? group;
+  const present = new Set(mls.listLeaves(next).map(({ id }) => kept.get(toHex(id))));
+  return { group: next, staged, isRestart: false, leafless: all.filter(({ person }) => !present.has(person)) };
+}
+
+/** Returns the member for whom a leaf may stay. */
+function findOwner({ id, identity }: mls.Leaf, members: Addressee[]): string | undefined {
+  const credential = verifyCredential(identity, id);
+  const member = members.find(({ person }) => person === credential?.person);
+  if (!credential || !member?.keys.includes(credential.key)) return undefined;
+  return member.isUnknown || member.installations.some((one) => one.id === toHex(id)) ? member.person : undefined;
+}
+
+/** Commits all packages, or else those that do not clash with an earlier one, as a malicious one may. */
+async function commitMost(group: mls.Group, adds: mls.KeyPackage[], removes: number[]): Promise<mls.Staged> {
+  const tryCommit = (packages: mls.KeyPackage[]) => mls.commit(group, packages, removes).catch(() => undefined);
+  const accepted: mls.KeyPackage[] = [];
+
+  async function bisect(clashing: mls.KeyPackage[]): Promise<void> {
+    if (clashing.length <= 1) return;
+    for (const half of chunk(clashing, Math.ceil(clashing.length / 2))) {
+      if (await tryCommit([...accepted, ...half])) accepted.push(...half);
+      else await bisect(half);
+    }
+  }
+
+  const staged = await tryCommit(adds);
+  if (staged) return staged;
+  await bisect(adds);
+  return mls.commit(group, accepted, removes);
+}

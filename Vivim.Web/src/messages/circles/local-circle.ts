@@ -1,0 +1,75 @@
+import type { CircleKind, Roster } from "../../gen/vivim/v1/circle_pb.js";
+import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { decodeGroup, encodeGroup, type Group } from "../crypto/mls.ts";
+import type { CircleState } from "../database.ts";
+import { Refusal } from "../failures.ts";
+
+/** A circle during one operation. Its group is decoded on first use, and encoded again only after a change. */
+export class LocalCircle {
+  readonly state: CircleState;
+  #group: Group | undefined;
+  #isDecoded = false;
+  #isChanged = false;
+
+  constructor(id: string, stored: CircleState | undefined) {
+    this.state = stored ?? {
+      id,
+      conversation: "",
+      status: MailboxStatus.UNSPECIFIED,
+      cursor: 0n,
+      epoch: 0n,
+      needsRestart: false,
+      counters: new Map(),
+      keys: [],
+      hasLockedEntries: false,
+      retryAtMs: 0,
+    };
+  }
+
+  get id(): string {
+    return this.state.id;
+  }
+
+  get kind(): CircleKind | undefined {
+    return this.state.roster?.terms?.kind;
+  }
+
+  /** The roster, in code that runs only after the creation has been read. */
+  get roster(): Roster {
+    if (!this.state.roster) throw new Refusal("CIRCLE_UNKNOWN", "The node does not show this circle.");
+    return this.state.roster;
+  }
+
+  /** Undefined while this device has no leaf. */
+  get group(): Group | undefined {
+    if (!this.#isDecoded) this.#group = this.state.group && decodeGroup(this.state.group);
+    this.#isDecoded = true;
+    return this.#group;
+  }
+
+  set group(group: Group | undefined) {
+    this.#group = group;
+    this.#isDecoded = true;
+    this.#isChanged = true;
+  }
+
+  /** Takes the group that this device's own commit has led to. */
+  adopt(encoded: Uint8Array): void {
+    this.state.group = encoded;
+    this.#isDecoded = false;
+    this.#isChanged = false;
+  }
+
+  /** Drops a group that this device can no longer follow. */
+  loseGroup(): void {
+    this.state.needsRestart ||= this.group !== undefined;
+    this.group = undefined;
+  }
+
+  /** Returns the state to store. */
+  capture(): CircleState {
+    if (this.#isChanged) this.state.group = this.#group && encodeGroup(this.#group);
+    this.#isChanged = false;
+    return this.state;
+  }
+}

@@ -1,0 +1,188 @@
+// Follows a circle's log, and trusts no entry because a node has sent it: docs/spec/messages.md#reading.
+import { create, toBinary } from "@bufbuild/protobuf";
+import { CircleKind, CircleRole, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import {
+  MessageEventSchema,
+  MessageType,
+  type ReceivedEvent,
+  ReceivedEventSchema,
+} from "../../gen/vivim/v1/message_pb.js";
+import type { ReadEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
+import { ensure, equal, Invalid, sha256, toHex, u8 } from "../../protocol/encoding.ts";
+import { Stage } from "../database.ts";
+import { ofCircle } from "../events/conversation.ts";
+import { reasonOf, Refusal } from "../failures.ts";
+import { messaging } from "../service.ts";
+import { beginsEpoch, changesRoster, type Entry, isNamed, verifyEntry } from "./entry.ts";
+import { followPacket } from "./group-follower.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { MAX_SEQUENCE, readPayload, type Verified } from "./payload-reader.ts";
+import { complete } from "./pending-entries.ts";
+import { applyEntry, roleOf } from "./roster.ts";
+import type { Session } from "./session.ts";
+
+/** The reason when the key that has changed a roster cannot be proven. */
+export const ROSTER_UNPROVEN = "ROSTER_UNPROVEN";
+
+/** Twice what a node remembers. MLS and the ids of events still stop the replay of a forgotten one. */
+const MAX_COUNTERS = 4_000;
+
+type Logged = Entry & { sequence: bigint };
+
+/** Reads up to the head, a page at a time. Returns false if the node has no such circle for this person. */
+export async function readLog(session: Session, circle: LocalCircle): Promise<boolean> {
+  const { state } = circle;
+  for (;;) {
+    const before = state.cursor;
+    const page = await readPage(circle, before);
+    if (!page) return false;
+    for (const entry of await decodePage(session, circle, page)) {
+      if (entry.sequence <= state.cursor) {
+        refuse(session, "it is out of order");
+        continue;
+      }
+      await apply(session, circle, entry);
+      state.cursor = entry.sequence;
+    }
+
+    if (page.next > state.cursor) state.cursor = page.next;
+    const isAtHead = !page.hasMore || state.cursor === before;
+    const hasMissedCommit = isAtHead && page.epoch !== state.epoch;
+    if (hasMissedCommit) {
+      circle.loseGroup();
+      state.epoch = page.epoch;
+    }
+    if (state.cursor > before || hasMissedCommit) await session.save(circle);
+    if (isAtHead) return true;
+  }
+}
+
+/** Opens an archive's earlier entries again, after this device has learned a key. */
+export async function rereadArchive(session: Session, circle: LocalCircle): Promise<void> {
+  circle.state.hasLockedEntries = false;
+  for (let after = 0n; ;) {
+    const page = await readPage(circle, after);
+    if (!page || page.next <= after) break;
+    after = page.next;
+    for (const entry of await decodePage(session, circle, page)) {
+      const { sender, key, height } = entry.body;
+      const standing = sender === session.self && (await session.chain.verify(sender, key, height));
+      if (standing) await tryReadPayload(session, circle, { ...entry, standing });
+    }
+    await session.staging.commit();
+  }
+  await session.save(circle);
+}
+
+async function readPage({ id }: LocalCircle, after: bigint): Promise<ReadEntriesResponse | undefined> {
+  try {
+    return await messaging.readEntries({ circle: id, after });
+  } catch (error) {
+    if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
+    throw error;
+  }
+}
+
+async function decodePage(session: Session, circle: LocalCircle, page: ReadEntriesResponse): Promise<Logged[]> {
+  const entries: Logged[] = [];
+  for (const { sequence, entry: signed } of page.entries) {
+    await tolerate(session, async () => {
+      const entry = verifyEntry(signed);
+      ensure(entry.body.circle === circle.id, "it belongs to another circle");
+      ensure(sequence <= MAX_SEQUENCE, "its sequence is no time");
+      entries.push({ ...entry, sequence });
+    });
+  }
+  await session.chain.loadMissing(entries.map(({ body }) => body.sender));
+  return entries;
+}
+
+async function apply(session: Session, circle: LocalCircle, logged: Logged): Promise<void> {
+  const { state } = circle;
+  const { body, sequence } = logged;
+  const source = `${body.key} ${toHex(body.installation)}`;
+  if (body.counter <= (state.counters.get(source) ?? 0n)) return refuse(session, "it is replayed, or out of order");
+  const standing = await session.chain.verify(body.sender, body.key, body.height);
+  if (!standing) {
+    const problem = `${body.key} is no key of ${body.sender}`;
+    // Nothing that follows could be checked, and another node may have the proof.
+    if (changesRoster(body)) throw new Refusal(ROSTER_UNPROVEN, `Its members cannot be verified: ${problem}.`);
+    return refuse(session, problem);
+  }
+
+  const entry = { ...logged, standing };
+  if (!(await tolerate(session, async () => applyToRoster(session, circle, entry)))) return;
+  const [oldest] = state.counters.keys();
+  if (oldest && state.counters.size >= MAX_COUNTERS) state.counters.delete(oldest);
+  state.counters.set(source, body.counter);
+  if (state.pending?.request.entry && equal(state.pending.request.entry.body, entry.signed.body)) {
+    complete(session, circle, state.pending, sequence);
+  } else {
+    // If this store has not written such an entry, it is a copy, or was restored from a backup.
+    if (body.key === session.key && equal(body.installation, session.installation.id))
+      await session.installation.renew();
+    if (body.content.case === "packet") await followPacket(session, circle, body, body.content.value);
+    await tryReadPayload(session, circle, entry);
+  }
+  if (beginsEpoch(body)) state.epoch = sequence;
+}
+
+function applyToRoster(session: Session, circle: LocalCircle, entry: Verified): void {
+  const { state } = circle;
+  const next = applyEntry(state.roster, entry);
+  // A home that has lost a direct circle takes its creation again.
+  if (entry.body.content.case === "create" && state.roster) return;
+  ensure(next.terms?.kind !== CircleKind.ARCHIVE || next.creator === session.self, "it is another person's archive");
+  state.roster = next;
+  if (!changesRoster(entry.body) || !isNamed(circle.kind)) return;
+  session.add(describeChange(entry), Stage.archived);
+  if (roleOf(next, session.self) >= CircleRole.MEMBER) return;
+  circle.group = undefined;
+  state.needsRestart = false;
+}
+
+/** Tells a verified change of a roster as a message. The views put it into words. */
+function describeChange({ id, body, sequence, standing }: Verified): ReceivedEvent {
+  const change = body.content.case === "change" ? body.content.value : undefined;
+  const metadata = {
+    action: change ? RosterAction[change.action].toLowerCase().replace("_", "-") : "create",
+    persons: change?.persons ?? [],
+    role: CircleRole[change?.role ?? CircleRole.UNSPECIFIED]?.toLowerCase() ?? "",
+  };
+  const event = create(MessageEventSchema, {
+    sender: body.sender,
+    timestampMs: sequence / 1_000n,
+    action: {
+      case: "message",
+      value: { type: MessageType.SYSTEM, content: { ai: standing.isAgent ? "agent" : "" }, metadata },
+    },
+  });
+  return create(ReceivedEventSchema, {
+    // No event begins with a zero byte, so no member can take this id first.
+    id: toHex(sha256(u8(0), id)),
+    event: toBinary(MessageEventSchema, event),
+    conversation: ofCircle(body.circle),
+    sequence,
+    isByFormerKey: standing.isFormer,
+  });
+}
+
+async function tryReadPayload(session: Session, circle: LocalCircle, entry: Verified): Promise<void> {
+  if (entry.signed.payload.length > 0) await tolerate(session, () => readPayload(session, circle, entry));
+}
+
+/** Returns false if the step has refused its entry. */
+async function tolerate(session: Session, step: () => Promise<void>): Promise<boolean> {
+  try {
+    await step();
+    return true;
+  } catch (error) {
+    if (!(error instanceof Invalid)) throw error;
+    refuse(session, error.message);
+    return false;
+  }
+}
+
+function refuse(session: Session, problem: string): void {
+  session.warnings.push(`A message is refused: ${problem}.`);
+}

@@ -1,0 +1,133 @@
+// Appends entries: docs/spec/messages.md#the-outbox. An entry is durable here before it leaves, and the same bytes are
+// sent until the home has answered.
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { type CircleTerms, EntryBodySchema, EntryPayloadSchema } from "../../gen/vivim/v1/circle_pb.js";
+import { AppendEntryRequestSchema } from "../../gen/vivim/v1/messaging_pb.js";
+import { isRetryable } from "../../node/errors.ts";
+import type { Effects, PendingEntry } from "../database.ts";
+import { causeOf, isOfCircle, reasonOf, Refusal } from "../failures.ts";
+import { messaging } from "../service.ts";
+import { deriveCircleId, signEntry } from "./entry.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { readLog } from "./log-reader.ts";
+import { acknowledge } from "./pending-entries.ts";
+import type { Session } from "./session.ts";
+
+/** An entry before it is signed. */
+export type Draft = {
+  body: MessageInitShape<typeof EntryBodySchema>;
+  payload?: MessageInitShape<typeof EntryPayloadSchema>;
+  effects?: Effects;
+};
+
+const MAX_ATTEMPTS = 30;
+const MAX_PAUSE_MS = 400;
+
+/** How often to look for an acknowledged entry, which may have to come back from another operator. */
+const MAX_POLLS = 100;
+const POLL_PAUSE_MS = 50;
+
+const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
+const isWorthRebuilding = (error: unknown) => ["CIRCLE_CONFLICT", "ENTRY_REPLAYED"].includes(reasonOf(error) ?? "");
+
+/** Reads a circle that only needs its terms to exist, and creates it if the home lacks it. */
+export async function openCircle(session: Session, terms: CircleTerms): Promise<LocalCircle> {
+  const circle = await session.getCircle(deriveCircleId(terms, session.self));
+  if (await settle(session, circle)) return circle;
+  try {
+    const draft: Draft = { body: { content: { case: "create", value: terms } } };
+    await submit(session, circle, await sign(session, circle, draft, terms.home));
+  } catch (error) {
+    if (reasonOf(error) !== "CIRCLE_EXISTS") throw error;
+    await readLog(session, circle);
+  }
+  return circle;
+}
+
+/** Builds an entry on the head of the log and appends it, again if another entry has come first. */
+export async function append(
+  session: Session,
+  circle: LocalCircle,
+  build: () => Draft | Promise<Draft>,
+  home?: string,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    await settle(session, circle);
+    if (circle.state.pending) {
+      throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered your last entry here.");
+    }
+    const pending = await sign(session, circle, await build(), home ?? circle.roster.terms?.home ?? "");
+    try {
+      return await submit(session, circle, pending);
+    } catch (error) {
+      if (!isWorthRebuilding(error) || attempt === MAX_ATTEMPTS) throw error;
+      await pause(Math.random() * Math.min(MAX_PAUSE_MS, 20 * attempt));
+    }
+  }
+}
+
+/** Reads the log, and learns the fate of an entry that an earlier operation has left open. Returns as `readLog`. */
+export async function settle(session: Session, circle: LocalCircle): Promise<boolean> {
+  const exists = await readLog(session, circle);
+  const { pending } = circle.state;
+  if (!pending) return exists;
+  try {
+    await submit(session, circle, pending);
+  } catch (error) {
+    if (circle.state.pending || !isOfCircle(error)) throw error;
+    // An event is still in the outbox, and will be encrypted anew.
+    if (!isWorthRebuilding(error)) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
+  }
+  return readLog(session, circle);
+}
+
+async function sign(session: Session, circle: LocalCircle, draft: Draft, home: string): Promise<PendingEntry> {
+  const { installation } = session;
+  // Reading may have renewed the installation, and a leaf without a package would soon be removed.
+  await installation.publish(session.home);
+  const body = create(EntryBodySchema, draft.body);
+  body.circle = circle.id;
+  body.sender = session.self;
+  body.key = session.key;
+  body.installation = installation.id;
+  body.counter = installation.takeCounter();
+  body.height = session.chain.get(session.self).height;
+  if (body.content.case !== "create" && body.rosterHash.length === 0) body.rosterHash = circle.roster.hash;
+  const entry = await signEntry(body, draft.payload && create(EntryPayloadSchema, draft.payload));
+  const pending = { ...draft.effects, request: create(AppendEntryRequestSchema, { entry, home }) };
+  circle.state.pending = pending;
+  await session.save(circle);
+  return pending;
+}
+
+async function submit(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<void> {
+  const sequence = pending.sequence ?? (await send(session, circle, pending));
+  const { state } = circle;
+  for (let poll = 0; poll < MAX_POLLS; poll++) {
+    await readLog(session, circle);
+    if (!state.pending) return;
+    if (pending.request.home === session.home || state.cursor >= sequence) {
+      // If it had a commit, the reader has noticed.
+      state.pending = undefined;
+      await session.save(circle);
+      throw new Refusal("ENTRY_LOST", "The circle's operator has acknowledged an entry that its log lacks.");
+    }
+    await pause(POLL_PAUSE_MS);
+  }
+}
+
+async function send(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
+  let sequence: bigint;
+  try {
+    ({ sequence } = await messaging.appendEntry(pending.request));
+  } catch (error) {
+    if (isRetryable(error) || reasonOf(error) === undefined) throw error;
+    if (reasonOf(error) === "ENTRY_REPLAYED") await session.installation.renew();
+    circle.state.pending = undefined;
+    await session.save(circle);
+    throw error;
+  }
+  acknowledge(session, pending, sequence);
+  await session.save(circle);
+  return sequence;
+}

@@ -1,0 +1,120 @@
+// Holds this device's own events until their circle's home has them, and sends each conversation's in order.
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { requireSession } from "../../device/device.ts";
+import { CircleKind, CircleTermsSchema } from "../../gen/vivim/v1/circle_pb.js";
+import { type MessageEvent, MessageEventSchema, ReceivedEventSchema } from "../../gen/vivim/v1/message_pb.js";
+import { type ChatMessageOptions, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { toNodeTime } from "../../node/clock.ts";
+import { ensure, Invalid, sha256, toHex } from "../../protocol/encoding.ts";
+import { randomBytes } from "../bytes.ts";
+import { readRecord, Stage } from "../database.ts";
+import { findCircle, isOfFriends } from "../events/conversation.ts";
+import { MAX_EVENT_BYTES, validateEvent } from "../events/rules.ts";
+import { addEvent, decodeEvent, listOutbox, removeEvent } from "../events/table.ts";
+import { reasonOf, Refusal } from "../failures.ts";
+import { commit, getDatabase } from "../store.ts";
+import { postToFriends } from "./audience-writer.ts";
+import { SALT_BYTES } from "./entry.ts";
+import { writeToGroup } from "./group-writer.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { openCircle, settle } from "./log-writer.ts";
+import type { Session } from "./session.ts";
+
+/** An event's action, and its expiry. */
+export type EventDraft = MessageInitShape<typeof MessageEventSchema>;
+
+/** Checks an event, stores it, and returns its id. It calls no node, and needs no turn. */
+export async function enqueueEvent(conversation: string, draft: EventDraft): Promise<string> {
+  const database = await getDatabase();
+  const sent = create(MessageEventSchema, draft);
+  sent.salt = randomBytes(SALT_BYTES);
+  sent.sender = requireSession().did;
+  sent.timestampMs = BigInt(Date.now());
+  const event = toBinary(MessageEventSchema, sent);
+  try {
+    ensure(event.length <= MAX_EVENT_BYTES, `a message has at most ${MAX_EVENT_BYTES} bytes in all`);
+    validateEvent(sent, false);
+  } catch (error) {
+    throw error instanceof Invalid ? new Refusal("MALFORMED", `This cannot be sent: ${error.message}.`) : error;
+  }
+  const forbidden = findForbidden(await readRecord(database, "options"), sent);
+  if (forbidden) throw new Refusal("CHAT_FORBIDDEN", `Your operator ${forbidden}.`);
+
+  // Until the home gives it a sequence, it stands below all that is there.
+  const newest = await database
+    .transaction("events")
+    .store.index("message")
+    .openCursor(IDBKeyRange.bound([conversation], [conversation, Infinity]), "prev");
+  const last = Math.max(newest?.key[1] ?? 0, Number((await listOutbox(database)).at(-1)?.sequence ?? 0));
+  const sequence = BigInt(Math.max(toNodeTime(Date.now()) * 1_000, last + 1));
+  const record = create(ReceivedEventSchema, { id: toHex(sha256(event)), event, conversation, sequence });
+  await commit((transaction) => addEvent(transaction, record, Stage.outbox));
+  return record.id;
+}
+
+/** Takes an event out of the outbox, unless it may have left. The caller must have the turn. */
+export async function tryWithdraw(id: string): Promise<boolean> {
+  const database = await getDatabase();
+  if ((await database.get("events", id))?.stage !== Stage.outbox) return false;
+  if ((await database.getAll("circles")).some(({ pending }) => pending?.event?.id === id)) return false;
+  await commit((transaction) => removeEvent(transaction, id));
+  return true;
+}
+
+/** Sends what waits for a conversation. */
+export async function flush(session: Session, conversation: string): Promise<void> {
+  const circle = await openConversation(session, conversation);
+  // Opening has settled the entry of an earlier operation, which may have been one of these.
+  for (const record of await listOutbox(session.database)) {
+    if (record.conversation !== conversation) continue;
+    await (circle.kind === CircleKind.FRIENDS ? postToFriends : writeToGroup)(session, circle, record);
+  }
+  // The node takes an answer for accepting a request.
+  for (const answered of await session.listCircles()) {
+    if (answered.state.conversation !== conversation || answered.state.status !== MailboxStatus.REQUEST) continue;
+    answered.state.status = MailboxStatus.ACTIVE;
+    await session.save(answered);
+  }
+}
+
+/** As `flush`. A refused message stays for its author, who cannot see or delete a mere change. */
+export async function retry(session: Session, conversation: string): Promise<void> {
+  try {
+    await flush(session, conversation);
+  } catch (error) {
+    for (const record of reasonOf(error) === "CIRCLE_FORBIDDEN" ? await listOutbox(session.database) : []) {
+      if (record.conversation === conversation && decodeEvent(record).action.case !== "message")
+        await tryWithdraw(record.id);
+    }
+    throw error;
+  }
+}
+
+/** Says which option of the operator forbids an event. It cannot check that in ciphertext. */
+function findForbidden(options: ChatMessageOptions | undefined, { action }: MessageEvent): string | undefined {
+  if (!options) return undefined;
+  if (action.case === "edit" && !options.allowEditing) return "has turned off editing";
+  if (action.case === "react" && action.value.emoji && !options.allowReactions) return "has turned off reactions";
+  if (action.case !== "message") return undefined;
+  const { replyTo, threadId, attachments } = action.value;
+  if ((replyTo || threadId) && !options.allowThreads) return "has turned off replies";
+  return attachments.length > options.maxAttachments
+    ? `allows ${options.maxAttachments} attachments in a message`
+    : undefined;
+}
+
+async function openConversation(session: Session, conversation: string): Promise<LocalCircle> {
+  const id = findCircle(conversation);
+  if (id !== undefined) {
+    const circle = await session.getCircle(id);
+    if (await settle(session, circle)) return circle;
+    throw new Refusal("CIRCLE_UNKNOWN", "This node has no such circle that you are in.");
+  }
+  const { home } = session;
+  if (isOfFriends(conversation))
+    return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.FRIENDS, home }));
+  await session.chain.loadMissing([conversation]);
+  if (!session.chain.get(conversation).signingKey)
+    throw new Refusal("DID_UNKNOWN", "Nobody on this chain has that DID.");
+  return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.DIRECT, home, peer: conversation }));
+}

@@ -1,0 +1,151 @@
+// Decrypts the payloads of verified entries, and stages their events and keys. Each function throws Invalid.
+import { create } from "@bufbuild/protobuf";
+import {
+  CircleKind,
+  type EntryBody,
+  type EntryPayload,
+  EntryPayloadSchema,
+  type KeyGrant,
+} from "../../gen/vivim/v1/circle_pb.js";
+import {
+  ArchiveSegmentSchema,
+  AudienceKeysSchema,
+  MessageEventSchema,
+  ReceivedEventSchema,
+} from "../../gen/vivim/v1/message_pb.js";
+import { didKey } from "../../protocol/did.ts";
+import { ensure, Invalid, equal, sha256, toHex } from "../../protocol/encoding.ts";
+import { parse } from "../bytes.ts";
+import { KEY_BYTES, open, unlock } from "../crypto/boxes.ts";
+import { decrypt, getOwnLeaf } from "../crypto/mls.ts";
+import { verifyVote } from "../crypto/signatures.ts";
+import { Stage } from "../database.ts";
+import { isConversation } from "../events/conversation.ts";
+import { MAX_EVENT_BYTES, MAX_TIME_MS, validateEvent } from "../events/rules.ts";
+import type { Standing } from "../keys/chain-keys.ts";
+import { type Entry, isAudience } from "./entry.ts";
+import { isSigner } from "./group-follower.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { getConversation, listJoined } from "./roster.ts";
+import type { Session } from "./session.ts";
+
+/** An entry with its place in the log, and what the chain says of its key. */
+export type Verified = Entry & { sequence: bigint; standing: Standing };
+
+/** A sequence is a time in microseconds, and must stay a date. */
+export const MAX_SEQUENCE = MAX_TIME_MS * 1_000n;
+
+const MAX_FRIEND_KEYS = 64;
+
+/** A sender may need this long to notice a new installation. */
+const NOTICE_MS = 5 * 60_000;
+
+/** Reads an entry's payload. */
+export async function readPayload(session: Session, circle: LocalCircle, entry: Verified): Promise<void> {
+  const { body, sequence, standing } = entry;
+  const payload = parse(EntryPayloadSchema, entry.signed.payload);
+  const isArchive = circle.kind === CircleKind.ARCHIVE;
+  ensure(!isArchive || !standing.isAgent, "an AI's device may not write to the archive");
+  if (body.content.case === "grant") return readGrant(session, circle, body, body.content.value, payload);
+  if (isArchive) return readSegment(session, circle, entry, payload);
+
+  const plaintext = await decryptEvent(session, circle, body, payload);
+  if (plaintext) return readEvent(session, circle, entry, plaintext);
+  // The sender should have known this installation, so its welcome has got lost.
+  const isLate = sequence / 1_000n > session.installation.state.createdMs + NOTICE_MS;
+  circle.state.needsRestart ||= isLate && !circle.group && !isAudience(circle.kind);
+}
+
+async function decryptEvent(
+  session: Session,
+  circle: LocalCircle,
+  body: EntryBody,
+  { keyed, privateMessage, sealed }: EntryPayload,
+): Promise<Uint8Array | undefined> {
+  if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys);
+  const { group } = circle;
+  if (group && privateMessage.length > 0 && !isSigner(getOwnLeaf(group), body)) {
+    const { next, sender, data } = await decrypt(group, privateMessage);
+    circle.group = next;
+    ensure(isSigner(sender, body), "another leaf has written the message");
+    return data;
+  }
+  return sealed && open(body, sealed, await session.installation.listOpeners());
+}
+
+function readEvent(session: Session, { roster }: LocalCircle, entry: Verified, plaintext: Uint8Array): void {
+  const { body, sequence, standing } = entry;
+  ensure(plaintext.length <= MAX_EVENT_BYTES, "the message is too large");
+  const event = parse(MessageEventSchema, plaintext);
+  const { action } = event;
+  ensure(event.sender === body.sender, "the message names another sender");
+  validateEvent(event, standing.isAgent);
+  if (action.case === "vote") {
+    const { target, vote } = action.value;
+    ensure(
+      vote?.key === body.key && verifyVote(target, body.sender, vote),
+      "the vote is not signed by its sender's key",
+    );
+  }
+  const record = create(ReceivedEventSchema, {
+    id: toHex(sha256(plaintext)),
+    // A view would take its whole page into the database.
+    event: plaintext.slice(),
+    conversation: getConversation(roster, session.self),
+    sequence,
+    recipients: action.case === "message" ? listJoined(roster).filter((person) => person !== body.sender) : [],
+    isByFormerKey: standing.isFormer,
+  });
+  session.add(record, Stage.delivered);
+}
+
+async function readGrant(
+  session: Session,
+  { kind, state }: LocalCircle,
+  body: EntryBody,
+  grant: KeyGrant,
+  { sealed }: EntryPayload,
+): Promise<void> {
+  // Another device passes on all keys that it knows, so these may now have this device's too.
+  const holders = kind === CircleKind.ARCHIVE ? state.audience?.holders : undefined;
+  for (const chainKey of grant.chainKeys.map(didKey)) {
+    if (holders && !holders.has(chainKey))
+      holders.set(chainKey, { person: session.self, chainKey, isConfirmed: false });
+  }
+
+  const plaintext = sealed && (await open(body, sealed, await session.installation.listOpeners()));
+  if (!plaintext) return;
+  const keys = parse(AudienceKeysSchema, plaintext).keys.filter(({ length }) => length === KEY_BYTES);
+  if (kind === CircleKind.ARCHIVE) return session.installation.addArchiveKeys(keys.map((key) => key.slice()));
+  const added = keys.slice(0, MAX_FRIEND_KEYS).filter((key) => !state.keys.some((kept) => equal(kept, key)));
+  state.keys = [...state.keys, ...added.map((key) => key.slice())].slice(-MAX_FRIEND_KEYS);
+}
+
+/** One of the person's own devices has verified these events, unless a thief has its key. */
+async function readSegment(
+  session: Session,
+  circle: LocalCircle,
+  entry: Verified,
+  { keyed }: EntryPayload,
+): Promise<void> {
+  if (!keyed) return;
+  const plaintext = await unlock(entry.body, keyed, session.installation.state.archiveKeys);
+  if (!plaintext) {
+    circle.state.hasLockedEntries = true;
+    return;
+  }
+  for (const record of parse(ArchiveSegmentSchema, plaintext).events) {
+    try {
+      ensure(record.id === toHex(sha256(record.event)), "it has another id");
+      ensure(isConversation(record.conversation) && record.sequence <= MAX_SEQUENCE, "it has no valid place");
+      validateEvent(parse(MessageEventSchema, record.event), false);
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+      // A newer device may have archived it, and the segment's other events are still good.
+      session.warnings.push(`An archived message is refused: ${error.message}.`);
+      continue;
+    }
+    const isByFormerKey = record.isByFormerKey || entry.standing.isFormer;
+    session.add({ ...record, event: record.event.slice(), isByFormerKey }, Stage.archived);
+  }
+}

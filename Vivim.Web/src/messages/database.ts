@@ -1,0 +1,140 @@
+// What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
+import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB } from "idb";
+import { getMessagesName } from "../device/database.ts";
+import type { Roster } from "../gen/vivim/v1/circle_pb.js";
+import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
+import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+
+/** An X25519 key pair that opens sealed boxes. A borrowed one is a recovery key's, and goes once the archive is open. */
+export type Opener = { publicKey: Uint8Array; privateKey: CryptoKey; isBorrowed?: boolean };
+
+/** A key package with its private keys. */
+export type PackageState = { encoded: Uint8Array; initKey: Uint8Array; leafKey: Uint8Array; createdMs: number };
+
+/** This store's own secrets. `packages` has the newest first, and `publishedAt` names the operator that has that one. */
+export type InstallationState = {
+  seed: Uint8Array;
+  createdMs: number;
+  counter: bigint;
+  packages: PackageState[];
+  publishedAt: string;
+  archiveKeys: Uint8Array[];
+  hasNewKeys: boolean;
+};
+
+/** What this device does once its entry is in the log. */
+export type Effects = { nextGroup?: Uint8Array; committer?: string; event?: ReceivedEvent; archived?: string[] };
+
+/** An entry that may have left, and has not come back in the log. It has a `sequence` once the home has taken it. */
+export type PendingEntry = Effects & { request: AppendEntryRequest; sequence?: bigint };
+
+/** The key with which this installation writes to its friends or its archive, and who may have it. */
+export type Audience = {
+  key: Uint8Array;
+  installation: Uint8Array;
+  createdMs: number;
+  holders: Map<string, { person: string; chainKey: string; isConfirmed: boolean }>;
+};
+
+/** A circle as this device knows it. Vivim.Devices/protos explains the same fields. */
+export type CircleState = {
+  id: string;
+  conversation: string;
+  status: MailboxStatus;
+  roster?: Roster;
+  cursor: bigint;
+  epoch: bigint;
+  group?: Uint8Array;
+  needsRestart: boolean;
+  committer?: string;
+  counters: Map<string, bigint>;
+  pending?: PendingEntry;
+  keys: Uint8Array[];
+  audience?: Audience;
+  hasLockedEntries: boolean;
+  retryAtMs: number;
+};
+
+/** A key that a proof has shown for a person. `revokedHeight` is a height at which a proof lacked it, or 0. */
+export type KnownKey = { isAgent: boolean; revokedHeight: bigint };
+
+/** What this device has put into the archive on one day. */
+export type ArchiveUsage = { day: number; bytesBySender: Map<string, number>; isFull: boolean };
+
+/** How far an event has come. It only moves on. An archived event may also be one that does not belong there. */
+export const Stage = { outbox: 0, delivered: 1, archived: 2 } as const;
+
+/** A value of `Stage`. */
+export type Stage = (typeof Stage)[keyof typeof Stage];
+
+/** A stored event. Each optional field puts it into the index of that name. */
+export type EventRow = {
+  record: ReceivedEvent;
+  stage: Stage;
+  message?: [conversation: string, order: number];
+  post?: number;
+  target?: string;
+  open?: [stage: Stage, order: number];
+  expiry?: number;
+};
+
+/** This reader's translation of one text of a message. */
+export type Translation = { language: string; source: string; text: string | undefined };
+
+/** What the user has chosen or seen in a conversation. */
+export type ConversationState = { readOrder?: number; language?: string; summary?: { text: string; note: string } };
+
+/** The single records, by name. */
+export type Records = {
+  installation: InstallationState;
+  openers: Opener[];
+  options: ChatMessageOptions;
+  archiveUsage: ArchiveUsage;
+};
+
+interface Schema extends DBSchema {
+  records: { key: keyof Records; value: Records[keyof Records] };
+  circles: { key: string; value: CircleState };
+  persons: { key: string; value: Map<string, KnownKey> };
+  events: {
+    key: string;
+    value: EventRow;
+    indexes: { message: [string, number]; post: number; target: string; open: [number, number]; expiry: number };
+  };
+  translations: { key: string; value: Translation };
+  conversations: { key: string; value: ConversationState };
+}
+
+/** The names of all stores. */
+export const STORES = ["records", "circles", "persons", "events", "translations", "conversations"] as const;
+
+/** A connection. */
+export type Database = IDBPDatabase<Schema>;
+
+/** A transaction that may write to every store. */
+export type Transaction = IDBPTransaction<Schema, typeof STORES, "readwrite">;
+
+/** Opens the database of a key. It closes for good when the user signs out. */
+export async function openMessages(publicKey: Uint8Array): Promise<Database> {
+  const database: Database = await openDB<Schema>(getMessagesName(publicKey), 1, {
+    upgrade(created) {
+      created.createObjectStore("records");
+      created.createObjectStore("circles", { keyPath: "id" });
+      created.createObjectStore("persons");
+      created.createObjectStore("translations");
+      created.createObjectStore("conversations");
+      const events = created.createObjectStore("events", { keyPath: "record.id" });
+      for (const index of ["message", "post", "target", "open", "expiry"] as const) events.createIndex(index, index);
+    },
+    blocking: () => database.close(),
+  });
+  return database;
+}
+
+/** Reads a single record. */
+export async function readRecord<K extends keyof Records>(
+  database: Database,
+  name: K,
+): Promise<Records[K] | undefined> {
+  return (await database.get("records", name)) as Records[K] | undefined;
+}

@@ -1,0 +1,35 @@
+// Tells what a node or a member can cause from this device's own faults.
+import { ConnectError } from "@connectrpc/connect";
+import { getReason, isRetryable } from "../node/errors.ts";
+import { Invalid } from "../protocol/encoding.ts";
+
+/** This device refuses a step. Its reason is one of docs/spec/errors.md. */
+export class Refusal extends Error {
+  readonly reason: string;
+
+  constructor(reason: string, message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+/** The reason of the node's refusal, or of this device's. */
+export function reasonOf(error: unknown): string | undefined {
+  return error instanceof Refusal ? error.reason : getReason(error);
+}
+
+/** Whether others can have caused a failure, which then must not end the device's other work. */
+export function isOfCircle(error: unknown): boolean {
+  return error instanceof ConnectError || error instanceof Invalid || error instanceof Refusal;
+}
+
+/** Whether the same step may succeed later. */
+export function isPassing(error: unknown): boolean {
+  return isRetryable(error) || reasonOf(error) === "HOME_UNREACHABLE" || reasonOf(error) === "NODE_BEHIND";
+}
+
+/** The plain cause, for a sentence of the caller's. */
+export function causeOf(error: unknown): string {
+  if (error instanceof ConnectError) return error.rawMessage;
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,95 @@
+// Reads what this browser has decrypted. It calls no node.
+import { requireSession } from "../device/device.ts";
+import { publish } from "../device/tabs.ts";
+import { CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
+import { MessageType } from "../gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { isAudience } from "./circles/entry.ts";
+import { roleOf } from "./circles/roster.ts";
+import type { ConversationState, Database, EventRow } from "./database.ts";
+import { type Message, viewMessage } from "./events/view.ts";
+import { commit, getDatabase } from "./store.ts";
+
+/** A direct conversation or a named circle. A direct one has no roster before its first entry. */
+export type Conversation = ConversationState & {
+  id: string;
+  roster: Roster | undefined;
+  role: CircleRole;
+  isRequest: boolean;
+  last: Message | undefined;
+  isUnread: boolean;
+};
+
+/** The feed and the search look at this many private posts. */
+const MAX_POSTS = 500;
+
+/** Lists a conversation's last messages, oldest first. Its cost does not depend on how many there are before. */
+export async function listMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
+  const database = await getDatabase();
+  const rows: EventRow[] = [];
+  const range = IDBKeyRange.bound([conversation], [conversation, Number(before ?? Infinity)], false, true);
+  for await (const { value } of database.transaction("events").store.index("message").iterate(range, "prev")) {
+    if (!isExpired(value) && rows.push(value) === limit) break;
+  }
+  return view(database, rows.reverse());
+}
+
+/** Finds a message by its id. */
+export async function findMessage(id: string): Promise<Message | undefined> {
+  const database = await getDatabase();
+  const row = await database.get("events", id);
+  return row && !isExpired(row) ? (await view(database, [row]))[0] : undefined;
+}
+
+/** Lists the latest posts for friends and circles, newest first. */
+export async function listPosts(): Promise<Message[]> {
+  const database = await getDatabase();
+  const circles = await database.getAll("circles");
+  const hidden = new Set(circles.filter(({ status }) => status > MailboxStatus.ACTIVE).map((one) => one.conversation));
+  const rows: EventRow[] = [];
+  for await (const { value } of database.transaction("events").store.index("post").iterate(null, "prev")) {
+    if (!isExpired(value) && !hidden.has(value.record.conversation) && rows.push(value) === MAX_POSTS) break;
+  }
+  return (await view(database, rows)).filter(({ isDeleted }) => !isDeleted);
+}
+
+/** Lists the conversations that are not hidden, the latest first. */
+export async function listConversations(): Promise<Conversation[]> {
+  const database = await getDatabase();
+  const self = requireSession().did;
+  const known = (await database.getAll("circles")).filter(({ roster }) => roster && !isAudience(roster.terms?.kind));
+  const conversations: Conversation[] = [];
+  // Two people at different operators have two circles.
+  for (const [id, circles] of Map.groupBy(known, ({ conversation }) => conversation)) {
+    const status = Math.max(...circles.map((circle) => circle.status));
+    if (status === MailboxStatus.HIDDEN) continue;
+    const roster = circles[0]?.roster;
+    const role = roleOf(roster, self);
+    const [[last], state] = await Promise.all([listMessages(id, 1), database.get("conversations", id)]);
+    const isNews =
+      last !== undefined && last.sender !== self && (last.type !== MessageType.SYSTEM || role === CircleRole.INVITED);
+    const isUnread = isNews && last.sequence > (state?.readOrder ?? 0);
+    const isRequest = role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name);
+    conversations.push({ ...state, id, roster, role, isRequest, last, isUnread });
+  }
+  return conversations.sort((a, b) => Number((b.last?.sequence ?? 0n) - (a.last?.sequence ?? 0n)));
+}
+
+/** Changes what this browser remembers of a conversation. */
+export async function updateConversation(id: string, change: ConversationState): Promise<void> {
+  await commit(async (transaction) => {
+    const store = transaction.objectStore("conversations");
+    await store.put({ ...(await store.get(id)), ...change }, id);
+  });
+  publish("messagesChanged", null);
+}
+
+function isExpired({ expiry }: EventRow): boolean {
+  return expiry !== undefined && expiry <= Date.now();
+}
+
+async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
+  const changes = database.transaction("events").store.index("target");
+  const messages = await Promise.all(rows.map(async (row) => viewMessage(row, await changes.getAll(row.record.id))));
+  return messages.filter((message) => message !== undefined);
+}

@@ -1,0 +1,62 @@
+// Proves that a key which the state no longer has was once a person's, since logs outlive keys.
+import { ConnectError } from "@connectrpc/connect";
+import { device } from "../../device/device.ts";
+import { ErrorInfoSchema } from "../../gen/google/rpc/error_details_pb.js";
+import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
+import { chain } from "../../node/clients.ts";
+import { parseCursor } from "../../node/cursor.ts";
+import { prove, verify } from "../../node/facts.ts";
+import { identities } from "../../node/identities.ts";
+import { findTransaction } from "../../protocol/block.ts";
+import { equal, fromHex } from "../../protocol/encoding.ts";
+import { parse } from "../bytes.ts";
+import { AGENT_MESSAGES_PURPOSE, getOperationKey, parseOperationSigningKey, usesMessages } from "./records.ts";
+
+/** Bounds the listing of a node that never ends it. */
+const MAX_OPERATIONS = 10_000;
+
+/** Returns undefined if the node shows no such proof. */
+export async function proveFormerKey(person: string, key: string): Promise<{ isAgent: boolean } | undefined> {
+  if (await wasSigningKey(person, key)) return { isAgent: false };
+  try {
+    return await proveDevice(person, key, "");
+  } catch (error) {
+    const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
+    if (info?.reason !== "CURSOR_TOO_OLD") throw error;
+    return proveDevice(person, key, `${info.metadata.oldestHeight}:0`);
+  }
+}
+
+async function wasSigningKey(person: string, key: string): Promise<boolean> {
+  for (let from = 0; from < MAX_OPERATIONS;) {
+    const { operations, hasMore } = await identities.listKeyOperations({ did: person, from });
+    const found = operations.find(({ signingKey }) => signingKey === key);
+    if (found) {
+      const { value } = await prove(getOperationKey(person, found.number));
+      return value !== null && parseOperationSigningKey(value) === key;
+    }
+    if (!hasMore || operations.length === 0) break;
+    from += operations.length;
+  }
+  return false;
+}
+
+/** The id is the hash of the body, so the proven receipt vouches for the body too. */
+async function proveDevice(person: string, key: string, from: string): Promise<{ isAgent: boolean } | undefined> {
+  for await (const { item } of chain.subscribeEvents({ from, types: ["DEVICE_ADDED"], subjects: [key] })) {
+    if (item.case !== "event" || item.value.actor !== person) continue;
+    const id = item.value.transactionId;
+    const { block } = await chain.getBlock({ height: parseCursor(item.value.cursor).height, omitLegacyReceipts: true });
+    const { sender, action } = parse(
+      TransactionBodySchema,
+      findTransaction(block, device.genesis.chainId, fromHex(id)).body,
+    );
+    const added = action.case === "addDevice" ? action.value.device : undefined;
+    if (sender !== person || added?.key !== key || !usesMessages(added, 0n)) continue;
+    const { receipts } = await verify((await chain.getTransaction({ id, wait: true, prove: true })).proof);
+    if (receipts.some(({ transactionId, code }) => equal(transactionId, fromHex(id)) && code === 0)) {
+      return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };
+    }
+  }
+  return undefined;
+}

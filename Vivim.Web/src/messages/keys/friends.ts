@@ -1,0 +1,40 @@
+// Lists the readers of a post for friends with proofs, so that no operator can slip one in.
+import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
+import { chain, people, social } from "../../node/clients.ts";
+import { prove } from "../../node/facts.ts";
+import { isDid } from "../../protocol/did.ts";
+import { parseFriendship, stateKey } from "../../protocol/records.ts";
+import { chunk } from "../bytes.ts";
+
+const MAX_FRIENDS = 20_000;
+const PROOF_BATCH_SIZE = 100;
+
+/** Returns a person's friends, except those whom the user blocks. */
+export async function proveFriends(person: string): Promise<string[]> {
+  // A friendship of the last block must count, and so must its end.
+  const [{ height }, { preferences }] = await Promise.all([chain.getStatus({}), social.listPreferences({})]);
+  const listed = new Set<string>();
+  let pageToken = "";
+  do {
+    const page = await people.listFriends({ did: person, pageToken, minHeight: height });
+    const before = listed.size;
+    for (const { did } of page.profiles) if (isDid(did)) listed.add(did);
+    pageToken = listed.size > before ? page.nextPageToken : "";
+  } while (pageToken && listed.size < MAX_FRIENDS);
+  for (const { kind, name } of preferences) if (kind === PreferenceKind.BLOCK) listed.delete(name);
+
+  // The proof waits for the next block only if a listed friendship is newer than the certified one.
+  const friends: string[] = [];
+  for (const batch of chunk([...listed], PROOF_BATCH_SIZE)) {
+    const isProven = await Promise.all(
+      batch.map(async (friend) => (await isFriend(person, friend, 0n)) || isFriend(person, friend, height)),
+    );
+    friends.push(...batch.filter((_, i) => isProven[i]));
+  }
+  return friends;
+}
+
+async function isFriend(person: string, other: string, minHeight: bigint): Promise<boolean> {
+  const { value } = await prove(stateKey.friendship(person, other), minHeight);
+  return value !== null && parseFriendship(value).isAccepted;
+}

@@ -1,0 +1,120 @@
+// This store's own secrets: the signature key of its leaves, its key packages and the archive's keys.
+import { ed25519 } from "@noble/curves/ed25519.js";
+import { equal } from "../../protocol/encoding.ts";
+import { randomBytes } from "../bytes.ts";
+import { importOpener } from "../crypto/boxes.ts";
+import { createPackage, getInitKey } from "../crypto/mls.ts";
+import { issueCredential } from "../crypto/signatures.ts";
+import { type InstallationState, type Opener, readRecord } from "../database.ts";
+import { messaging } from "../service.ts";
+import { getDatabase, type Staging } from "../store.ts";
+
+const DAY_MS = 86_400_000;
+const ROTATE_AFTER_MS = 7 * DAY_MS;
+
+/** How long a replaced package still opens welcomes, which another operator may deliver late. */
+const KEEP_REPLACED_MS = 30 * DAY_MS;
+
+/** One operation's view of the installation. Each change is staged. */
+export class Installation {
+  /** The public signature key of its leaves. */
+  id: Uint8Array;
+  readonly state: InstallationState;
+  readonly #staging: Staging;
+  readonly #chainOpeners: Opener[];
+
+  private constructor(staging: Staging, state: InstallationState, chainOpeners: Opener[]) {
+    this.#staging = staging;
+    this.state = state;
+    this.#chainOpeners = chainOpeners;
+    this.id = ed25519.getPublicKey(state.seed);
+  }
+
+  /** Reads the installation, or begins one. */
+  static async load(staging: Staging): Promise<Installation> {
+    const database = await getDatabase();
+    const state = (await readRecord(database, "installation")) ?? {
+      seed: randomBytes(32),
+      createdMs: Date.now(),
+      counter: 0n,
+      packages: [],
+      publishedAt: "",
+      archiveKeys: [],
+      hasNewKeys: false,
+    };
+    const installation = new Installation(staging, state, (await readRecord(database, "openers")) ?? []);
+    if (state.packages.length === 0) await installation.#addPackage();
+    return installation;
+  }
+
+  /** The keys of the chain that this browser can open boxes with, and the init keys of its packages. */
+  async listOpeners(): Promise<Opener[]> {
+    const ofPackages = this.state.packages.map((own) => importOpener(getInitKey(own), own.initKey));
+    return [...this.#chainOpeners, ...(await Promise.all(ofPackages))];
+  }
+
+  /** Becomes another installation, because a copy of this store has written in its name. */
+  async renew(): Promise<void> {
+    this.state.seed = randomBytes(32);
+    this.state.createdMs = Date.now();
+    this.id = ed25519.getPublicKey(this.state.seed);
+    await this.#addPackage();
+  }
+
+  takeCounter(): bigint {
+    this.state.counter++;
+    this.#stage();
+    return this.state.counter;
+  }
+
+  addArchiveKeys(keys: Uint8Array[]): void {
+    for (const key of keys) {
+      if (this.state.archiveKeys.some((known) => equal(known, key))) continue;
+      this.state.archiveKeys.push(key);
+      this.state.hasNewKeys = true;
+      this.#stage();
+    }
+  }
+
+  /** Notes that the archive has been tried with all known keys. */
+  clearNewKeys(): void {
+    this.state.hasNewKeys = false;
+    this.#stage();
+  }
+
+  /** Makes sure that the operator has a recent key package. Its secrets are durable before it leaves. */
+  async publish(home: string, isForced = false): Promise<void> {
+    let [newest] = this.state.packages;
+    if (!newest || Date.now() - newest.createdMs > ROTATE_AFTER_MS) newest = await this.#addPackage();
+    if (this.state.publishedAt === home && !isForced) return;
+    await this.#staging.commit();
+    await messaging.publishKeyPackage({ installation: this.id, keyPackage: newest.encoded });
+    this.state.publishedAt = home;
+    this.#stage();
+    await this.#staging.commit();
+  }
+
+  /** Erases old packages, and a borrowed recovery key. Call it only after all logs are read. */
+  prune(): void {
+    const { packages } = this.state;
+    while (Date.now() - (packages.at(-2)?.createdMs ?? Infinity) > KEEP_REPLACED_MS) {
+      packages.pop();
+      this.#stage();
+    }
+    const own = this.#chainOpeners.filter(({ isBorrowed }) => !isBorrowed);
+    if (own.length === this.#chainOpeners.length) return;
+    this.#staging.add((transaction) => transaction.objectStore("records").put(own, "openers"));
+  }
+
+  async #addPackage(): Promise<InstallationState["packages"][number]> {
+    const added = await createPackage(await issueCredential(this.id), this.state.seed);
+    this.state.packages.unshift(added);
+    this.state.publishedAt = "";
+    this.#stage();
+    return added;
+  }
+
+  #stage(): void {
+    this.#staging.add((transaction) => transaction.objectStore("records").put(this.state, "installation"));
+  }
+}

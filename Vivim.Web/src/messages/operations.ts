@@ -1,0 +1,155 @@
+// What this browser does as a device of private messages: docs/spec/messages.md. Operations take turns, across tabs.
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { requireSession } from "../device/device.ts";
+import { publish } from "../device/tabs.ts";
+import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
+import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
+import { didKey } from "../protocol/did.ts";
+import { Invalid } from "../protocol/encoding.ts";
+import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
+import { randomBytes } from "./bytes.ts";
+import { SALT_BYTES, validateTerms } from "./circles/entry.ts";
+import { openCircle } from "./circles/log-writer.ts";
+import { type Claim, connect, synchronize } from "./circles/mailbox.ts";
+import { enqueueEvent, type EventDraft, flush, tryWithdraw } from "./circles/outbox.ts";
+import { changeRoster, requireRegistered } from "./circles/roster-writer.ts";
+import { Session } from "./circles/session.ts";
+import { signVote } from "./crypto/signatures.ts";
+import { classify } from "./events/rules.ts";
+import { decodeEvent, removeEvent } from "./events/table.ts";
+import type { Message } from "./events/view.ts";
+import { causeOf, isOfCircle, isPassing, Refusal } from "./failures.ts";
+import { messaging } from "./service.ts";
+import { commit, getDatabase } from "./store.ts";
+
+/** A message without the derived fields. Its type follows from its files, or is TEXT. */
+export type MessageDraft = MessageInitShape<typeof SocialMessageSchema>;
+
+/** `isDelivered` is false if the event waits in the outbox, from where the next synchronisation sends it. */
+export type Sent = { id: string; isDelivered: boolean };
+
+/** A named circle that is to be created. */
+export type CircleDraft = { kind: CircleKind; name: string; description: string; members: string[] };
+
+const LOCK = "messages";
+
+/** Receives all new messages, sends those that wait, erases the expired ones, and updates the archive. */
+export async function sync(claim: Claim = "none"): Promise<void> {
+  await eraseExpired();
+  await run(claim, synchronize);
+}
+
+/** Uploads the files, and sends a message or a post. A refused one leaves no file behind. */
+export async function sendMessage(conversation: string, draft: MessageDraft, files: FileDraft[] = []): Promise<Sent> {
+  const message = create(SocialMessageSchema, draft);
+  try {
+    for (const file of files) message.attachments.push(await uploadFile(file));
+    message.type ||= files[0] ? classify(files[0].mediaType) : MessageType.TEXT;
+    return await send(conversation, { action: { case: "message", value: message } });
+  } catch (error) {
+    void releaseFiles(message.attachments);
+    throw error;
+  }
+}
+
+/** Replaces the text of one of the user's messages. Its readers keep the earlier text. */
+export function editMessage({ id, conversation, expiresMs }: Message, text: string): Promise<Sent> {
+  return send(conversation, { action: { case: "edit", value: { target: id, text } }, expiresMs });
+}
+
+/** Sets the user's reaction, or takes it back if the emoji is empty. */
+export function react({ id, conversation, expiresMs }: Message, emoji: string): Promise<Sent> {
+  return send(conversation, { action: { case: "react", value: { target: id, emoji } }, expiresMs });
+}
+
+/** Casts the user's one vote in a poll. */
+export async function vote({ id, conversation, expiresMs }: Message, option: number): Promise<Sent> {
+  const signed = { option, key: didKey(requireSession().key.publicKey), signature: await signVote(id, option) };
+  return send(conversation, { action: { case: "vote", value: { target: id, vote: signed } }, expiresMs });
+}
+
+/** Asks all devices to erase one of the user's messages, and frees its files. */
+export async function deleteMessage({ id, conversation, attachments }: Message): Promise<void> {
+  if (!(await withdraw(id))) await send(conversation, { action: { case: "delete", value: { target: id } } });
+  await releaseFiles(attachments);
+}
+
+/** Creates a circle at this operator, and invites its members. `problem` says why only the first has succeeded. */
+export function createCircle({ members, ...described }: CircleDraft): Promise<{ id: string; problem?: string }> {
+  return run("if-missing", async (session) => {
+    const terms = create(CircleTermsSchema, { ...described, home: session.home, salt: randomBytes(SALT_BYTES) });
+    const persons = [...new Set(members)].filter((person) => person !== session.self);
+    try {
+      validateTerms(terms, session.self);
+    } catch (error) {
+      throw error instanceof Invalid ? new Refusal("MALFORMED", `This cannot be created: ${error.message}.`) : error;
+    }
+    await requireRegistered(session, persons);
+    const { id } = await openCircle(session, terms);
+    const invitation = create(RosterChangeSchema, { action: RosterAction.INVITE, persons });
+    try {
+      if (persons.length > 0) await changeRoster(session, id, invitation);
+      return { id };
+    } catch (error) {
+      if (!isOfCircle(error)) throw error;
+      return { id, problem: `The circle is created, but its members are not invited: ${causeOf(error)}` };
+    }
+  });
+}
+
+/** Joins or leaves a circle, or changes its members. */
+export function changeCircle(id: string, change: MessageInitShape<typeof RosterChangeSchema>): Promise<void> {
+  return run("if-missing", (session) => changeRoster(session, id, create(RosterChangeSchema, change)));
+}
+
+/** Accepts or declines a stranger's direct messages, for all of the user's devices. */
+export async function answerContact(person: string, isAccepted: boolean): Promise<void> {
+  await messaging.answerContact({ person, isAccepted });
+  await sync();
+}
+
+/** A caller who gets an error sends again, so only an event that can never arrive causes one. */
+async function send(conversation: string, draft: EventDraft): Promise<Sent> {
+  const id = await enqueueEvent(conversation, draft);
+  publish("messagesChanged", null);
+  try {
+    await run("if-missing", (session) => flush(session, conversation));
+    return { id, isDelivered: true };
+  } catch (error) {
+    if (!isPassing(error) && (await withdraw(id))) throw error;
+    return { id, isDelivered: false };
+  }
+}
+
+async function withdraw(id: string): Promise<boolean> {
+  const isWithdrawn = await navigator.locks.request(LOCK, () => tryWithdraw(id));
+  if (isWithdrawn) publish("messagesChanged", null);
+  return isWithdrawn;
+}
+
+function run<T>(claim: Claim, operation: (session: Session) => Promise<T>): Promise<T> {
+  return navigator.locks.request(LOCK, async () => {
+    const session = await Session.begin();
+    try {
+      await connect(session, claim);
+      const result = await operation(session);
+      await session.staging.commit();
+      return result;
+    } finally {
+      if (session.hasChanged) publish("messagesChanged", null);
+      if (session.warnings.length > 0) publish("messageWarnings", session.warnings);
+    }
+  });
+}
+
+async function eraseExpired(): Promise<void> {
+  const database = await getDatabase();
+  const rows = await database.getAllFromIndex("events", "expiry", IDBKeyRange.upperBound(Date.now()));
+  if (rows.length === 0) return;
+  await commit(async (transaction) => {
+    for (const { record } of rows) await removeEvent(transaction, record.id);
+  });
+  publish("messagesChanged", null);
+  const own = rows.map(({ record }) => decodeEvent(record)).filter(({ sender }) => sender === requireSession().did);
+  await releaseFiles(own.flatMap(({ action }) => (action.case === "message" ? action.value.attachments : [])));
+}

@@ -1,0 +1,43 @@
+// Changes to the database are staged, and become durable together.
+import { DURABLE } from "../device/database.ts";
+import { requireSession } from "../device/device.ts";
+import { type Database, openMessages, STORES, type Transaction } from "./database.ts";
+
+/** A change may await only its transaction, which would otherwise end early. */
+export type Change = (transaction: Transaction) => Promise<unknown>;
+
+let connection: Promise<Database> | undefined;
+
+/** Returns the tab's one connection. */
+export function getDatabase(): Promise<Database> {
+  connection ??= openMessages(requireSession().key.publicKey);
+  return connection;
+}
+
+/** Makes all changes durable, or none. */
+export async function commit(...changes: Change[]): Promise<void> {
+  if (changes.length === 0) return;
+  const transaction = (await getDatabase()).transaction(STORES, "readwrite", DURABLE);
+  // The failure of a change is the one to report.
+  transaction.done.catch(() => undefined);
+  try {
+    for (const change of changes) await change(transaction);
+  } catch (error) {
+    if (!transaction.error) transaction.abort();
+    throw error;
+  }
+  await transaction.done;
+}
+
+/** The changes of one operation. */
+export class Staging {
+  #changes: Change[] = [];
+
+  add(change: Change): void {
+    this.#changes.push(change);
+  }
+
+  commit(): Promise<void> {
+    return commit(...this.#changes.splice(0));
+  }
+}

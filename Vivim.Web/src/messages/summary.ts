@@ -1,0 +1,18 @@
+// What the views outside the chat show of private messages. The device fills these once it has loaded.
+import { createStore } from "../device/store.ts";
+import { throwLoadError } from "../node/errors.ts";
+
+/** A post for friends or a circle. `text` is what the search reads. */
+export type PrivatePostRef = { id: string; author: string; timeMs: bigint; text: string };
+
+/** How many conversations have unread messages. */
+export const unreadChats = createStore(0);
+
+/** The latest private posts, newest first. */
+export const privatePosts = createStore<PrivatePostRef[]>([]);
+
+/** Starts the device. Its code loads apart from the feed, which does not wait for it. */
+export async function startMessages(): Promise<void> {
+  const { watchMailbox } = await import("./background.ts").catch(throwLoadError);
+  watchMailbox();
+}

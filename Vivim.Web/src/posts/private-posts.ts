@@ -1,0 +1,22 @@
+// Merges the posts that this browser has decrypted into the node's feeds.
+import { useStore } from "../device/store.ts";
+import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { privatePosts } from "../messages/summary.ts";
+import type { PostRef } from "./queries.ts";
+
+/** One row of a feed. */
+export type FeedRow = { id: string; isPrivate?: boolean };
+
+/** Each private post goes before the first public one that is older. Those beyond the loaded pages wait for them. */
+export function useMergedRows(kind: FeedKind, subject: string, posts: PostRef[], isComplete: boolean): FeedRow[] {
+  const words = subject.toLowerCase().split(/\s+/);
+  const waiting = useStore(privatePosts).filter(({ author, text }) => {
+    if (kind === FeedKind.SEARCH) return words.every((word) => text.toLowerCase().includes(word));
+    return kind === FeedKind.HOME || (kind === FeedKind.PROFILE && author === subject);
+  });
+  const takeFrom = (timeMs: bigint) =>
+    waiting
+      .splice(0, waiting.findLastIndex((post) => post.timeMs >= timeMs) + 1)
+      .map(({ id }) => ({ id, isPrivate: true }));
+  return [...posts.flatMap((post) => [...takeFrom(post.timeMs), post]), ...(isComplete ? takeFrom(0n) : [])];
+}

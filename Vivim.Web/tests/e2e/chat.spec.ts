@@ -1,0 +1,316 @@
+import { writeFile } from "node:fs/promises";
+import { join as joinPath } from "node:path";
+import type { Page } from "@playwright/test";
+import { createAccount, expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
+import {
+  askAssistant,
+  choose,
+  findCard,
+  findMessage,
+  openChat,
+  registerAtCli,
+  say,
+  startProvider,
+} from "./support/chat.ts";
+import { findButton, findPost, openView } from "./support/social.ts";
+
+const OPERATOR = ["--key", "data/keys/operator.key"];
+const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
+
+/** Checks the page with axe, and leaves a screenshot in the test's folder. */
+async function inspect(page: Page, name: string): Promise<void> {
+  await page.screenshot({ path: test.info().outputPath(`${name}.png`) });
+  await expectAccessible(page);
+  await expectNoOverflow(page);
+}
+
+test("the assistant's cards make a friend, a post for friends and a circle", async ({ join }) => {
+  const [ann, ben, eve] = await Promise.all([join("Ann Card"), join("Ben Card"), join("Eve Card")]);
+  await askAssistant(ann, "send a friend request to Ben Card saying we met at chess");
+  const request = findCard(ann, "Friend request");
+  await expect(request).toContainText("Ben Card");
+  await request.getByLabel("Your message").fill("we met at the chess club");
+  await findButton(request, "Approve and send").click();
+  await expect(request).toContainText("Done");
+
+  await openView(ben, "Chat");
+  await expect(ben.getByRole("list", { name: "Requests" })).toContainText("we met at the chess club");
+  await ben.goto(`/profile/${await readDid(ann)}`);
+  await findButton(ben, "Accept request").click();
+  await expect(findButton(ben, "Friends")).toBeVisible();
+  await ann.goto("/friends");
+  await expect(ann.getByRole("main")).toContainText("Ben Card");
+
+  await askAssistant(ann, "post hello to my friends");
+  await expect(findCard(ann, "New post")).toBeVisible();
+  await ann.reload();
+  const post = findCard(ann, "New post");
+  await expect(post.getByLabel("Text")).toHaveValue("hello");
+  await expect(post.getByLabel("Audience")).toHaveValue("friends");
+  await post.getByLabel("Text").fill("hello, dear ones");
+  await post.getByText("What your approval signs").click();
+  await expect(post.getByRole("definition")).toHaveText(["hello, dear ones", "friends"]);
+  await inspect(ann, "post-card");
+  await findButton(post, "Approve and post").click();
+  await expect(findMessage(ann, "The post is sent")).toContainText("embedded · $0.00");
+  await openView(ben, "Home");
+  await expect(findPost(ben, "hello, dear ones")).toContainText("Friends");
+  await inspect(ben, "feed");
+  await eve.goto(`/profile/${await readDid(ann)}`);
+  await expect(eve.getByText("No posts yet")).toBeVisible();
+
+  await say(ann, "create a circle called Chess");
+  const circle = findCard(ann, "New circle");
+  await circle.getByLabel("Invite people").fill("Ben Card");
+  await circle.getByRole("button", { name: "Ben Card" }).click();
+  await inspect(ann, "circle-card");
+  await findButton(circle, "Approve and create").click();
+  await openView(ben, "Chat");
+  await openChat(ben, "You are invited");
+  await findButton(ben, "Join").click();
+  await expect(ben.getByRole("log")).toContainText("joined");
+
+  await openView(ann, "Home");
+  await findButton(ann, "New post").click();
+  await ann.getByLabel("Post text").fill("Your move");
+  await ann.getByLabel("Audience").selectOption({ index: 2 });
+  await findButton(ann, "Post").click();
+  await expect(findMessage(ben, "Your move")).toBeVisible();
+  await expect(findPost(ann, "Your move")).toContainText("Chess");
+});
+
+test("two browsers and the command line share a circle, and a poll survives a reload", async ({ join, node }) => {
+  const [ann, ben, cleo] = await Promise.all([
+    join("Ann Poll"),
+    join("Ben Poll", { viewport: { width: 360, height: 700 }, colorScheme: "dark" }),
+    registerAtCli(node, "cleo"),
+  ]);
+  const cli = (...command: string[]) => node.cli(...command, "--key", "cleo");
+  await openView(ann, "Chat");
+  await choose(ann, "New chat", "Create a circle");
+  await ann.getByLabel("Circle name").fill("Lunch");
+  for (const did of [await readDid(ben), cleo]) {
+    await ann.getByLabel("Invite people").fill(did);
+    await ann
+      .getByRole("dialog")
+      .getByRole("button", { name: did.slice(10, 27) })
+      .click();
+  }
+  await findButton(ann, "Create circle").click();
+  await openView(ben, "Chat");
+  await openChat(ben, "Lunch");
+  await findButton(ben, "Join").click();
+  await cli("circle", "join", "lunch");
+
+  await say(ann, "<b>Hungry?</b>");
+  await expect(findMessage(ben, "<b>Hungry?</b>")).toContainText("Ann Poll");
+  await cli("message", "circle:lunch", "Look at this", "--attach", PHOTO, "--alt", "A plate");
+  await expect(ben.getByRole("img", { name: "A plate" })).toHaveJSProperty("complete", true);
+  await choose(findMessage(ben, "Hungry?"), "Message options", "Reply");
+  await say(ben, "Very");
+  await choose(findMessage(ann, "Very"), "Message options", "👍");
+  await expect(findMessage(ben, "Very").getByRole("list", { name: "Reactions" })).toHaveText("👍 1");
+
+  await choose(ann, "Conversation options", "Start a poll");
+  await ann.getByLabel("Question").fill("Where to?");
+  await ann.getByLabel("Options", { exact: true }).fill("Soup\nSalad");
+  await findButton(ann, "Start poll").click();
+  await ben.getByRole("button", { name: "Salad" }).click();
+  await expect(ann.getByRole("button", { name: "Salad" })).toContainText("1 vote");
+  const { messages } = JSON.parse(await cli("messages", "circle:lunch", "--json"));
+  const texts = messages.map(({ content }: { content: { text: string } }) => content.text);
+  expect(texts.slice(-4)).toEqual(["<b>Hungry?</b>", "Look at this", "Very", "Where to?"]);
+  expect(messages.at(-1).poll.votes).toMatchObject([{ person: await readDid(ben), option: 1 }]);
+  await cli("chat", "vote", messages.at(-1).id, "soup");
+
+  await ben.reload();
+  await expect(ben.getByRole("group", { name: "Poll" }).getByRole("button")).toHaveText(["Soup1 vote", "Salad1 vote"]);
+  await expect(ben.getByRole("button", { name: "Salad" })).toHaveAttribute("aria-pressed", "true");
+  await expect(ben.getByRole("button", { name: "Soup" })).toBeDisabled();
+  await inspect(ben, "phone");
+  await inspect(ann, "circle");
+});
+
+test("an answer streams, survives a reload and a crash, and its output stays inert", async ({ join, node }) => {
+  const ann = await join("Ann Stream");
+  const did = await readDid(ann);
+  await using provider = await startProvider(node);
+  await node.cli("chat", "budget", did, "1", ...OPERATOR);
+  await askAssistant(ann, "Tell me more");
+  const first = await provider.next();
+  first.write("**Before** the reload, ");
+  await expect(findMessage(ann, "Before the reload")).toContainText("Writing");
+  await ann.reload();
+  await expect(findMessage(ann, "Before the reload")).toBeVisible();
+  first.write(`and after. <img src=x onerror=alert(1)> ![spy](http://spy.test/a.png) [safe](javascript:alert(1))`);
+  const bars = [
+    { label: "<i>Mon</i>", value: 3 },
+    { label: "Tue", value: -1 },
+  ];
+  first.end(
+    ["show_chart", { title: "Posts", bars }],
+    ["show_table", { title: "Pairs", columns: ["a"], rows: [["<hr>"]] }],
+    ["show_person", { did }],
+  );
+  const answer = findMessage(ann, "Before the reload, and after.");
+  await expect(answer).toContainText("$0.00021");
+  await ann.reload();
+  await expect(answer).toContainText("<img src=x onerror=alert(1)> [picture: spy] safe");
+  await expect(answer.getByRole("term")).toHaveText(["<i>Mon</i>", "Tue"]);
+  await expect(answer.getByRole("cell")).toHaveText("<hr>");
+  await expect(answer.getByRole("link")).toHaveText([/Ann Stream/]);
+  await inspect(ann, "components");
+
+  await say(ann, "Go on");
+  (await provider.next()).write("Half an answer");
+  await expect(findMessage(ann, "Half an answer")).toBeVisible();
+  await node.stop();
+  await node.start();
+  await expect(findMessage(ann, "Half an answer")).toContainText(/at most \$.*Interrupted/);
+});
+
+test("a summary, a translation and an answer read a conversation only when it is handed over @soak", async ({
+  join,
+  node,
+}) => {
+  const [ann, ben] = await Promise.all([join("Ann Lingo"), join("Ben Lingo")]);
+  await using provider = await startProvider(node);
+  await node.cli("chat", "budget", await readDid(ann), "1", ...OPERATOR);
+  await ben.goto(`/chat/${await readDid(ann)}`);
+  await say(ben, "Guten Morgen");
+  await choose(ben, "Conversation options", "Translate");
+  await expect(ben.getByRole("alertdialog")).toContainText("needs a provider");
+  await findButton(ben, "Cancel").click();
+
+  await ann.goto(`/chat/${await readDid(ben)}`);
+  await findButton(ann, "Accept").click();
+  const respond = async (text: string) => {
+    const completion = await provider.next();
+    completion.write(text);
+    completion.end();
+    return completion.request;
+  };
+  await choose(ann, "Conversation options", "Summarize");
+  await inspect(ann, "hand-over");
+  await findButton(ann, "Hand over").click();
+  expect(await respond("Ben greets.")).toContain("Guten Morgen");
+  await expect(ann.getByRole("region", { name: "Summary" })).toContainText("Ben greets.");
+
+  await choose(ann, "Conversation options", "Translate");
+  await findButton(ann, "Hand over").click();
+  await respond(`["Good morning"]`);
+  await findMessage(ann, "Good morning").getByRole("button", { name: "Show the original" }).click();
+  await findMessage(ann, "Guten Morgen").getByRole("button", { name: "translation" }).click();
+  await choose(findMessage(ben, "Guten Morgen"), "Message options", "Edit");
+  await ben.getByLabel("New text").fill("Guten Abend");
+  await findButton(ben, "Save").click();
+  await respond(`["Good evening"]`);
+  await expect(findMessage(ann, "Good evening")).toBeVisible();
+  // The provider would get a second request for this text before the question below.
+  await say(ben, "Unübersetzbar");
+  await respond("No.");
+  await expect(ann.getByText("It could not translate 1 message.")).toBeVisible();
+  await ann.reload();
+  await expect(findMessage(ann, "Good evening")).toContainText("Edited");
+
+  await choose(ann, "Conversation options", "Ask the AI here");
+  await ann.getByLabel("Your question").fill("What now?");
+  await findButton(ann, "Hand over").click();
+  await respond("Have dinner.");
+  await expect(findMessage(ben, "Have dinner.")).toContainText(/AI.*asked “What now\?”.*\$0\.00021/);
+  await inspect(ann, "translation");
+});
+
+test("a conversation goes to a circle after consent, and files arrive whole @soak", async ({ join, node }) => {
+  const [ann, ben] = await Promise.all([join("Ann Share"), join("Ben Share"), registerAtCli(node, "dora")]);
+  const cli = (...command: string[]) => node.cli(...command, "--key", "dora");
+  await cli("circle", "create", "Readers", "--visibility", "public");
+  await openView(ann, "Chat");
+  await choose(ann, "New chat", "Join a public circle");
+  await findButton(ann.getByRole("listitem").filter({ hasText: "Readers" }), "Join").click();
+  const bytes = Buffer.alloc(2 * 65_536, "vivim");
+  const chooser = ann.waitForEvent("filechooser");
+  await findButton(ann, "Attach files").click();
+  await (await chooser).setFiles({ name: "notes.bin", mimeType: "application/octet-stream", buffer: bytes });
+  await findButton(ann, "Send").click();
+  await expect(findMessage(ann, "notes.bin")).not.toContainText("Not sent");
+  const { messages } = JSON.parse(await cli("messages", "circle:readers", "--json"));
+  await cli("messages", "save", messages.at(-1).id, "-o", "saved.bin");
+  await cli("message", "circle:readers", "And back", "--attach", "saved.bin");
+  const download = ann.waitForEvent("download");
+  await findButton(ann, "Save saved.bin").click();
+  expect(Buffer.concat(await (await (await download).createReadStream()).toArray())).toEqual(bytes);
+
+  await writeFile(joinPath(node.folder, "tone.wav"), Buffer.from("RIFF\x24\0\0\0WAVEfmt ", "latin1"));
+  await cli("message", "circle:readers", "--attach", "tone.wav");
+  await expect(findButton(ann, "Load tone.wav")).toBeVisible();
+
+  await ben.goto(`/chat/${await readDid(ann)}`);
+  await say(ben, "Read Middlemarch");
+  await openChat(ann, "Read Middlemarch");
+  await choose(ann, "Conversation options", "Share to a circle");
+  await ann.getByLabel("Circle", { exact: true }).selectOption({ index: 1 });
+  await findButton(ann, "Share").click();
+  await expect(findButton(ann, "Share what is allowed")).toBeDisabled();
+  await ben.getByRole("button", { name: "Allow" }).click();
+  await findButton(ann, "Share what is allowed").click();
+  await expect(findButton(ann, "Shared")).toBeVisible();
+  expect(await cli("messages", "circle:readers")).toMatch(/quotes .*Ben Share.*\n.*Read Middlemarch/);
+});
+
+test("a recovered account reads its archive, and a message waits for the node @soak", async ({
+  join,
+  openBrowser,
+  node,
+}) => {
+  const [ben, lost] = await Promise.all([join("Ben Archive"), openBrowser()]);
+  const code = await createAccount(lost, "Ann Archive");
+  const address = `/chat/${await readDid(ben)}`;
+  await lost.goto(address);
+  await say(lost, "Before the loss");
+  await ben.goto(`/chat/${await readDid(lost)}`);
+  await expect(findMessage(ben, "Before the loss")).toBeVisible();
+  await node.stop();
+  await say(ben, "During the outage");
+  await expect(findMessage(ben, "During the outage")).toContainText("Not sent yet");
+  await node.start();
+  await expect(findMessage(lost, "During the outage")).toHaveCount(1);
+  await lost.context().close();
+
+  const found = await openBrowser();
+  await found.goto("/sign-in/recovery");
+  await found.getByLabel("Recovery code").fill(code);
+  await findButton(found, "Recover account").click();
+  await expect(found).toHaveURL("/");
+  await found.goto(address);
+  await expect(findMessage(found, "Before the loss")).toBeVisible();
+  await say(ben, "Welcome back");
+  await expect(findMessage(found, "Welcome back")).toBeVisible();
+});
+
+test("a browser joins a circle whose tree has unmerged leaves @soak", async ({ join, node }) => {
+  const names = Array.from({ length: 7 }, (_, i) => `member${i}`);
+  const ann = await join("Ann Tree");
+  for (const name of names) await registerAtCli(node, name);
+  await node.cli("circle", "create", "Tree", "--visibility", "public", "--key", "member0");
+  const enter = (name: string) => node.cli("circle", "join", "tree", "--key", name);
+  const write = (name: string, text: string) => node.cli("message", "circle:tree", text, "--key", name);
+  for (const name of names.slice(1, 5)) await enter(name);
+  await write("member0", "one");
+  await write("member4", "two");
+  for (const name of names.slice(5)) await enter(name);
+  await write("member0", "three");
+  await write("member6", "four");
+  await node.cli("circle", "leave", "tree", "--key", "member5");
+  await write("member4", "five");
+
+  await openView(ann, "Chat");
+  await choose(ann, "New chat", "Join a public circle");
+  await findButton(ann.getByRole("listitem").filter({ hasText: "Tree" }), "Join").click();
+  await expect(ann.getByRole("log")).toContainText("Ann Tree");
+  await write("member0", "welcome");
+  await expect(findMessage(ann, "welcome")).toBeVisible();
+  await say(ann, "thanks");
+  await expect(findMessage(ann, "thanks")).not.toContainText("Not sent");
+  expect(await node.cli("messages", "circle:tree", "--key", "member6")).toContain("thanks");
+});

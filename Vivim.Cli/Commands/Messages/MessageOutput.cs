@@ -48,8 +48,12 @@ internal sealed class MessageOutput
         CommandContext context,
         MessageDevice device,
         IEnumerable<V1.SocialMessage> messages,
-        CancellationToken cancellationToken) =>
-        CreateAsync(context, device, messages.SelectMany(one => new[] { one.Sender, one.Conversation }), cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        var persons = messages.SelectMany(
+            one => one.Shared.Select(quoted => quoted.Author).Concat([one.Sender, one.Conversation]));
+        return CreateAsync(context, device, persons, cancellationToken);
+    }
 
     /// <summary>The message in protobuf's JSON, without the keys of its files.</summary>
     public static JsonNode ToJson(V1.SocialMessage message)

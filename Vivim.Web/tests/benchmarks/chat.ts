@@ -1,0 +1,40 @@
+// The browser of `Vivim.Benchmarks chat`. It takes commands as lines of JSON, and answers each with one line.
+import { createInterface } from "node:readline";
+import { chromium } from "@playwright/test";
+
+type Command = { id: number; command: "join" | "open"; arguments: { url: string; text: string } };
+
+const browser = await chromium.launch({
+  executablePath: process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium",
+  args: ["--no-proxy-server"],
+});
+const page = await browser.newPage();
+page.setDefaultTimeout(280_000);
+
+/** Creates an account, and returns its DID. */
+async function join(url: string): Promise<string> {
+  await page.goto(url);
+  await page.getByLabel("Your name").fill("Reader");
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.getByLabel("I have saved my recovery code").check();
+  await page.getByRole("button", { name: "Create account" }).click();
+  const address = await page.getByRole("link", { name: "Profile", exact: true }).getAttribute("href");
+  return address?.split("/").at(-1) ?? "";
+}
+
+/** Loads a chat, and returns the milliseconds until it shows a text. */
+async function open(url: string, text: string): Promise<number> {
+  await page.goto(url, { waitUntil: "commit" });
+  const shown = await page.waitForFunction(
+    (text) => document.querySelector("[role=log]")?.textContent.includes(text) && performance.now(),
+    text,
+  );
+  return Number(await shown.jsonValue());
+}
+
+for await (const line of createInterface(process.stdin)) {
+  const { id, command, arguments: values }: Command = JSON.parse(line);
+  const result = await (command === "join" ? join(values.url) : open(values.url, values.text));
+  console.log(JSON.stringify({ id, result }));
+}
+await browser.close();

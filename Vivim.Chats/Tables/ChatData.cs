@@ -10,7 +10,7 @@ internal static class ChatData
 {
     public static readonly Schema Schema = new(new Migration(1, ChatTables.Schema));
 
-    public static readonly SharedSchema SharedSchema = new("chat", Schema);
+    public static readonly SharedSchema SharedSchema = new("chat_account", Schema);
 
     public static readonly TableExport Export = new("chat", Schema, ["chat_account", "chat_thread", "chat_message"]);
 

@@ -1,4 +1,4 @@
-import { lazy, type ReactNode, Suspense, useEffect } from "react";
+import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
 import { getViewer } from "../device/device.ts";
 import { createStore, useStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
@@ -7,8 +7,16 @@ import { decodeBody } from "../outbox/entry.ts";
 import { toast } from "../ui/toast.tsx";
 import type { ComposeTarget } from "./post-draft.ts";
 
-const loadDialog = () => import("./ComposeDialog.tsx").catch(throwLoadError);
-const ComposeDialog = lazy(loadDialog);
+type DialogModule = typeof import("./ComposeDialog.tsx");
+
+let loaded: DialogModule | undefined;
+
+async function loadDialog(): Promise<DialogModule> {
+  loaded = await import("./ComposeDialog.tsx").catch(throwLoadError);
+  return loaded;
+}
+
+const LazyDialog = lazy(loadDialog);
 
 const openTarget = createStore<ComposeTarget | undefined>(undefined);
 
@@ -23,7 +31,13 @@ export function Composer(): ReactNode {
   useEffect(announceSentPosts, []);
   // The feed does not wait for the dialog. It loads right away all the same, since it must open while the node is down.
   useEffect(() => void (getViewer() && loadDialog().catch(console.warn)), []);
-  return <Suspense>{target && <ComposeDialog target={target} onClose={() => openTarget.set(undefined)} />}</Suspense>;
+  return <Suspense>{target && <OpenDialog target={target} />}</Suspense>;
+}
+
+function OpenDialog({ target }: { target: ComposeTarget }): ReactNode {
+  // A lazy component suspends once even if its module is there, and the keys typed meanwhile would be lost.
+  const [Dialog] = useState(() => loaded?.default ?? LazyDialog);
+  return <Dialog target={target} onClose={() => openTarget.set(undefined)} />;
 }
 
 /** The new post may be out of sight, or in no list of this view. */

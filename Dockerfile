@@ -14,6 +14,7 @@ COPY Vivim.Devices/Vivim.Devices.csproj Vivim.Devices/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
+COPY Vivim.Governance/Vivim.Governance.csproj Vivim.Governance/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Chats/Vivim.Chats.csproj Vivim.Chats/
 COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/

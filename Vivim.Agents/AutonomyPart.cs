@@ -110,7 +110,7 @@ public sealed class AutonomyPart : INodePart
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
         StartDuties(node, settings, runtime, anchorer);
-        offers.Add(new AgentControl(runtime, reasoner));
+        offers.Add<IEmergencyStop>(offers.Add(new AgentControl(runtime, reasoner)));
         offers.Add(new DecisionReview(runtime));
         offers.Add(new TaskAssignments(runtime));
         offers.Add(new AgentAuditor(

@@ -16,7 +16,8 @@ using Vivim.Storage.Postgres;
 namespace Vivim.Chain;
 
 /// <summary>
-/// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>.
+/// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>
+/// and <see cref="IValidatorKeys"/>.
 /// </summary>
 public sealed class ChainPart : INodePart
 {
@@ -61,10 +62,11 @@ public sealed class ChainPart : INodePart
         yield return NodeStage.Sync;
         var entities = new ChainEntities(node, settings, new EntityNeeds(
             stores.Network.Validators, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
-            actors.Foreign, actors.Gossip));
+            actors.Foreign, actors.Gossip, () => actors.IdleGrowth));
         actors.StateSync.Tell(new BeginStateSync());
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
+        node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 

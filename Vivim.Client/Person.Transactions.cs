@@ -78,8 +78,7 @@ public sealed partial class Person
             var own = afterOwn.GetValueOrDefault(sender);
             var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, own));
             var action = await actionFor(nonce).ConfigureAwait(false);
-            // A busy device must not keep its own removal out, and a repeated removal does no harm.
-            if (action.RemoveDevice is not null) nonce = nonces.NextFreeNonce;
+            if (IsRepeatable(action)) nonce = nonces.NextFreeNonce;
             var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
             var body = Complete(action, sender, nonce, status);
             var envelope = Sign(body);
@@ -92,6 +91,14 @@ public sealed partial class Person
             nonceInUse.Reader.TryRead(out _);
         }
     }
+
+    /// <summary>
+    /// Whether an action may queue behind any pending transaction, because repeating it does no harm. A busy device must
+    /// not keep its own removal out, and a validator shares its key with its node's governance worker.
+    /// </summary>
+    private static bool IsRepeatable(V1.TransactionBody action) =>
+        action is { RemoveDevice: not null } or { VoteOnProposal: not null } or { ExecuteProposal: not null }
+            or { AppointVoter: not null };
 
     private V1.TransactionBody Complete(V1.TransactionBody action, Did sender, ulong nonce, V1.GetStatusResponse status) => new(action)
     {

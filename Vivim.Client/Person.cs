@@ -203,7 +203,7 @@ public sealed partial class Person
         "NOT_FOLLOWING" => "you do not follow this person; there is nothing to undo",
         "CHANGE_IMPOSSIBLE" =>
             "the validators cannot be changed so: it is so already, nobody would be left, or there would be too many or too much power",
-        "PROPOSAL_UNKNOWN" => "that authority has no such open proposal; see: vivim validators list",
+        "PROPOSAL_UNKNOWN" => "there is no such proposal, or it is no longer open; see: vivim validators list, or vivim gov list",
         "ALREADY_APPROVED" => "you have approved this proposal already; there is nothing left to do",
         "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at least 2 heights after this vote; see: vivim status",
         "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 heights, a validator 100 in each window",
@@ -227,6 +227,25 @@ public sealed partial class Person
         "ALREADY_LABELED" => "you have put that label there already",
         "LABEL_UNKNOWN" => "that labeler has no such label there; see: vivim why",
         "ALREADY_APPEALED" => "you have appealed that label already",
+        _ => WhyGovernanceFailed(receipt),
+    };
+
+    private static string WhyGovernanceFailed(V1.TransactionReceipt receipt) => receipt.Code switch
+    {
+        "ALREADY_ALLOCATED" => "the chain has tokens already; see: vivim gov params",
+        "DEPOSIT_TOO_LOW" => "the deposit is too low, and it doubles with every 8 open proposals; see: vivim gov params",
+        "TOO_MANY_PROPOSALS" => "a proposer has at most 4 open proposals, and the chain 64; wait until one has ended",
+        "VOTING_OVER" => "the voting on that proposal has ended",
+        "NOT_AN_ELECTOR" => "only those vote who were validators when it was proposed, or the persons that they appoint",
+        "TOO_EARLY" => "its voting or its timelock has not ended yet; see: vivim gov show",
+        "PROPOSAL_ENDED" => "that proposal has ended, and nothing runs twice; see: vivim gov show",
+        "PARAMETERS_CONFLICT" =>
+            "that value does not fit the other parameters or a scheduled change: blockIntervalMs is at most "
+            + "emptyBlockIntervalMs, expeditedVotingMs at most votingMs, vetoPpm at most thresholdPpm, "
+            + "and minDeposit at most the tokens outside the treasury",
+        "TREASURY_LIMIT" => "that is more than the treasury may spend in 30 days; see: vivim gov params",
+        "UPGRADE_IMPOSSIBLE" => "only the next rules-version can be activated; see: vivim status",
+        "SCHEDULE_IMPOSSIBLE" => "the height is more than 1,000 epochs ahead, or 64 changes are scheduled already",
         _ => $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",
     };
 }

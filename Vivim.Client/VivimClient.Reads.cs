@@ -23,7 +23,7 @@ public sealed partial class VivimClient
     public async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken = default)
     {
         var answer = await CallAsync(o => chain.GetGenesisAsync(new(), o), cancellationToken).ConfigureAwait(false);
-        return GenesisFile.FromJson(answer.Genesis.Span);
+        return GenesisFile.FromJson((answer.FullGenesis.IsEmpty ? answer.Genesis : answer.FullGenesis).Span);
     }
 
     /// <summary>Gets a block with its certificate and receipts.</summary>

@@ -9,9 +9,11 @@ using Vivim.Gateway.Assistants;
 using Vivim.Gateway.Chain;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Feeds;
+using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
+using Vivim.Governance;
 using Vivim.Messaging;
 using Vivim.Social;
 using Vivim.Transport;
@@ -28,6 +30,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     [
         new(new TransportPart(), app => app.MapGrpcService<PeersService>()),
         new(new ChainPart(), ChainServices.Map),
+        new(new GovernancePart(), app => app.MapGrpcService<GovernanceService>()),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
@@ -38,6 +39,15 @@ public sealed class ChainVerifier
 
     /// <summary>Keys in the state.</summary>
     public long KeyCount => state.KeyCount;
+
+    /// <summary>Adds up every balance, every deposit and the treasury.</summary>
+    /// <returns>The supply that they amount to, or null on a chain without tokens.</returns>
+    /// <exception cref="BrokenInvariantException">They amount to something else.</exception>
+    public ulong? AuditSupply()
+    {
+        SupplyAudit.CheckState(state);
+        return TreasuryRecord.Read(state)?.Supply;
+    }
 
     /// <summary>
     /// Verifies and executes the next block, and compares the resulting receipts and events with the ones a node has stored.

@@ -39,7 +39,7 @@ public sealed class NodeLedger
     /// <summary>Opens a chain, or starts one from the genesis; rebuilds the state from the stored values and newer change sets.</summary>
     /// <param name="scheme">Judges certificates; transactions are always signed with Ed25519.</param>
     /// <param name="historyBudget">Bytes of memory for undoing recent heights, so that they can be proven.</param>
-    /// <param name="newestRules">Lower to act as an older program.</param>
+    /// <param name="newestRules">Lower to act as an older program, or <see cref="ExecutionRules.Trial"/>.</param>
     /// <exception cref="LedgerMismatchException">The stores belong to another genesis, or not together.</exception>
     /// <exception cref="RulesVersionUnknownException">The chain needs newer rules than this program has.</exception>
     public NodeLedger(
@@ -87,7 +87,7 @@ public sealed class NodeLedger
             throw new LedgerMismatchException(
                 $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: "
                 + "remove the state and chain databases and let the node catch up from its peers");
-        Tip = last is null ? ChainTip.Of(genesis, state.Root, state) : RestoreTip(last);
+        Tip = last is null ? ChainTip.Of(genesis, state.Root, state) with { NewestRules = newestRules } : RestoreTip(last);
         RequireRules();
     }
 
@@ -123,7 +123,7 @@ public sealed class NodeLedger
     /// </exception>
     public ChainTip RequireRules()
     {
-        ExecutionRules.For(Tip.System.RulesVersion, Tip.Height + 1, newestRules);
+        Tip.Rules();
         return Tip;
     }
 
@@ -307,6 +307,7 @@ public sealed class NodeLedger
         var receipts = StoredReceipts.Decode(record.Receipts);
         var events = StoredEvents.Decode(record.Events);
         var result = new ExecutionResult(new Dictionary<byte[], byte[]?>(), receipts, events);
-        return ChainTip.Ending(block, CommitCertificate.FromBytes(record.Certificate), result, state.Root, state);
+        var tip = ChainTip.Ending(block, CommitCertificate.FromBytes(record.Certificate), result, state.Root, state);
+        return tip with { NewestRules = newestRules };
     }
 }

@@ -23,6 +23,8 @@ internal static class McpResources
             Describe("notifications", ResourceUris.Notifications, "Your replies, mentions, reactions and requests."),
             Describe("my_profile", $"vivim://user/{grant.Owner}/profile", "Your profile."),
             Describe("my_graph", $"vivim://user/{grant.Owner}/graph", "Your followees, followers and friends."),
+            Describe("governance", GovernanceResources.Overview, "The chain's parameters, tokens and planned upgrade."),
+            Describe("proposals", GovernanceResources.Proposals, "The 20 newest proposals to change the chain."),
             .. UiResources.List(),
         ],
     };
@@ -41,6 +43,7 @@ internal static class McpResources
             DescribeTemplate("thread", "vivim://post/{id}/thread{?page}", "The conversation that a post belongs to."),
             DescribeTemplate("post_explanation", "vivim://post/{id}/why", "Why a post is shown, hidden or labeled."),
             DescribeTemplate("decision", "vivim://decision/{id}", "What has become of an act of this client."),
+            DescribeTemplate("proposal", $"{GovernanceResources.Proposals}/{{id}}", "A proposal and its votes."),
         ],
     };
 

@@ -41,6 +41,10 @@ internal sealed class SimulatorCommand
     {
         Description = "The set grows from 4 to 7 validators and shrinks again, under load.",
     };
+    private readonly Option<bool> governance = new("--governance")
+    {
+        Description = "The validators trade tokens, propose, vote and upgrade. The set then stays as it is.",
+    };
     private readonly Option<bool> realSignatures = new("--real-signatures") { Description = "Ed25519 instead of a keyed hash." };
     private readonly Option<string?> plan = new("--plan")
     {
@@ -71,8 +75,8 @@ internal sealed class SimulatorCommand
         root = new RootCommand(
             "Runs the chain's validators on virtual time, network and disks, with everything going wrong that a seed draws.")
         {
-            validators, seeds, seed, heights, byzantine, setChanges, realSignatures, plan, mutants, mutant, untilViolation, trace,
-            shrinkSeconds, json,
+            validators, seeds, seed, heights, byzantine, setChanges, governance, realSignatures, plan, mutants, mutant, untilViolation,
+            trace, shrinkSeconds, json,
         };
         root.SetAction(Run);
     }
@@ -138,7 +142,10 @@ internal sealed class SimulatorCommand
             parsed.GetValue(realSignatures),
             written,
             parsed.GetValue(untilViolation),
-            TimeSpan.FromSeconds(written is null ? parsed.GetValue(shrinkSeconds) : 0));
+            TimeSpan.FromSeconds(written is null ? parsed.GetValue(shrinkSeconds) : 0))
+        {
+            Governance = parsed.GetValue(governance),
+        };
     }
 
     private async Task ShowAsync(SeedReport report)
@@ -146,6 +153,8 @@ internal sealed class SimulatorCommand
         await output.WriteLineAsync(
             $"{report.Seeds} seeds, {report.Heights} heights, {report.Faults} faults, "
             + $"{report.Violations} violations in {report.Seconds} s");
+        if (report.Outcomes.Count > 0)
+            await output.WriteLineAsync(string.Join(", ", report.Outcomes.Select(outcome => $"{outcome.Value} {outcome.Key}")));
         if (report.Disagreements > 0)
             await output.WriteLineAsync($"{report.Disagreements} forks by too many liars, {report.Culprits} culprits named");
         if (report.Violation is not { } violation) return;

@@ -47,3 +47,15 @@ tests:
           - { labels: '{alertname="AgentsStopped"}', value: 1 }
           - { labels: '{alertname="DecisionsWaiting"}', value: 1 }
       - { expr: ALERTS, eval_time: 19m, exp_samples: [] }
+
+  - name: missing rules fire, and resolve with the upgrade
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x5" }
+      - { series: vivim_rules_missing, values: "1x2 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="RulesMissing"}', value: 1 }
+      - { expr: ALERTS, eval_time: 4m, exp_samples: [] }

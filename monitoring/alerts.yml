@@ -111,6 +111,10 @@ groups:
         for: 15m
         annotations:
           summary: "{{ $value }} decisions of agents wait for a person"
+      - alert: RulesMissing
+        expr: vivim_rules_missing == 1
+        annotations:
+          summary: "{{ $labels.instance }} lacks the rules that the chain plans: upgrade it"
       - alert: BackupOld
         expr: last_over_time(vivim_backup_age_seconds[5m]) > 172800
         for: 5m

@@ -23,12 +23,20 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
     private readonly CancellationTokenSource stopping = new();
     private readonly long begun = clock.GetTimestamp();
     private volatile string? waitingFor = "the node is starting";
+    private volatile string? warning;
 
     /// <summary>A sentence that says what the node is waiting for, or null once the node serves.</summary>
     public string? WaitingFor
     {
         get => waitingFor;
         set => waitingFor = value;
+    }
+
+    /// <summary>A public sentence about what the operator must do soon, or null. It does not affect readiness.</summary>
+    public string? Warning
+    {
+        get => warning;
+        set => warning = value;
     }
 
     /// <summary>Starts running these probes too.</summary>
@@ -57,7 +65,8 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         lock (gate)
         {
             var report = book.Read(clock.GetElapsedTime(begun));
-            return waiting is null ? report : new ProbeReport([new ProbeResult("start", waiting), .. report.Results]);
+            if (waiting is not null) report = new ProbeReport([new ProbeResult("start", waiting), .. report.Results]);
+            return warning is { } text ? report with { Warnings = [text] } : report;
         }
     }
 

@@ -19,6 +19,9 @@ public sealed record ProbeReport(IReadOnlyList<ProbeResult> Results)
     public IReadOnlyList<string> Problems { get; } =
         [.. Results.Select(result => result.Problem).OfType<string>().Distinct(StringComparer.Ordinal)];
 
+    /// <summary>What the operator must do soon, though the node may be ready.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public bool IsHealthy => Problems.Count == 0;
 
     /// <summary>Creates a report with a single problem, for a node that cannot be probed.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Parts;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
@@ -14,7 +15,7 @@ namespace Vivim.Agents.Oversight;
 /// Shows, starts and stops the cluster's agents, as agents.proto describes. No method needs an agent's actor, so a
 /// stuck agent cannot resist. <c>by</c> is the calling operator's DID. Thread-safe.
 /// </summary>
-public sealed class AgentControl
+public sealed class AgentControl : IEmergencyStop
 {
     private readonly AgentRuntime runtime;
     private readonly Reasoner reasoner;
@@ -84,6 +85,20 @@ public sealed class AgentControl
         var stop = await runtime.Store.Write(tables => tables.Agents.SetStop(isStopped: true, by, Shorten(reason)));
         await runtime.Guard.Enforce(agent: "", cancellation);
         return stop;
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> StopOnce(string reason, string by, long orderedMs, CancellationToken cancellation)
+    {
+        var isSet = await runtime.Store.Write(tables =>
+        {
+            var last = tables.Agents.ReadStop();
+            if (last.Stopped || last.AtMs >= orderedMs) return false;
+            tables.Agents.SetStop(isStopped: true, by, Shorten(reason));
+            return true;
+        });
+        if (isSet) await runtime.Guard.Enforce(agent: "", cancellation);
+        return isSet;
     }
 
     /// <summary>Ends the emergency stop, if it holds.</summary>

@@ -118,8 +118,9 @@ public sealed class BlockMaker : JournaledActor
             if (Transaction.TryDecode(envelope, out var transaction, out _)) candidates.Add(transaction);
         }
 
+        var byFee = FeeOrder.Sort(candidates);
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
-            ? ledger.Assemble(InTime(candidates, deadline), request.Evidence, request.Round, request.TimeMs, validator)
+            ? ledger.Assemble(InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator)
             : throw new InvalidOperationException(
                 $"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
         return new Assembled(replyTo, block, TracedIn(block, reaped), begun);

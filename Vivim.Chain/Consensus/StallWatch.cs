@@ -20,7 +20,8 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
     /// The longest time allowed without a commit. It is counted in timer ticks, so that a suspended process gets its time after it resumes.
     /// </param>
     /// <param name="needsOthers">Whether the chain needs votes that must come from other operators.</param>
-    public StallWatch(TimeSpan limit, Func<bool> needsOthers)
+    /// <param name="extension">Added to the limit, which was chosen for the interval of empty blocks in the genesis.</param>
+    public StallWatch(TimeSpan limit, Func<bool> needsOthers, Func<TimeSpan> extension)
     {
         const int ticks = 20;
         interval = limit / ticks;
@@ -28,11 +29,12 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
         Receive<ValidatorReport>(report => reports[report.Validator] = report.Text);
         Receive<Tick>(_ =>
         {
-            if (++quietTicks != ticks) return;
+            var allowed = ticks + (int)Math.Ceiling(extension() / interval);
+            if (++quietTicks != allowed) return;
             var said = reports.Count == 0
                 ? "no validator has reported"
                 : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{Did.OfKey(r.Key)}: {r.Value}"));
-            var stall = $"nothing was committed for {limit.TotalSeconds:N0} s ({said}): "
+            var stall = $"nothing was committed for {(allowed * interval).TotalSeconds:N0} s ({said}): "
                 + "see that more than two thirds of the validators run and reach each other";
             if (needsOthers()) Context.GetLogger().Warning("{0}; `vivim peers list` shows which operators this node reaches", stall);
             else Context.System.EventStream.Publish(new NodeFault($"{stall}, then start the node again"));

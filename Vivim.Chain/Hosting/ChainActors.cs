@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Routing;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
@@ -21,6 +22,8 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The chain's actors that run on every node, and the signals that notify queries of commits.</summary>
 internal sealed class ChainActors
 {
+    private readonly UpgradeWatch upgrades;
+    private readonly uint firstIdleMs;
     private volatile ChainTip tip;
 
     /// <summary>Starts them.</summary>
@@ -28,6 +31,9 @@ internal sealed class ChainActors
     {
         var (system, clock, genesis) = (node.System, node.Clock, stores.Network.Genesis);
         tip = stores.Ledger.Tip;
+        firstIdleMs = genesis.Parameters.EmptyBlockIntervalMs;
+        upgrades = new UpgradeWatch(node.Health, clock, node.Loggers.CreateLogger<UpgradeWatch>());
+        upgrades.Update(tip);
         Heights.Advance(stores.Ledger.Tip.Height);
         Known = new KnownHeights(Heights, clock);
         Accepted = new AcceptedTransactions(clock);
@@ -62,6 +68,9 @@ internal sealed class ChainActors
 
     /// <summary>As the last commit has left them.</summary>
     public ChainParameters Parameters => tip.System.Parameters;
+
+    /// <summary>By how much proposals have lengthened the interval of empty blocks since the genesis.</summary>
+    public TimeSpan IdleGrowth => TimeSpan.FromMilliseconds(Math.Max(0, (long)Parameters.EmptyBlockIntervalMs - firstIdleMs));
 
     public IActorRef Ledger { get; }
 
@@ -104,6 +113,7 @@ internal sealed class ChainActors
         public CommitBridge(ChainActors told) => Receive<BlockCommitted>(committed =>
         {
             told.tip = committed.Tip;
+            told.upgrades.Update(committed.Tip);
             // The receipts first: a caller that the height wakes finds them told.
             told.Waits.OnCommitted(committed.Receipts);
             told.Heights.Advance(committed.Tip.Height);

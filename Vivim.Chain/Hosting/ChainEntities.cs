@@ -30,7 +30,8 @@ internal sealed record EntityNeeds(
     PoolRoute Pool,
     KnownHeights Known,
     ForeignValidators Foreign,
-    PoolGossip? Gossip);
+    PoolGossip? Gossip,
+    Func<TimeSpan> IdleGrowth);
 
 /// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
 internal sealed class ChainEntities(PartContext node, ChainSettings settings, EntityNeeds needs)
@@ -132,7 +133,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
         // A node without validators commits what others decide; it is not its fault when they do not.
         Func<bool> needsOthers = () => hasPeers && foreign.AreNeeded;
-        if (keys.Count > 0) system.ActorOf(Props.Create(() => new StallWatch(settings.StallLimit, needsOthers)), "stall-watch");
+        var watch = Props.Create(() => new StallWatch(settings.StallLimit, needsOthers, needs.IdleGrowth));
+        if (keys.Count > 0) system.ActorOf(watch, "stall-watch");
     }
 
     /// <summary>A worker for each entity. Partitions are numbered from 0, validators from 1 as their keys and homes are.</summary>

@@ -31,6 +31,9 @@ internal static class ChainMetrics
         meter.CreateAskedGauge(
             "vivim.pool.pending", () => CountPending(actors.Pool.Region), "transactions",
             "Transactions that wait in the pool partitions on this node; the sum over the nodes is the pool");
+        meter.CreateObservableGauge(
+            "vivim.rules.missing", () => UpgradeWatch.LacksPlannedRules(actors.Tip) ? 1L : 0,
+            description: "1 while the chain plans a rules-version that this program lacks");
         if (backups is null) return;
         meter.CreateObservableGauge(
             "vivim.backup.age", () => backups.Age(NewestUsable(backups)).TotalSeconds, "s",

@@ -5,6 +5,7 @@ using Vivim.Chain.Pool;
 using Vivim.Chain.Workers;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Chain.Hosting;
 
@@ -77,7 +78,8 @@ internal sealed record ChainSettings
             StateSync = StateSyncNodeSettings.From(reader),
             Backup = BackupSettings.From(reader),
             Genesis = ReadGenesis(reader),
-            NewestRules = ExecutionRules.Newest - (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1),
+            NewestRules = (reader.Flag("testing.trial-rules") ? ExecutionRules.Trial : ExecutionRules.Newest)
+                - (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1),
         };
         SettingsRules.Check(settings, reader);
         return settings;
@@ -97,6 +99,27 @@ internal sealed record ChainSettings
             QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
             RegistrationWorkBits = (uint)reader.Number("genesis.registration-work-bits", 0, 32),
             MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),
-        });
+        })
+        {
+            Governance = ReadGovernance(reader),
+        };
+    }
+
+    private static GovernanceParameters? ReadGovernance(SettingsReader reader)
+    {
+        var preset = reader.OneOf("genesis.tokens", "development", "public", "none");
+        var parameters = preset == "public" ? new GovernanceParameters() : GovernanceParameters.Development;
+        var votingMs = ReadTime("genesis.voting-time", parameters.MinVotingMs) ?? parameters.VotingMs;
+        var timelockMs = ReadTime("genesis.timelock", parameters.MinTimelockMs) ?? parameters.TimelockMs;
+        return preset == "none" ? null : parameters with
+        {
+            VotingMs = votingMs,
+            ExpeditedVotingMs = Math.Min(votingMs, parameters.ExpeditedVotingMs),
+            TimelockMs = timelockMs,
+        };
+
+        ulong? ReadTime(string key, ulong floorMs) => reader.Text(key).Length == 0
+            ? null
+            : (ulong)reader.Duration(key, TimeSpan.FromMilliseconds(floorMs), TimeSpan.FromDays(30)).TotalMilliseconds;
     }
 }

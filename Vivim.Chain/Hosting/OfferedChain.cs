@@ -21,7 +21,7 @@ internal sealed class OfferedChain : IChain
         Genesis = stores.Network.Genesis;
         Identities = new IdentityQueries(state);
         Graph = new GraphQueries(state);
-        State = new StateQuery(state, actors.Heights);
+        State = new StateQuery(state, actors.Heights, node.Clock);
         Validators = new ValidatorQueries(node.System, actors.Ledger, stores.Reader, node.Clock);
         Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known, node.Clock);
         Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);

@@ -1,6 +1,23 @@
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Chain.Networks;
 
 /// <summary>How a genesis is written at the first start.</summary>
-internal sealed record GenesisSettings(string ChainId, int Validators, ChainParameters Parameters);
+internal sealed record GenesisSettings(string ChainId, int Validators, ChainParameters Parameters)
+{
+    private const ulong ValidatorUnits = 1_000_000 * TokenAmount.UnitsPerViv;
+    private const ulong TreasuryUnits = 9_000_000 * TokenAmount.UnitsPerViv;
+
+    /// <summary>Null for a genesis without tokens.</summary>
+    public GovernanceParameters? Governance { get; init; }
+
+    /// <summary>The validators get the tokens, because theirs are the only keys that can act before anybody registers.</summary>
+    public TokenAllocation? Allocate(IEnumerable<PublicKey> validators) => Governance is null ? null : new TokenAllocation
+    {
+        Treasury = TreasuryUnits,
+        Accounts = [.. validators.Select(key => new AllocatedAccount(Did.OfKey(key).ToString(), ValidatorUnits))],
+        Parameters = Governance,
+    };
+}

@@ -281,7 +281,7 @@ internal sealed class NetworkFolder(string folder)
         }
     }
 
-    private static GenesisFile NewGenesis(GenesisSettings settings, IEnumerable<PublicKey> validators, TimeProvider clock) => new()
+    private static GenesisFile NewGenesis(GenesisSettings settings, IReadOnlyList<PublicKey> validators, TimeProvider clock) => new()
     {
         ChainId = settings.ChainId.Length > 0
             ? settings.ChainId
@@ -290,5 +290,6 @@ internal sealed class NetworkFolder(string folder)
         RulesVersion = ExecutionRules.Newest,
         Validators = [.. validators.Select(key => new GenesisValidator(Did.OfKey(key).ToString(), 1))],
         Parameters = settings.Parameters,
+        Tokens = settings.Allocate(validators),
     };
 }

@@ -17,13 +17,15 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.RegistrationsExceeded =>
             "the pool needed its place, since the window was full: send the same bytes in the next window",
         RefusalReason.NotAnAuthority => "the pool needed its place, since its sender is no validator any more: do not send it again",
-        RefusalReason.RegistrationUnpaid => "the price of a registration has risen, or its work is too old: do new work, and sign again",
+        RefusalReason.RegistrationUnpaid => "the price of a registration has changed, or its work is too old: do new work, and sign again",
         RefusalReason.TooLarge => "the chain has lowered its limit for the size of a transaction: sign a smaller one",
         RefusalReason.ExpiryTooFar => "the chain has lowered its limit for expiries: sign again with an earlier expiry",
         RefusalReason.DroppedByOperator => "an operator has dropped what its sender had waiting: ask them, or use another node",
         RefusalReason.SignerNotAuthorized => "its signer may no longer sign for the sender: sign again with a present key",
         RefusalReason.PreviousUnknown or RefusalReason.KeyTooWeak or RefusalReason.TooManyKeyOperations or RefusalReason.KeyInUse =>
             "another key operation came first: read the identity's key operations, and decide again",
+        RefusalReason.BalanceTooLow => "another transaction of its sender has spent the tokens: check the balance, and sign again",
+        RefusalReason.FeeTooLow => "the chain has raised its minimum fee: sign again with a higher fee",
         RefusalReason.UndoTooLate => "the undo window closed while the transaction waited",
         _ => "the pool was full, and its sender held the most places, or a later transaction took its nonce: "
             + "send the same bytes again after the next block",

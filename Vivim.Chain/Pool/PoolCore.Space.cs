@@ -72,7 +72,7 @@ public sealed partial class PoolCore
     public IReadOnlyList<DroppedTransaction> EndRecovery()
     {
         // The size limit may have fallen while the partition was down. Expiry is not checked: this node's height may lag.
-        // No rule raises the limit yet. Once one does, a node that lags must not drop by its older limit.
+        // No proposal can change this limit. If one could raise it, a node that lags must not drop by its older limit.
         var tooLarge = byId.Values.Where(waiting => waiting.Transaction.Envelope.Body.Length > Parameters.MaxTransactionBytes).ToList();
         surplus.AddRange(tooLarge.Select(waiting => Drop(waiting, RefusalReason.TooLarge)));
         while (space.IsOver) surplus.Add(DropLast(space.MostParked ?? space.Senders.First()));
@@ -93,19 +93,32 @@ public sealed partial class PoolCore
     /// <returns>The drops, to be journalled.</returns>
     public IReadOnlyList<DroppedTransaction> DropRuledOut()
     {
-        var (isPriced, areLimitsNew) = (Parameters.RegistrationWorkBits > 0, checkedParameters != Parameters);
-        checkedParameters = Parameters;
+        var isPriced = Parameters.RegistrationWorkBits > 0;
+        var areLimitsNew = checkedTerms.Parameters != Parameters || checkedTerms.Governance != tip.Terms.Governance;
+        checkedTerms = tip.Terms;
         if (!isPriced && !areLimitsNew) return [];
         var gone = new List<DroppedTransaction>();
         foreach (var waiting in byId.Values.Where(waiting => areLimitsNew || waiting.IsRegistration).ToList())
         {
-            var refusal = isPriced && waiting.IsRegistration ? tip.Terms.Work.Check(waiting.Transaction, tip.NextHeight, Parameters) : null;
-            if (areLimitsNew) refusal ??= InclusionRules.CheckLimits(waiting.Transaction, tip.Terms);
-            if (refusal is not null) gone.Add(Drop(waiting, refusal.Reason));
+            var reason = waiting.IsRegistration ? CheckPrice(waiting.Transaction) : null;
+            if (areLimitsNew) reason ??= InclusionRules.CheckLimits(waiting.Transaction, tip.Terms)?.Reason;
+            if (reason is { } cause) gone.Add(Drop(waiting, cause));
         }
 
         return gone;
     }
+
+    /// <summary>
+    /// The waiting transactions that may have lost their funds, in the order of each sender's nonces. A balance falls only by
+    /// its owner's transactions, which may have reached the chain through another pool.
+    /// </summary>
+    /// <param name="spenders">The senders of a block, or null if any may have spent.</param>
+    public IReadOnlyList<Transaction> FundsInDoubt(IEnumerable<Did>? spenders) =>
+    [
+        .. (spenders ?? senders.Keys).Select(senders.GetValueOrDefault).OfType<SenderQueue>()
+            .Where(queue => queue.Cost > 0)
+            .SelectMany(queue => queue.Transactions.Where(transaction => transaction.Cost > 0)),
+    ];
 
     /// <summary>
     /// The waiting transactions whose signers a block may have ruled out. Key operations are always among them, because undo windows close.
@@ -119,7 +132,7 @@ public sealed partial class PoolCore
     ];
 
     /// <summary>
-    /// Drops transactions whose signers are ruled out. A thief's transactions would hold the owner's nonces until they expire.
+    /// Drops transactions whose signers or funds are ruled out. A thief's transactions would hold the owner's nonces until they expire.
     /// </summary>
     /// <returns>The drops, to be journalled.</returns>
     public IReadOnlyList<DroppedTransaction> DropUnauthorized(IEnumerable<(Hash256 Id, RefusalReason Reason)> refused) =>
@@ -160,6 +173,12 @@ public sealed partial class PoolCore
             .SkipWhile(sender => after is not null && PoolSender.MostPlacesFirst.Compare(sender, after) <= 0)
             .Take(limit),
     ];
+
+    /// <summary>A proposal can begin or end the price, and each kind of chain takes only its own kind of registration.</summary>
+    private RefusalReason? CheckPrice(Transaction registration) =>
+        (registration.Action is PaidRegistrationAction) == (Parameters.RegistrationWorkBits > 0)
+            ? tip.Terms.Work.Check(registration, tip.NextHeight, Parameters)?.Reason
+            : RefusalReason.RegistrationUnpaid;
 
     private static PoolSender View(SenderQueue queue) =>
         new(queue.Sender, queue.Count, queue.Parked, queue.Places, queue.Bytes, queue.Account.Nonce, queue.WhyLastIsParked);

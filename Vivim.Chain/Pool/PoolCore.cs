@@ -29,9 +29,6 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     /// <summary>Expired transactions that are remembered, so that their senders can ask.</summary>
     private const int MaxExpired = 10_000;
 
-    /// <summary>Transactions of one sender taken in a turn, so that nobody fills a block while others wait.</summary>
-    private const int TurnLength = 16;
-
     private readonly Dictionary<Did, SenderQueue> senders = [];
     private readonly Dictionary<Hash256, WaitingTransaction> byId = [];
 
@@ -44,7 +41,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     private readonly Queue<Hash256> expiredOrder = new();
     private readonly SortedDictionary<long, int> unsettled = [];
     private PoolTip tip = tip;
-    private ChainParameters checkedParameters = tip.Terms.Parameters;
+    private BlockTerms checkedTerms = tip.Terms;
     private long lastSequenceNr;
 
     /// <summary>The height of the last block this partition has heard of.</summary>
@@ -76,6 +73,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         queue = senders.GetValueOrDefault(transaction.Sender);
         var account = queue?.Account ?? sender.Account;
         if (Check(transaction, account, queue, origin) is { } refusal) return Admission.Refused(refusal);
+        if (sender.CheckBalance(transaction, queue?.Cost ?? 0) is { } unpaid) return Admission.Refused(unpaid);
         var isParked = queue is null ? transaction.Nonce != account.Nonce : !queue.Continues(transaction.Nonce);
         if (MakeRoom(transaction, queue, isParked) is not { } gone) return Admission.Refused(NoRoom(transaction, account, queue, isParked));
         Insert(transaction, account, origin);
@@ -121,32 +119,6 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
 
     /// <summary>The journal goes up to here.</summary>
     public void SkipTo(long sequenceNr) => lastSequenceNr = Math.Max(lastSequenceNr, sequenceNr);
-
-    /// <summary>What the next block could include: durable, nonces without gaps, senders taking turns.</summary>
-    public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes)
-    {
-        var reaped = new List<TransactionEnvelope>();
-        var registrationsLeft = tip.RegistrationsLeft;
-        var inTurn = new Queue<(SenderQueue Sender, int From)>(turns.Where(queue => queue.HasWork).Select(queue => (queue, 0)));
-        while (inTurn.TryDequeue(out var turn))
-        {
-            var index = turn.From;
-            for (; index < Math.Min(turn.Sender.Ready, turn.From + TurnLength); index++)
-            {
-                var waiting = turn.Sender[index];
-                if (waiting.SequenceNr == 0 || (waiting.IsRegistration && registrationsLeft == 0)) break;
-                var envelope = waiting.Transaction.Envelope;
-                if (reaped.Count >= maxTransactions || envelope.Size > maxBytes) return reaped;
-                reaped.Add(envelope);
-                maxBytes -= envelope.Size;
-                if (waiting.IsRegistration) registrationsLeft--;
-            }
-
-            if (index == turn.From + TurnLength) inTurn.Enqueue((turn.Sender, index));
-        }
-
-        return reaped;
-    }
 
     /// <summary>
     /// Applies a committed block: updates its senders' next nonces, removes expired transactions, and re-evaluates what the next block may

@@ -3,12 +3,11 @@ using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;
 
-// A key can be revoked while its transactions wait. No block can include them then, so the partition drops them.
+// A key can be revoked, or its tokens spent, while transactions wait. No block can include them then, so they are dropped.
 public sealed partial class PoolPartition
 {
     /// <summary>False until the first block after a start. The journal may hold transactions of keys that were revoked meanwhile.</summary>
@@ -16,14 +15,37 @@ public sealed partial class PoolPartition
 
     private sealed record SignersReviewed(IReadOnlyList<(Hash256 Id, RefusalReason Reason)> Refused) : INoSerializationVerificationNeeded;
 
-    private void ReviewSigners(IReadOnlyCollection<Did>? revokers)
+    /// <param name="block">The block after the last one that the partition heard of, or null if it has missed some.</param>
+    private void ReviewSenders(BlockCommitted? block)
     {
-        var inDoubt = core.SignersInDoubt(hasReviewedAll ? revokers : null);
+        if (!hasReviewedAll) block = null;
         hasReviewedAll = true;
-        if (inDoubt.Count > 0) settings.Ledger.Read(ledger => Review(ledger, inDoubt)).PipeTo(Self, failure: e => new ReadFailed(e));
+        var signed = core.SignersInDoubt(block?.Revokers);
+        var funded = core.FundsInDoubt(block?.NextNonces.Keys);
+        if (signed.Count + funded.Count == 0) return;
+        settings.Ledger
+            .Read(ledger => new SignersReviewed([.. ReviewSigners(ledger, signed), .. ReviewFunds(ledger, funded)]))
+            .PipeTo(Self, failure: e => new ReadFailed(e));
     }
 
-    private static SignersReviewed Review(NodeLedger ledger, IReadOnlyList<Transaction> transactions)
+    private static List<(Hash256, RefusalReason)> ReviewFunds(NodeLedger ledger, IReadOnlyList<Transaction> transactions)
+    {
+        var refused = new List<(Hash256, RefusalReason)>();
+        foreach (var ofSender in transactions.GroupBy(transaction => transaction.Sender))
+        {
+            var sender = new SenderStates(ledger.State, ledger.Tip).Of(ofSender.First());
+            var reserved = UInt128.Zero;
+            foreach (var transaction in ofSender.Where(transaction => transaction.Nonce >= sender.Account.Nonce))
+            {
+                if (sender.CheckBalance(transaction, reserved) is { } refusal) refused.Add((transaction.Id, refusal.Reason));
+                else reserved += transaction.Cost;
+            }
+        }
+
+        return refused;
+    }
+
+    private static List<(Hash256, RefusalReason)> ReviewSigners(NodeLedger ledger, IReadOnlyList<Transaction> transactions)
     {
         var senders = new SenderStates(ledger.State, ledger.Tip);
         var refused = new List<(Hash256, RefusalReason)>();
@@ -37,7 +59,7 @@ public sealed partial class PoolPartition
                 refused.Add((transaction.Id, reason));
         }
 
-        return new SignersReviewed(refused);
+        return refused;
     }
 
     private void OnSignersReviewed(SignersReviewed review)

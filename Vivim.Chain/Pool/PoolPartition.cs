@@ -242,7 +242,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         dropped.AddRange(core.DropRuledOut());
         if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();
-        ReviewSigners(isNext ? block.Revokers : null);
+        ReviewSenders(isNext ? block : null);
         traced.RemoveGone(core);
         CheckAgain();
         AnnounceWork();

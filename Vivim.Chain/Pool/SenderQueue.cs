@@ -59,16 +59,22 @@ internal sealed class SenderQueue
     /// <summary>Bytes of all.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The units that all may take from the sender's balance.</summary>
+    public UInt128 Cost { get; private set; }
+
     /// <summary>Registrations in the run: each needs a place in a window of registrations.</summary>
     public int Registrations { get; private set; }
 
     /// <summary>Whether the next block could include anything that is durable.</summary>
-    public bool HasWork => Ready > 0 && byNonce.GetValueAtIndex(0).SequenceNr > 0;
+    public bool HasWork => IsReapable(0);
 
     /// <summary>The transactions in the order of their nonces.</summary>
     public WaitingTransaction this[int index] => byNonce.GetValueAtIndex(index);
 
     public IEnumerable<Transaction> Transactions => byNonce.Values.Select(waiting => waiting.Transaction);
+
+    /// <summary>Whether the transaction at an index is ready and durable.</summary>
+    public bool IsReapable(int index) => index < Ready && this[index].SequenceNr > 0;
 
     public bool Contains(ulong nonce) => byNonce.ContainsKey(nonce);
 
@@ -116,6 +122,7 @@ internal sealed class SenderQueue
         Places += waiting.Places;
         ParkedPlaces += waiting.Places;
         Bytes += waiting.Transaction.Envelope.Size;
+        Cost += waiting.Transaction.Cost;
         ExtendRun();
     }
 
@@ -128,6 +135,7 @@ internal sealed class SenderQueue
         byNonce.RemoveAt(index);
         Places -= waiting.Places;
         Bytes -= waiting.Transaction.Envelope.Size;
+        Cost -= waiting.Transaction.Cost;
         Ready = Math.Min(Ready, index);
         Run = Math.Min(Run, index);
     }

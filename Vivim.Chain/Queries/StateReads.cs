@@ -37,7 +37,7 @@ public sealed class StateReads(IActorRef ledger, CallerTurns turns)
 /// <summary>
 /// The state for one query. It remembers the keys that the query reads, so a proof covers exactly what the answer rests on.
 /// </summary>
-internal sealed class StateView(NodeLedger ledger, bool prove)
+internal sealed class StateView(NodeLedger ledger, bool prove) : IStateReader
 {
     private readonly List<byte[]> keys = [];
 

@@ -20,7 +20,7 @@ public sealed class Submissions(
     private static readonly HashSet<RefusalReason> EarlyReasons =
     [
         RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.ExpiryTooFar, RefusalReason.NonceTooFar,
-        RefusalReason.RegistrationUnpaid, RefusalReason.PreviousUnknown,
+        RefusalReason.RegistrationUnpaid, RefusalReason.PreviousUnknown, RefusalReason.BalanceTooLow, RefusalReason.TokensMissing,
     ];
 
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);

@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Founding;
 using Vivim.Cli.Output;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Cli.Commands;
 
@@ -37,9 +39,15 @@ internal static class CeremonyCommands
             Description = "Change a parameter, e.g. blockIntervalMs=500. May be repeated",
             HelpName = "NAME=NUMBER",
         };
-        return Run(vivim, new("init", "Step 1, one party: write the draft of a genesis") { chainId, parameters }, (context, shared) =>
+        var tokens = new AllocationOptions();
+        var command = new Command("init", "Step 1, one party: write the draft of a genesis") { chainId, parameters };
+        return Run(vivim, tokens.AddTo(command), (context, shared) =>
         {
-            var draft = NewDraft(context.Arguments.GetRequiredValue(chainId), context.Arguments.GetValue(parameters) ?? []);
+            var changes = (context.Arguments.GetValue(parameters) ?? []).ToLookup(AllocationOptions.IsOfGovernance);
+            var draft = NewDraft(context.Arguments.GetRequiredValue(chainId), changes[false]) with
+            {
+                Tokens = tokens.Read(context, [.. changes[true]]),
+            };
             var file = shared.WriteDraft(draft);
             context.Terminal.ShowLine(
                 new { chainId = draft.ChainId, draftHash = $"{draft.Hash}", file }, $"{file}: draft of {draft.ChainId}, hash {draft.Hash}");
@@ -187,6 +195,10 @@ internal static class CeremonyCommands
                 var warning = 3 * one.power >= total ? ", can stop the chain alone" : "";
                 page.Line($"  {one.name}: validators {one.validators}, power {one.power} of {total}{warning}");
             }
+
+            if (genesis.Tokens is not { } tokens) return;
+            page.Line($"  the treasury gets {TokenAmount.Format(tokens.Treasury)}");
+            foreach (var (recipient, amount) in tokens.Payments) page.Line($"  {recipient} gets {TokenAmount.Format(amount)}");
         });
     }
 }

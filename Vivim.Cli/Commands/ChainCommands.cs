@@ -41,11 +41,13 @@ internal static class ChainCommands
             stateKeys = status.StateKeys,
             nodeVersion = status.NodeVersion,
             problems = status.Problems,
+            warnings = status.Warnings,
         };
         context.Terminal.Show(
             view,
             ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"),
             ("health", Health(status)),
+            ("warning", status.Warnings.Count == 0 ? null : status.Warnings),
             ("chain", status.ChainId),
             ("genesis", status.GenesisHash),
             ("height", $"{status.Height} ({UtcTime.Of(status.BlockTimeMs)}){CatchUp(status)}"),

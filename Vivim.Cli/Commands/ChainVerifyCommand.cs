@@ -5,6 +5,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -92,6 +93,7 @@ internal static class ChainVerifyCommand
     {
         var chain = verified.Chain;
         var matches = chain.StateRoot.ToString() == verified.NodeStateRoot;
+        var supply = chain.AuditSupply();
         var view = new
         {
             chainId = genesis.ChainId,
@@ -104,6 +106,7 @@ internal static class ChainVerifyCommand
             matches,
             transactions = verified.Transactions,
             stateKeys = chain.KeyCount,
+            supply = supply?.ToString(),
             seconds,
         };
         terminal.Show(
@@ -116,6 +119,7 @@ internal static class ChainVerifyCommand
             ("node's root", $"{verified.NodeStateRoot} ({(matches ? "the same" : "NOT the same")})"),
             ("transactions", verified.Transactions),
             ("state", $"{chain.KeyCount} keys"),
+            ("tokens", supply is { } units ? $"all add up to {TokenAmount.Format(units)}" : null),
             ("seconds", seconds));
         if (matches) return ExitCodes.Success;
         terminal.Fail(

@@ -1,4 +1,5 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 
@@ -30,6 +31,7 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
         ProofEntry.Anchored item => new(
             "anchored", Exists: true, $"the object with the SHA-256 {item.Item} is number {item.Index + 1} of the anchor {item.Anchor}"),
         ProofEntry.State { Proof: var proof } when StateKey.IsEdge(proof.Key.Span) => OfEdge(proof),
+        ProofEntry.State { Proof: { Key.Span: [GovernanceKey.BalanceTag, ..] } proof } => OfBalance(proof),
         ProofEntry.State { Proof: StateProof.Existence found } => OfValue(found.Key.Span, found.Leaf.Value.Span),
         ProofEntry.State { Proof: var proof } => new("state", Exists: false, $"there is no {StateKey.Describe(proof.Key.Span)}"),
         _ => throw new InvalidOperationException($"a proof of unknown kind {entry.GetType().Name}"),
@@ -65,6 +67,12 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
         {
             Quoted = [document.Text, .. document.Captions.Select(caption => caption.Alt).Where(alt => alt.Length > 0)],
         };
+    }
+
+    private static Claim OfBalance(StateProof proof)
+    {
+        var units = TokenAmount.FromState((proof as StateProof.Existence)?.Leaf.Value.ToArray());
+        return new("balance", Exists: units > 0, $"the {StateKey.Describe(proof.Key.Span)} is {TokenAmount.Format(units)}");
     }
 
     private static Claim OfEdge(StateProof proof)

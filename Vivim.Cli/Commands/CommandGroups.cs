@@ -1,4 +1,5 @@
 using Vivim.Cli.Commands.Chats;
+using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
@@ -84,6 +85,7 @@ internal static class CommandGroups
             GenesisCommand.Build(runner),
             ValidatorCommands.Build(runner),
         ]),
+        new("Govern the chain", [WalletCommands.Build(runner), GovernanceCommands.Build(runner)]),
         new("Use AI and oversee agents",
         [
             AiCommands.Build(runner),

@@ -15,13 +15,14 @@ internal static class DemoCommand
             Description = "The gateway to run, Vivim.Gateway.dll or an executable, instead of the one built beside this program",
             HelpName = "PATH",
         };
-        var which = new Argument<string?>("agents|social|seed")
+        var which = new Argument<string?>("agents|governance|social|seed")
         {
             Description = "'agents' starts a node, on which an agent repairs a failed worker after an approval. "
+                + "'governance' starts one, on which a proposal changes a parameter. "
                 + "The others use the running node that --node names. 'social' registers two persons, and shows posts and "
                 + "their proofs. 'seed' fills a development chain with a dozen invented people and their posts",
             Arity = ArgumentArity.ZeroOrOne,
-        }.AcceptOnlyFromAmong("agents", "social", "seed");
+        }.AcceptOnlyFromAmong("agents", "governance", "social", "seed");
         var reader = new Option<Uri?>("--reader-node")
         {
             Description = "With 'social': another node of the cluster, at which the reader reads",
@@ -46,6 +47,7 @@ internal static class DemoCommand
             {
                 "social" => new SocialDemo(context.Node, context.Arguments.GetValue(reader) ?? context.Node, open, show),
                 "agents" => new AgentsDemo(file?.FullName ?? GatewayProcess.Find(), open, show),
+                "governance" => new GovernanceDemo(file?.FullName ?? GatewayProcess.Find(), open, show),
                 _ => new DemoRun(file?.FullName ?? GatewayProcess.Find(), open, show),
             };
             return await context.PrintAsync(demo.RunAsync, cancellationToken) ? ExitCodes.Success : ExitCodes.Failure;

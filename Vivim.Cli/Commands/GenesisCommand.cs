@@ -69,6 +69,7 @@ internal static class GenesisCommand
         {
             var json = JsonElement.Parse(TextDecoder.Decode(saved));
             if (json.ValueKind != JsonValueKind.Object || !json.TryGetProperty("genesis", out var inner)) return saved;
+            if (json.TryGetProperty("fullGenesis", out var full) && $"{full}".Length > 0) inner = full;
             return inner.ValueKind == JsonValueKind.String && inner.TryGetBytesFromBase64(out var bytes)
                 ? bytes
                 : System.Text.Encoding.UTF8.GetBytes(inner.GetRawText());

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -8,13 +9,13 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim proof</c>: fetch the proof of a follow, a post or an anchored file, and check one without any node.</summary>
+/// <summary><c>vivim proof</c>: fetch the proof of a follow, a post, an anchored file or a balance, and check one offline.</summary>
 internal static class ProofCommands
 {
     private delegate Task<ProvenFacts> Prover(CommandContext context, GenesisFile genesis, CancellationToken cancellationToken);
 
     public static Command Build(CommandRunner vivim) =>
-        new("proof", "Proofs that need no trust in a node") { Follow(vivim), Post(vivim), Anchor(vivim), Verify(vivim) };
+        new("proof", "Proofs that need no trust in a node") { Follow(vivim), Post(vivim), Anchor(vivim), Balance(vivim), Verify(vivim) };
 
     /// <summary>Reads one social key with everything committed so far. This trusts the node, since it takes the node's genesis.</summary>
     public static async Task<ProvenFacts> LatestFactAsync(CommandContext context, byte[] key, CancellationToken cancellationToken)
@@ -60,6 +61,17 @@ internal static class ProofCommands
             return Array.IndexOf(items, AnchorCommand.HashOf(context.Arguments.GetRequiredValue(item))) is >= 0 and var index
                 ? await context.Client.ProveAnchoredAsync(id, items, index, genesis, cancellationToken)
                 : throw new CommandFailedException("NOT_IN_BATCH", "the item is not one of the files");
+        });
+    }
+
+    private static Command Balance(CommandRunner vivim)
+    {
+        var who = IdentityCommands.WhoOrSelf();
+        return Fetch(vivim, new("balance", "Prove how many tokens somebody has") { who }, async (context, genesis, cancellationToken) =>
+        {
+            var did = await context.FindHolderAsync(context.Arguments.GetValue(who), cancellationToken);
+            var proven = await context.Client.ProveBalanceAsync(did, genesis, cancellationToken);
+            return ProofFile.FromBytes(proven.Proof.Span).Verify(genesis);
         });
     }
 

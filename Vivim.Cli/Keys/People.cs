@@ -63,12 +63,16 @@ public sealed class People(KeyStore keys)
     /// The node is asked for a key that came from another machine, or was last used on another chain.
     /// </summary>
     /// <exception cref="CommandFailedException">Nobody registered the key.</exception>
-    public async Task<Did> ResolveAsync(Did did, VivimClient client, CancellationToken cancellationToken)
+    public async Task<Did> ResolveAsync(Did did, VivimClient client, CancellationToken cancellationToken) =>
+        await TryResolveAsync(did, client, cancellationToken) ?? throw NotRegistered(did);
+
+    /// <summary>As <see cref="ResolveAsync"/>, but null for a key that nobody has registered.</summary>
+    public async Task<Did?> TryResolveAsync(Did did, VivimClient client, CancellationToken cancellationToken)
     {
         if (did.Method == DidMethod.Vivim) return did;
         if (keys.IdentityOf(did.Key) is { } known && (await client.GetIdentityAsync(known, cancellationToken)).Found) return known;
         var identity = await client.GetIdentityAsync(did, cancellationToken);
-        return identity.Found ? Did.Parse(identity.Did) : throw NotRegistered(did);
+        return identity.Found ? Did.Parse(identity.Did) : null;
     }
 
     /// <summary>The failure for a DID that the chain does not know.</summary>

@@ -18,7 +18,8 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
     public GetGenesisResponse Genesis =>
         genesis ??= new()
         {
-            Genesis = ByteString.CopyFrom(chain.Value.Genesis.ToJson()),
+            Genesis = ByteString.CopyFrom((chain.Value.Genesis with { Tokens = null }).ToJson()),
+            FullGenesis = chain.Value.Genesis.Tokens is null ? ByteString.Empty : ByteString.CopyFrom(chain.Value.Genesis.ToJson()),
             GenesisHash = chain.Value.Genesis.Hash.ToString(),
         };
 
@@ -36,7 +37,9 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         answer.NetworkHeight = Math.Max(answer.Height, status.Sync?.NetworkHeight ?? 0);
         answer.CatchUpMs = status.Sync?.Remaining is { } remaining ? (long)remaining.TotalMilliseconds : -1;
         answer.NodeVersion = ProgramVersion.Full;
-        answer.Problems.AddRange(readiness.Health.Problems);
+        var health = readiness.Health;
+        answer.Problems.AddRange(health.Problems);
+        answer.Warnings.AddRange(health.Warnings);
         return answer;
     }
 

@@ -6,6 +6,7 @@ using Vivim.Agents.Grants;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
+using Vivim.Governance.Queries;
 using Vivim.Mcp;
 using Vivim.Protocol.Errors;
 
@@ -35,6 +36,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
     /// <param name="additions">Let other wings add tools, resources and prompts.</param>
     public McpEndpoint(
         Offered<GrantAuthenticator> grants,
+        Offered<GovernanceQueries> governance,
         GrantRates rates,
         IEnumerable<IConfigureOptions<McpServerOptions>> additions,
         IHostApplicationLifetime host,
@@ -43,7 +45,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
         this.grants = grants;
         this.rates = rates;
         this.log = log;
-        var server = new SocialServer(Explain);
+        var server = new SocialServer(Explain, () => governance.Value);
         transport = new McpTransport(host, options =>
         {
             server.Configure(options);

@@ -36,10 +36,14 @@ internal sealed class NodeHost : IReadiness, IHealthCheck, IAsyncDisposable
 
     private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Health is { IsHealthy: false } health
-            ? HealthCheckResult.Unhealthy(string.Join('\n', health.Problems))
-            : HealthCheckResult.Healthy("ready"));
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var health = Health;
+        var warnings = health.Warnings.Select(warning => $"warning: {warning}");
+        return Task.FromResult(health.IsHealthy
+            ? HealthCheckResult.Healthy(string.Join('\n', warnings.Prepend("ready")))
+            : HealthCheckResult.Unhealthy(string.Join('\n', health.Problems.Concat(warnings))));
+    }
 
     public ValueTask DisposeAsync() => Node.DisposeAsync();
 

@@ -1,4 +1,6 @@
 using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
@@ -13,6 +15,7 @@ namespace Vivim.Ledger.Execution;
 /// <summary>What a block under execution has done so far: changed values, events, and the validators of two heights later.</summary>
 public sealed class BlockEffects
 {
+    private readonly IStateReader parent;
     private readonly ChainTip tip;
     private readonly Block block;
     private readonly List<LedgerEvent> events = [];
@@ -21,6 +24,7 @@ public sealed class BlockEffects
     /// <param name="parent">The state after the tip, on which the block stands.</param>
     public BlockEffects(IStateReader parent, ChainTip tip, Block block)
     {
+        this.parent = parent;
         this.tip = tip;
         this.block = block;
         Rules = tip.Rules();
@@ -47,6 +51,16 @@ public sealed class BlockEffects
 
     public ChainParameters Parameters => tip.System.Parameters;
 
+    /// <summary>Whether the chain had tokens before this block.</summary>
+    internal bool HasTokens => tip.System.Governance is not null;
+
+    /// <summary>The parameters of this height, on a chain with tokens.</summary>
+    internal ParameterSet AllParameters =>
+        new(Parameters, Invariant.Present(tip.System.Governance, "only a chain with tokens has proposals"));
+
+    /// <summary>The validators of the next height.</summary>
+    internal ValidatorSet NextAuthorities => tip.NextValidators;
+
     /// <summary>The validators of this height, who may act as authorities.</summary>
     public ValidatorSet Authorities => tip.Validators;
 
@@ -63,16 +77,10 @@ public sealed class BlockEffects
     /// <summary>
     /// Runs an action, or a part of one. Where it fails it leaves no trace in state, events or validators. Attempts nest.
     /// </summary>
-    public ReceiptCode Attempt(Func<ReceiptCode> act)
-    {
-        var (writes, emitted, scheduled) = (State.Writes, events.Count, Scheduled);
-        var code = act();
-        if (code == ReceiptCode.Ok) return code;
-        State.UndoTo(writes);
-        events.RemoveRange(emitted, events.Count - emitted);
-        Scheduled = scheduled;
-        return code;
-    }
+    public ReceiptCode Attempt(Func<ReceiptCode> act) => Run(act, keepsSuccess: true);
+
+    /// <summary>Finds out how an action would end. It leaves no trace even if it succeeds.</summary>
+    internal ReceiptCode Rehearse(Func<ReceiptCode> act) => Run(act, keepsSuccess: false);
 
     /// <summary>Changes an account, which is empty where there is none.</summary>
     public void ChangeAccount(in Did did, Func<AccountRecord, AccountRecord> change)
@@ -90,6 +98,10 @@ public sealed class BlockEffects
         if (happened.RevokesKey) revokers.Add(actor);
         return happened;
     }
+
+    /// <summary>Adds an event whose cause is a proposal itself, in its proposer's name.</summary>
+    internal void Emit(LedgerEventType type, ProposalRecord proposal, ulong amount, ulong extra) => Emit(
+        type, proposal.Proposer, proposal.Proposer, proposal.TransactionId, new(proposal.TransactionId, amount, extra));
 
     /// <summary>False if this block has so far revoked no key of the identity.</summary>
     public bool HasRevoked(in Did identity) => revokers.Contains(identity);
@@ -114,10 +126,30 @@ public sealed class BlockEffects
     {
         ActivateRulesRule.Finish(this);
         WorkBook.Finish(this, tip.BlockId);
+        if (HasTokens)
+        {
+            ParameterSchedule.Finish(this, tip.BlockId);
+            UpgradePlan.Finish(this);
+        }
+
+        if (Rules.AllowsTokens) SupplyAudit.CheckChanges(parent, State.Changes, Height);
         if (Scheduled.Hash == tip.NextValidators.Hash) return;
         var schedule = tip.System.Schedule;
         var rotation = schedule.ProposersAfter(Height, tip.Proposers).Change(Scheduled);
         var next = schedule.With(Height + 2, rotation, OldestEvidence, Rules.MaxValidatorSets);
         foreach (var (key, value) in next.ChangesFrom(schedule)) State.Set(key, value);
+    }
+
+    private ReceiptCode Run(Func<ReceiptCode> act, bool keepsSuccess)
+    {
+        var writes = State.Writes;
+        var emitted = events.Count;
+        var scheduled = Scheduled;
+        var code = act();
+        if (code == ReceiptCode.Ok && keepsSuccess) return code;
+        State.UndoTo(writes);
+        events.RemoveRange(emitted, events.Count - emitted);
+        Scheduled = scheduled;
+        return code;
     }
 }

@@ -41,9 +41,12 @@ public sealed record ChainTip(
     /// </summary>
     public ValidatorSet LastValidators => ValidatorsAt(Math.Max(1, Height));
 
+    /// <summary>The newest rules-version that this node acts as having. Only tests change it.</summary>
+    public uint NewestRules { get; init; } = ExecutionRules.Newest;
+
     /// <summary>The rules of the next height.</summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks them.</exception>
-    public ExecutionRules Rules() => ExecutionRules.For(System.RulesVersion, Height + 1);
+    public ExecutionRules Rules() => ExecutionRules.For(System.RulesVersion, Height + 1, NewestRules);
 
     /// <summary>The tip of a chain without blocks.</summary>
     public static ChainTip Of(GenesisFile genesis, Hash256 stateRoot, IStateReader state)
@@ -58,7 +61,8 @@ public sealed record ChainTip(
     public ChainTip After(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = System.After(result.Changes, state);
-        return With(block, certificate, result, stateRoot, system, system.Schedule.ProposersAfter(block.Header.Height, Proposers));
+        var proposers = system.Schedule.ProposersAfter(block.Header.Height, Proposers);
+        return With(block, certificate, result, stateRoot, system, proposers) with { NewestRules = NewestRules };
     }
 
     /// <summary>

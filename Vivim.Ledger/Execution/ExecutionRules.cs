@@ -1,4 +1,6 @@
 using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
@@ -21,6 +23,12 @@ public sealed record ExecutionRules
 {
     /// <summary>The newest version that this program has. New chains start with it.</summary>
     public const uint Newest = 3;
+
+    /// <summary>
+    /// A copy of the newest version under the next number, for tests of an upgrade. Only a node with the setting
+    /// testing.trial-rules has it.
+    /// </summary>
+    public const uint Trial = Newest + 1;
 
     private static readonly ExecutionRules Version1 = new()
     {
@@ -56,11 +64,18 @@ public sealed record ExecutionRules
     private static readonly ExecutionRules Version3 = Version2 with
     {
         Version = 3,
+        Actions =
+        [
+            .. Version2.Actions, new ApproveAllocationRule(), new TransferRule(), new AppointVoterRule(),
+            new SubmitProposalRule(), new VoteOnProposalRule(), new ExecuteProposalRule(), new SignalUpgradeRule(),
+        ],
+        LastReceiptCode = ReceiptCode.NotQueued,
         HasLongReactions = true,
+        AllowsTokens = true,
     };
 
     // Versions 1 and 2 are released, and therefore frozen. New actions go into version 3.
-    private static readonly ExecutionRules[] Table = [Version1, Version2, Version3];
+    private static readonly ExecutionRules[] Table = [Version1, Version2, Version3, Version3 with { Version = Trial }];
 
     private ExecutionRules()
     {
@@ -76,6 +91,9 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a reaction may be as long as the longest emoji.</summary>
     internal bool HasLongReactions { get; private init; }
+
+    /// <summary>Whether a chain can have tokens, fees and proposals.</summary>
+    internal bool AllowsTokens { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }
@@ -94,7 +112,7 @@ public sealed record ExecutionRules
     private ActionRule[] Actions { get; init; } = [];
 
     /// <summary>The rules in force at a height.</summary>
-    /// <param name="newest">Lower than <see cref="Newest"/> to act as an older program.</param>
+    /// <param name="newest">Lower than <see cref="Newest"/> to act as an older program, or <see cref="Trial"/>.</param>
     /// <exception cref="RulesVersionUnknownException">This program does not have them.</exception>
     public static ExecutionRules For(uint version, ulong height, uint newest = Newest) =>
         version >= 1 && version <= newest ? Table[version - 1] : throw new RulesVersionUnknownException(version, height, newest);
@@ -103,7 +121,7 @@ public sealed record ExecutionRules
     public static ulong? NextActivation(IStateReader state) =>
         state.Get(StateKey.Activation) is { } at ? new CanonicalReader(at).U64() : null;
 
-    /// <summary>Executes one included transaction: charges nonce and quota, then acts or fails with a receipt code.</summary>
+    /// <summary>Executes one included transaction: charges nonce, quota and fee, then acts or fails with a receipt code.</summary>
     public ReceiptCode Execute(Transaction transaction, BlockEffects block)
     {
         var rule = Invariant.Present(RuleOf(transaction.Action), "a block includes only the actions of its rules");
@@ -115,9 +133,25 @@ public sealed record ExecutionRules
             QuotaUsed = account.QuotaWindow == window ? account.QuotaUsed + 1 : 1,
         });
         rule.Charge(transaction, block);
-        var code = HasLostItsKey(transaction, block) ? ReceiptCode.KeysChanged : block.Attempt(() => rule.Execute(transaction, block));
+        if (HasLostItsKey(transaction, block)) return ReceiptCode.KeysChanged;
+        if (transaction.Fee > 0)
+        {
+            block.State.Debit(transaction.Sender, transaction.Fee);
+            block.State.CreditTreasury(transaction.Fee);
+        }
+
+        var code = block.Attempt(() => rule.Execute(transaction, block));
         return code <= LastReceiptCode ? code : throw new BrokenInvariantException("a receipt has a code of its rules-version");
     }
+
+    /// <summary>Says what the validators of a chain without tokens must do to get them.</summary>
+    public string ExplainMissingTokens() => AllowsTokens
+        ? "this chain has no tokens yet; to create them, each validator runs the same: vivim gov allocate --account DID=VIV"
+        : $"tokens and proposals need rules-version 3; {ActivationHint}";
+
+    /// <summary>Says how a chain gets the version after this one.</summary>
+    internal string ActivationHint =>
+        $"to activate the next version, each validator runs: vivim validators activate-rules {Version + 1} --height N";
 
     /// <summary>The parameters as the state holds them under these rules.</summary>
     internal byte[] Encode(ChainParameters parameters)

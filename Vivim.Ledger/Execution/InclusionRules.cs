@@ -1,6 +1,7 @@
 using Vivim.Ledger.State;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -10,9 +11,13 @@ namespace Vivim.Ledger.Execution;
 /// <summary>What a block at a height asks of each transaction.</summary>
 public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParameters Parameters, WorkBook Work)
 {
+    /// <summary>Null on a chain without tokens.</summary>
+    public GovernanceParameters? Governance { get; init; }
+
     /// <summary>The terms of the block after a tip.</summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks its rules.</exception>
-    public static BlockTerms After(ChainTip tip) => new(tip.Height + 1, tip.Rules(), tip.System.Parameters, tip.System.Work);
+    public static BlockTerms After(ChainTip tip) =>
+        new(tip.Height + 1, tip.Rules(), tip.System.Parameters, tip.System.Work) { Governance = tip.System.Governance };
 }
 
 /// <summary>
@@ -28,7 +33,8 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     private BlockTerms terms = BlockTerms.After(tip);
     private uint registrationsLeft = RegistrationCount.Read(parent).LeftAt(tip.Height + 1, tip.System.Parameters);
 
-    private sealed record Sender(ulong NextNonce, uint QuotaLeft);
+    /// <param name="Reserved">The units that the sender's transactions in this block may take.</param>
+    private sealed record Sender(ulong NextNonce, uint QuotaLeft, UInt128 Reserved = default);
 
     /// <summary>
     /// The checks that do not depend on other waiting transactions; the pool makes them too.
@@ -39,7 +45,8 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         var (nextHeight, rules, _, _) = terms;
         if (transaction.ChainId != chainId) return Refusal.WrongChain(transaction.ChainId, chainId);
         if (CheckLimits(transaction, terms) is { } excess) return excess;
-        if (transaction.Fee != 0) return new Refusal(RefusalReason.FeeNotZero, $"rules-version {rules.Version} takes no fee: set it to 0");
+        if (transaction.Fee != 0 && terms.Governance is null)
+            return new Refusal(RefusalReason.FeeNotZero, "a chain without tokens takes no fee: set it to 0");
         if (transaction.ExpiryHeight < nextHeight)
         {
             var late = $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign again with a later expiry";
@@ -48,16 +55,18 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
 
         if (rules.RuleOf(transaction.Action) is not { } rule)
             return new Refusal(
-                RefusalReason.UnknownAction, $"height {nextHeight} has rules-version {rules.Version}, which lacks this action");
-        return rule.Check(transaction, sender, terms) ?? sender.CheckSigner(transaction);
+                RefusalReason.UnknownAction,
+                $"height {nextHeight} has rules-version {rules.Version}, which lacks this action; {rules.ActivationHint}");
+        return rule.Check(transaction, sender, terms) ?? sender.CheckSigner(transaction) ?? sender.CheckBalance(transaction);
     }
 
-    /// <summary>Refuses a transaction that is larger, or expires later, than the parameters allow.</summary>
+    /// <summary>Refuses a transaction that is larger, pays less or expires later than the parameters allow.</summary>
     public static Refusal? CheckLimits(Transaction transaction, BlockTerms terms)
     {
         var (nextHeight, _, parameters, _) = terms;
         var (bytes, latest) = (transaction.Envelope.Body.Length, nextHeight + parameters.MaxExpiryAhead);
         if (bytes > parameters.MaxTransactionBytes) return Refusal.TooLarge(bytes, parameters.MaxTransactionBytes);
+        if (CheckFee(transaction, terms) is { } tooLow) return tooLow;
         if (transaction.ExpiryHeight <= latest) return null;
         return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {latest} is allowed")
         {
@@ -78,14 +87,18 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (transaction.Nonce > sender.NextNonce)
             return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
         if (sender.QuotaLeft == 0) return QuotaExceeded(height, parameters);
+        if (state.CheckBalance(transaction, sender.Reserved) is { } unpaid) return unpaid;
+        var reserved = sender.Reserved + transaction.Cost;
         if (transaction.Action is RegisterIdentityAction)
         {
             if (registrationsLeft == 0) return RegistrationsExceeded(height, parameters);
             registrationsLeft--;
             terms = terms with { Work = work.After(transaction) };
+            // A registration moves the key's whole balance.
+            reserved = TokenAmount.MaxSupply;
         }
 
-        senders[transaction.Sender] = sender with { NextNonce = sender.NextNonce + 1, QuotaLeft = sender.QuotaLeft - 1 };
+        senders[transaction.Sender] = new Sender(sender.NextNonce + 1, sender.QuotaLeft - 1, reserved);
         return null;
     }
 
@@ -113,4 +126,15 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     /// <summary>The first height of the next quota window.</summary>
     public static ulong NextWindow(ulong height, ChainParameters parameters) =>
         (height / parameters.QuotaWindowHeights + 1) * parameters.QuotaWindowHeights;
+
+    /// <summary>Only what moves tokens has a minimum, so that people without tokens can post, and validators can vote.</summary>
+    private static Refusal? CheckFee(Transaction transaction, BlockTerms terms)
+    {
+        var minFee = terms.Governance?.MinFee ?? 0;
+        if (transaction.Fee >= minFee || transaction.Action.Outlay == 0) return null;
+        return new Refusal(RefusalReason.FeeTooLow, $"a transfer or a proposal needs a fee of {TokenAmount.Format(minFee)}")
+        {
+            Metadata = ErrorMetadata.OfLimit((long)minFee, "units"),
+        };
+    }
 }

@@ -1,7 +1,10 @@
 using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -23,6 +26,9 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     /// <summary>Why the identity's key log rules the transaction out. Null for every action except a key operation.</summary>
     public Refusal? KeyLogRefusal { get; init; }
 
+    /// <summary>The sender's units. They are read only for a transaction that has a cost, and are 0 for any other.</summary>
+    public ulong Balance { get; init; }
+
     /// <summary>Who has invited a key; null where nobody has.</summary>
     public static Did? InviterOf(IStateReader state, in PublicKey key)
     {
@@ -40,6 +46,20 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         return CheckDevice(transaction) is { } problem ? new Refusal(RefusalReason.SignerNotAuthorized, problem) : null;
     }
 
+    /// <summary>Why the sender cannot pay for a transaction, or null. Incoming tokens count from the next block.</summary>
+    /// <param name="reserved">The cost of the sender's transactions that come before it.</param>
+    public Refusal? CheckBalance(Transaction transaction, UInt128 reserved = default)
+    {
+        if (transaction.Cost == 0 || reserved + transaction.Cost <= Balance) return null;
+        var pending = reserved == 0 ? "" : $", and its earlier transactions {TokenAmount.Format(reserved)}";
+        return new Refusal(
+            RefusalReason.BalanceTooLow,
+            $"{transaction.Sender} has {TokenAmount.Format(Balance)}, but this takes {TokenAmount.Format(transaction.Cost)}{pending}")
+        {
+            Metadata = ErrorMetadata.OfLimit((long)Balance, "units"),
+        };
+    }
+
     /// <summary>Reads a did:vivim's account and keys.</summary>
     internal static SenderState OfPerson(IStateReader state, in Did person) => new(
         AccountRecord.FromState(state.Get(StateKey.Account(person))),
@@ -54,6 +74,7 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         if (Devices.FirstOrDefault(one => one.Key == transaction.Envelope.Signer) is not { } device)
             return $"the signer is not the signing key of {transaction.Sender}, nor one of its devices";
         if (transaction.Action.NeededPermission is not { } permission) return "only the signing key may do this, and no device";
+        if (transaction.Fee > 0) return "only the signing key may pay a fee, and no device";
         if (!device.Permissions.Contains(permission))
             return $"the device '{device.Name}' lacks the permission '{KebabCase.Of($"{permission}")}'";
         // The expiry decides, so that no transaction waits in a pool beyond its device's last height.
@@ -75,6 +96,7 @@ public sealed class SenderStates(IStateReader state, ChainTip tip)
         var did = transaction.Sender;
         if (!known.TryGetValue(did, out var sender))
             known[did] = sender = did.Method == DidMethod.Key ? OfKey(did) : SenderState.OfPerson(state, did);
+        if (transaction.Cost > 0) sender = sender with { Balance = state.GetBalance(did) };
         return transaction.Action is KeyOperationAction operation
             ? sender with { KeyLogRefusal = KeyOperationRule.Check(operation, did.Key, state, tip.TimeMs) }
             : sender;

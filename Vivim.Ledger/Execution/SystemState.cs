@@ -1,6 +1,8 @@
+using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.State;
 
 namespace Vivim.Ledger.Execution;
@@ -9,23 +11,35 @@ namespace Vivim.Ledger.Execution;
 /// <param name="Schedule">The validators by height.</param>
 public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, ValidatorSchedule Schedule)
 {
+    private static readonly byte[][] Keys =
+        [StateKey.RulesVersion, StateKey.Parameters, StateKey.Validators, GovernanceKey.Parameters, GovernanceKey.Upgrade];
+
     /// <summary>What the work of the next registrations is judged by.</summary>
     public WorkBook Work { get; init; }
+
+    /// <summary>The parameters of tokens and proposals. Null on a chain without tokens.</summary>
+    public GovernanceParameters? Governance { get; init; }
+
+    /// <summary>The upgrade that has passed and awaits its height, or null.</summary>
+    public UpgradePlan? Upgrade { get; init; }
 
     /// <exception cref="InvalidDataException">The state lacks one of them: it is not a chain's state.</exception>
     public static SystemState Read(IStateReader state)
     {
         var rules = new CanonicalReader(Required(state, StateKey.RulesVersion, "rules-version"));
         var parameters = new CanonicalReader(Required(state, StateKey.Parameters, "parameters"));
+        var governance = new CanonicalReader(state.Get(GovernanceKey.Parameters));
         return new SystemState(rules.U32(), ChainParameters.Decode(ref parameters), ValidatorSchedule.Read(state))
         {
             Work = WorkBook.Read(state),
+            Governance = governance.Remaining == 0 ? null : GovernanceParameters.Decode(ref governance),
+            Upgrade = UpgradePlan.Read(state),
         };
     }
 
     /// <summary>Returns the system state after a block's changes. It rereads the state only if the changes affect it.</summary>
     public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state) =>
-        changes.ContainsKey(StateKey.RulesVersion) || changes.ContainsKey(StateKey.Parameters) || changes.ContainsKey(StateKey.Validators)
+        Keys.Any(changes.ContainsKey)
             ? Read(state)
             : changes.ContainsKey(StateKey.Work) ? this with { Work = WorkBook.Read(state) } : this;
 

@@ -71,5 +71,13 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
         if (book != before) block.State.Set(StateKey.Work, book.ToBytes());
     }
 
+    /// <summary>Opens or closes the book if the next height's parameters begin or end the price.</summary>
+    internal static void Reprice(BlockEffects block, ChainParameters next, in Hash256 parentId)
+    {
+        var isPriced = next.RegistrationWorkBits > 0;
+        if (isPriced == (block.Parameters.RegistrationWorkBits > 0)) return;
+        block.State.Set(StateKey.Work, isPriced ? new WorkBook(parentId, parentId, 0).ToBytes() : null);
+    }
+
     private static uint OpenHalf(ChainParameters parameters) => Math.Max(1, parameters.MaxRegistrations / 2);
 }

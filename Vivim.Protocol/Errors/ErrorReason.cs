@@ -21,6 +21,16 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.Unimplemented, "this node's rules do not know the action: use another node or an older client");
     public static readonly ErrorReason BadSignature = Row(StatusCode.InvalidArgument, "sign again; keys of small order never verify");
     public static readonly ErrorReason FeeNotZero = Row(StatusCode.InvalidArgument, "set the fee to 0");
+    public static readonly ErrorReason FeeTooLow =
+        Row(StatusCode.FailedPrecondition, "sign again with a fee of at least limit", "limit unit");
+    public static readonly ErrorReason BalanceTooLow = Row(
+        StatusCode.FailedPrecondition,
+        "the balance, limit, must cover fees, amounts and deposits of all the sender's pending transactions",
+        "limit unit");
+    public static readonly ErrorReason TokensMissing =
+        Row(StatusCode.FailedPrecondition, "the validators first approve an allocation: vivim gov allocate");
+    public static readonly ErrorReason ParameterInvalid =
+        Row(StatusCode.InvalidArgument, "GetGovernance lists the parameters that can change, and their bounds");
     public static readonly ErrorReason ExpiryTooFar =
         Row(StatusCode.InvalidArgument, "sign again with an expiry of at most height + 1 + limit", "height limit unit");
     public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height", "height");
@@ -312,6 +322,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "the call has been answered, or has timed out: read the thread again");
     public static readonly ErrorReason ProviderNeeded =
         Row(StatusCode.FailedPrecondition, "the embedded model cannot do this: ask the operator for an AI budget");
+
+    // Governance
+    public static readonly ErrorReason ProposalNotFound =
+        Row(StatusCode.NotFound, "proposals are numbered from 1: vivim gov list");
+    public static readonly ErrorReason OnlyByProposal =
+        Row(StatusCode.PermissionDenied, "nobody can do this alone: submit a proposal, as with vivim gov propose");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -114,7 +114,7 @@ public sealed class Ceremony
 
     private IEnumerable<CeremonyProblem> Differences(GenesisFile genesis)
     {
-        if (GenesisDraft.Of(genesis) != Draft)
+        if (GenesisDraft.Of(genesis).Hash != Draft.Hash)
             yield return new(CeremonyFault.GenesisDiffers, "genesis", "the genesis differs from the draft: build it again");
         var powers = genesis.Validators.ToDictionary(validator => validator.Key, validator => validator.Power);
         foreach (var (file, entry) in files)

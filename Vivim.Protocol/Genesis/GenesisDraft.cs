@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Protocol.Genesis;
 
@@ -30,6 +31,10 @@ public sealed record GenesisDraft
     /// <inheritdoc cref="GenesisFile.Parameters"/>
     public ChainParameters Parameters { get; init; } = new();
 
+    /// <inheritdoc cref="GenesisFile.Tokens"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TokenAllocation? Tokens { get; init; }
+
     /// <summary>SHA-256 of the encoding of a genesis, without the validator set.</summary>
     [JsonIgnore]
     public Hash256 Hash
@@ -38,6 +43,7 @@ public sealed record GenesisDraft
         {
             var writer = new CanonicalWriter().Text(ChainId).I64(Time).U32(RulesVersion).Text(Engine).Text(VotingPower);
             Parameters.Encode(writer);
+            Tokens?.Encode(writer.Text(GenesisFile.TokensLabel));
             return Hash256.Of(writer.Written);
         }
     }
@@ -58,6 +64,7 @@ public sealed record GenesisDraft
         Engine = genesis.Engine,
         VotingPower = genesis.VotingPower,
         Parameters = genesis.Parameters,
+        Tokens = genesis.Tokens,
     };
 
     internal GenesisFile With(IEnumerable<GenesisValidator> validators) => new()
@@ -69,6 +76,7 @@ public sealed record GenesisDraft
         VotingPower = VotingPower,
         Validators = [.. validators],
         Parameters = Parameters,
+        Tokens = Tokens,
     };
 
     internal string? Problem()
@@ -77,6 +85,8 @@ public sealed record GenesisDraft
         if (Engine != GenesisFile.BftEngine) return $"engine must be '{GenesisFile.BftEngine}'";
         if (VotingPower != GenesisFile.ProofOfAuthority) return $"votingPower must be '{GenesisFile.ProofOfAuthority}'";
         if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
+        if (RulesVersion < 3 && Tokens is not null) return "tokens needs rulesVersion 3";
+        if (Tokens is not null && ParameterRegistry.Validate(Tokens) is { } problem) return problem;
         return Time is < 0 or > MaxTimeMs ? $"time must be 0 to {MaxTimeMs} milliseconds since 1970" : Parameters.Problem();
     }
 }

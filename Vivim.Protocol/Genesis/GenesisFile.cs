@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
@@ -20,6 +21,11 @@ public sealed record GenesisFile
 
     /// <summary>Voting power given by the genesis and changed by the authorities.</summary>
     public const string ProofOfAuthority = "proof-of-authority";
+
+    /// <summary>
+    /// Precedes the tokens in what is hashed. As a u32 its first bytes exceed every registrationWorkBits, which is optional too.
+    /// </summary>
+    internal const string TokensLabel = "tokens";
 
     /// <summary>Describes a valid chain id, for use in messages.</summary>
     public static readonly string ChainIdForm = ChosenName.FormOf(Transaction.MaxChainIdLength);
@@ -48,6 +54,10 @@ public sealed record GenesisFile
     /// <summary>The chain's limits. A parameter that the JSON leaves out has its default.</summary>
     public ChainParameters Parameters { get; init; } = new();
 
+    /// <summary>The tokens that the chain begins with, from rules-version 3 on. If null, its validators can allocate later.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TokenAllocation? Tokens { get; init; }
+
     /// <summary>The validators of height 1.</summary>
     [JsonIgnore]
     public ValidatorSet ValidatorSet => SetOf(Validators);
@@ -61,6 +71,7 @@ public sealed record GenesisFile
             var writer = new CanonicalWriter().Text(ChainId).I64(Time).U32(RulesVersion).Text(Engine).Text(VotingPower);
             ValidatorSet.Encode(writer);
             Parameters.Encode(writer);
+            Tokens?.Encode(writer.Text(TokensLabel));
             return Hash256.Of(writer.Written);
         }
     }

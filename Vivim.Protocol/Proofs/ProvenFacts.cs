@@ -1,6 +1,8 @@
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -38,6 +40,10 @@ public sealed class ProvenFacts
 
         throw new ProofException($"the proof file says nothing of the key {Convert.ToHexStringLower(key)}");
     }
+
+    /// <summary>The units of tokens that a DID has.</summary>
+    /// <exception cref="ProofException">The file holds no proof for this balance.</exception>
+    public ulong BalanceOf(Did did) => TokenAmount.FromState(ValueOf(GovernanceKey.Balance(did))?.ToArray());
 
     /// <summary>A post, or null if it is proven not to exist.</summary>
     /// <exception cref="ProofException">The file holds no proof for this post.</exception>

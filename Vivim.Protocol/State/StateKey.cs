@@ -172,6 +172,8 @@ public static class StateKey
                 return $"revision {new CanonicalReader(rest[32..]).U32()} of post {new Hash256(rest[..32])}";
             case [SocialKey.AnchorTag, .. { Length: 32 } id]:
                 return $"anchor {new Hash256(id)}";
+            case [GovernanceKey.BalanceTag, (byte)DidMethod.Key or (byte)DidMethod.Vivim, .. { Length: 32 } id]:
+                return $"balance of {new Did((DidMethod)key[1], new Hash256(id))}";
             case [SigningKeyTag, .. { Length: 32 } id]:
                 return $"identity of {Did.OfKey(new PublicKey(id))}";
             case [ProposalTag, .. { Length: 32 } id]:

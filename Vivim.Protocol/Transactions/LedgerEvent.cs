@@ -120,6 +120,42 @@ public enum LedgerEventType : ushort
 
     /// <summary>The actor appeals the subject's label on the target. The amount is the label's slot.</summary>
     Appealed = 36,
+
+    /// <summary>An authority approves a first allocation. The target is its hash, and the amount its supply.</summary>
+    AllocationApproved = 37,
+
+    /// <summary>The actor's approval completes the quorum, so the chain has tokens. The details are the approval's.</summary>
+    TokensAllocated = 38,
+
+    /// <summary>The actor has sent the amount to the subject. A registration moves its key's balance in this way.</summary>
+    Transferred = 39,
+
+    /// <summary>The subject may vote for the actor, a validator. The subject is the actor if nobody else may.</summary>
+    VoterAppointed = 40,
+
+    /// <summary>The actor has made a proposal. The amount is its id, and the extra its deposit.</summary>
+    ProposalSubmitted = 41,
+
+    /// <summary>The actor has cast the subject's vote. The amount is the proposal's id, and the extra the choice.</summary>
+    Voted = 42,
+
+    /// <summary>The actor has moved the subject's proposal on. The amount is its id, and the extra its new stage.</summary>
+    ProposalAdvanced = 43,
+
+    /// <summary>The treasury has paid the amount to the subject, by the actor's proposal. The extra is its id.</summary>
+    TreasuryPaid = 44,
+
+    /// <summary>The actor's parameter change applies from the next height. The amount is its id, and the extra the value.</summary>
+    ParameterChanged = 45,
+
+    /// <summary>The actor, a validator, has the rules-version that the amount names.</summary>
+    UpgradeSignalled = 46,
+
+    /// <summary>The actor's upgrade lacks signals. The amount is its version, and the extra its new height, or 0 if dropped.</summary>
+    UpgradePostponed = 47,
+
+    /// <summary>The actor's upgrade applies from the next height. The amount is its version, and the extra that height.</summary>
+    Upgraded = 48,
 }
 
 /// <summary>

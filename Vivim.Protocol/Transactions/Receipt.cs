@@ -2,7 +2,7 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Transactions;
 
-/// <summary>The outcome of an included transaction. Unless the code is <see cref="Ok"/>, only the nonce and the quota change.</summary>
+/// <summary>The outcome of an included transaction. Unless the code is <see cref="Ok"/>, only nonce, quota and fee are spent.</summary>
 public enum ReceiptCode : ushort
 {
     /// <summary>The action took effect.</summary>
@@ -29,7 +29,7 @@ public enum ReceiptCode : ushort
     /// <summary>The change would leave the validator set empty, too large, or unchanged.</summary>
     ChangeImpossible = 7,
 
-    /// <summary>The authority named has no such open proposal.</summary>
+    /// <summary>There is no such proposal, or the authority named has no such open one.</summary>
     ProposalUnknown = 8,
 
     /// <summary>The sender has approved the proposal before.</summary>
@@ -100,6 +100,42 @@ public enum ReceiptCode : ushort
 
     /// <summary>The label has an appeal.</summary>
     AlreadyAppealed = 31,
+
+    /// <summary>The chain has tokens already.</summary>
+    AlreadyAllocated = 32,
+
+    /// <summary>The deposit is below what the open proposals make it cost.</summary>
+    DepositTooLow = 33,
+
+    /// <summary>The chain or the proposer has as many open proposals as it may have.</summary>
+    TooManyProposals = 34,
+
+    /// <summary>The voting has ended.</summary>
+    VotingOver = 35,
+
+    /// <summary>The vote is not of the proposal's electorate, or its validator has not appointed the sender.</summary>
+    NotAnElector = 36,
+
+    /// <summary>The proposal's voting or its timelock has not ended.</summary>
+    TooEarly = 37,
+
+    /// <summary>The proposal is in a final stage.</summary>
+    ProposalEnded = 38,
+
+    /// <summary>The new value does not fit another parameter or a scheduled change.</summary>
+    ParametersConflict = 39,
+
+    /// <summary>The payment exceeds what the treasury may spend in this window.</summary>
+    TreasuryLimit = 40,
+
+    /// <summary>The version is not the next one.</summary>
+    UpgradeImpossible = 41,
+
+    /// <summary>The height is more than 1,000 epochs ahead, or 64 changes are scheduled already.</summary>
+    ScheduleImpossible = 42,
+
+    /// <summary>Only a proposal in its timelock can be cancelled.</summary>
+    NotQueued = 43,
 }
 
 /// <summary>

@@ -50,7 +50,7 @@ public enum RefusalReason
     /// <summary>The expiry height is further ahead than the chain allows.</summary>
     ExpiryTooFar,
 
-    /// <summary>The rules take no fee.</summary>
+    /// <summary>The chain has no tokens to pay a fee with.</summary>
     FeeNotZero,
 
     /// <summary>The sender has used up its quota for this window. Wait for the next window.</summary>
@@ -85,6 +85,18 @@ public enum RefusalReason
 
     /// <summary>The key operation's new signing key signs for another identity.</summary>
     KeyInUse,
+
+    /// <summary>The action needs tokens, and the validators have not approved a first allocation.</summary>
+    TokensMissing,
+
+    /// <summary>The sender's balance does not cover this transaction and its earlier ones.</summary>
+    BalanceTooLow,
+
+    /// <summary>The fee of a transfer or a proposal is below the parameter minFee.</summary>
+    FeeTooLow,
+
+    /// <summary>The parameter is unknown or fixed, or its value is out of bounds.</summary>
+    ParameterInvalid,
 }
 
 /// <summary>The refusal of a transaction, with a readable message for its sender.</summary>

@@ -25,6 +25,9 @@ public sealed record Transaction(
 
     private static readonly MessageParser<V1.TransactionBody> Parser = V1.TransactionBody.Parser.WithDiscardUnknownFields(true);
 
+    /// <summary>The most units that the transaction takes from its sender: the fee, and an amount or a deposit.</summary>
+    public UInt128 Cost => (UInt128)Fee + Action.Outlay;
+
     /// <summary>Decodes an envelope's body, which must be canonical (transaction.proto says how).</summary>
     /// <returns>False with a refusal: malformed, too large, or an unknown action.</returns>
     public static bool TryDecode(
@@ -125,6 +128,13 @@ public sealed record Transaction(
             { Unlabel: { } message } => UnlabelAction.Decode(message, out action),
             { Report: { } message } => ReportAction.Decode(message, out action),
             { Appeal: { } message } => AppealAction.Decode(message, out action),
+            { ApproveAllocation: { } message } => ApproveAllocationAction.Decode(message, out action),
+            { Transfer: { } message } => TransferAction.Decode(message, out action),
+            { AppointVoter: { } message } => AppointVoterAction.Decode(message, out action),
+            { SubmitProposal: { } message } => SubmitProposalAction.Decode(message, out action),
+            { VoteOnProposal: { } message } => VoteOnProposalAction.Decode(message, out action),
+            { ExecuteProposal: { } message } => ExecuteProposalAction.Decode(message, out action),
+            { SignalUpgrade: { } message } => SignalUpgradeAction.Decode(message, out action),
             _ => Refusal.Malformed("the body names no action: set one"),
         };
     }

@@ -62,6 +62,9 @@ internal enum FaultKind
     /// <summary>No fault: the validators let three more in, and send them away again.</summary>
     SetChange,
 
+    /// <summary>No fault: the chain has tokens, and its validators trade, propose and vote.</summary>
+    Governance,
+
     /// <summary>Byzantine: votes differently to different validators.</summary>
     Equivocate,
 

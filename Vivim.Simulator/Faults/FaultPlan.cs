@@ -27,8 +27,11 @@ internal sealed record FaultPlan(int Validators, ulong Heights, long WildTime, H
     /// <summary>When the set begins to change; null when it stays.</summary>
     public Fault? SetChange => Faults.FirstOrDefault(fault => fault.Kind == FaultKind.SetChange);
 
+    /// <summary>Whether the validators trade, propose and vote.</summary>
+    public bool HasGovernance => Faults.Any(fault => fault.Kind == FaultKind.Governance);
+
     /// <summary>Nothing goes wrong.</summary>
-    public bool IsCalm => Faults.All(fault => fault.Kind == FaultKind.SetChange);
+    public bool IsCalm => Faults.All(fault => fault.Kind is FaultKind.SetChange or FaultKind.Governance);
 
     /// <summary>Nodes that lie.</summary>
     public IEnumerable<int> Liars => Faults.Where(fault => fault.IsByzantine).Select(fault => fault.Node).Distinct().Order();

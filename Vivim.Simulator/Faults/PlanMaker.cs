@@ -65,6 +65,16 @@ internal static class PlanMaker
         return new FaultPlan(validators, heights, wildTime, honesty, [.. faults.OrderBy(fault => fault.Start)]);
     }
 
+    /// <summary>Adds governance to a plan. It replaces changes of the set, whose transactions have the validators' nonces.</summary>
+    public static FaultPlan AddGovernance(FaultPlan plan) => plan with
+    {
+        Faults =
+        [
+            new Fault(FaultKind.Governance, 0, 0, 0, 0),
+            .. plan.Faults.Where(fault => fault.Kind != FaultKind.SetChange && fault.Node < plan.Validators),
+        ],
+    };
+
     /// <summary>The powers of a seed's validators: equal in most.</summary>
     public static IReadOnlyList<ulong> Powers(ulong seed, int validators, Honesty honesty)
     {

@@ -24,7 +24,7 @@ internal sealed class LedgerShell
     {
         this.world = world;
         this.node = node;
-        ledger = new NodeLedger(world.Genesis, node.ChainFile, new StateFile(), world.Scheme, NoHistory);
+        ledger = new NodeLedger(world.Genesis, node.ChainFile, new StateFile(), world.Scheme, NoHistory, ExecutionRules.Trial);
         LastEvidence = node.ChainFile.Read(ledger.Tip.Height) is { } record ? Block.FromBytes(record.Block).Evidence : [];
     }
 
@@ -70,9 +70,10 @@ internal sealed class LedgerShell
     private bool Execute(Block block, CommitCertificate certificate)
     {
         if (block.Header.Height <= ledger.Tip.Height) return false;
+        ExecutionResult result;
         try
         {
-            ledger.Commit(block, certificate, IsKnown);
+            result = ledger.Commit(block, certificate, IsKnown);
         }
         catch (InvalidBlockException e)
         {
@@ -86,7 +87,9 @@ internal sealed class LedgerShell
         world.Note(node.Index, "commits", block.Id);
         var record = node.ChainFile.Read(block.Header.Height)!;
         var roots = new StateRoots(ledger.Tip.StateRoot, ledger.Tip.ReceiptRoot, ledger.Tip.EventRoot);
-        if (node.Traitor is null) world.Oracle.Committed(node.Index, record.Height, record.Block, record.Certificate, roots);
+        if (node.Traitor is not null) return true;
+        world.Oracle.Committed(node.Index, record.Height, record.Block, record.Certificate, roots);
+        world.Oracle.Executed(block, result.Receipts, ledger.State.Get);
         return true;
     }
 

@@ -29,8 +29,16 @@ internal sealed class World
 
     private readonly Authorities? authorities;
     private readonly Dictionary<PublicKey, int> numbers;
+    private readonly Dictionary<TransactionEnvelope, Transaction> signedHere = [];
 
-    public World(ulong seed, int nodes, IReadOnlyList<ulong> powers, Authorities? authorities, bool realSignatures, bool keepsText)
+    public World(
+        ulong seed,
+        int nodes,
+        IReadOnlyList<ulong> powers,
+        Authorities? authorities,
+        bool realSignatures,
+        bool keepsText,
+        bool hasTokens = false)
     {
         Seed = seed;
         this.authorities = authorities;
@@ -45,12 +53,16 @@ internal sealed class World
             RulesVersion = ExecutionRules.Newest,
             Validators = [.. powers.Select((power, i) => new GenesisValidator(Did.OfKey(Keys[i].PublicKey).ToString(), power))],
             Parameters = new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 1_500 },
+            Tokens = hasTokens ? GovernanceTraffic.Allocate(Keys.Take(powers.Count).Select(key => key.PublicKey)) : null,
         };
         Network = new SimulatedNetwork(Agenda, Stream(1), nodes, (from, to, message) => Nodes![to].OnMessage(from, message));
         Oracle = new SafetyOracle(
             new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]),
             Scheme)
-        { HoldLimit = HeldPerNetwork + HeldPerNode * nodes };
+        {
+            HoldLimit = HeldPerNetwork + HeldPerNode * nodes,
+            Governance = hasTokens ? new GovernanceModel(Genesis) : null,
+        };
         Nodes = [.. Keys.Select((key, i) => new Node(this, i, key))];
     }
 
@@ -86,7 +98,10 @@ internal sealed class World
 
     /// <summary>The transaction that a client of this world has signed as these bytes, or null.</summary>
     public Transaction? Find(TransactionEnvelope envelope) =>
-        Traffic.Instance.Find(envelope) ?? authorities?.Find(envelope) ?? Story?.Find(envelope);
+        Traffic.Instance.Find(envelope) ?? authorities?.Find(envelope) ?? Story?.Find(envelope) ?? signedHere.GetValueOrDefault(envelope);
+
+    /// <summary>Makes a transaction known that a client has signed during the run.</summary>
+    public void Remember(Transaction transaction) => signedHere[transaction.Envelope] = transaction;
 
     /// <summary>The node whose validator has this key.</summary>
     public int NumberOf(PublicKey key) => numbers[key];

@@ -1,7 +1,9 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Protocol.Transactions;
 
 namespace Vivim.Simulator.Oracle;
 
@@ -32,6 +34,9 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
 
     /// <summary>What a correct validator may hold at most; the engine's own limits add up to less.</summary>
     public int HoldLimit { get; init; } = int.MaxValue;
+
+    /// <summary>Null on a chain without tokens.</summary>
+    public GovernanceModel? Governance { get; init; }
 
     /// <summary>A third or more of the power lies: two chains are no one's fault but theirs.</summary>
     public bool AllowsForks { get; set; }
@@ -74,6 +79,18 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
             throw new ViolationException(
                 "agreement", $"n{node} holds {disagreement.Second.BlockId} at height {height}, others hold {disagreement.First.BlockId}");
         Disagreement ??= disagreement;
+    }
+
+    /// <summary>
+    /// A correct node has executed a block that <see cref="Committed"/> has accepted. The first node's results are compared
+    /// with the model. The others must have the same roots.
+    /// </summary>
+    /// <param name="read">Reads the node's state after the block.</param>
+    public void Executed(Block block, IReadOnlyList<Receipt> receipts, Func<byte[], byte[]?> read)
+    {
+        var height = block.Header.Height;
+        if (Governance is null || Disagreement is not null || height <= Governance.Height) return;
+        Governance.Check(block, MembersAt(height), MembersAt(height + 1), receipts, read);
     }
 
     /// <summary>A correct validator holds this many messages, votes and blocks.</summary>

@@ -29,4 +29,7 @@ internal sealed record SeedReport(int Seeds, ulong Heights, long Faults, int Vio
 {
     /// <summary>A hash over all that happened under all seeds. A change that keeps the behaviour keeps this hash.</summary>
     public required string TraceHash { get; init; }
+
+    /// <summary>How often each stage of a proposal, and each outcome of an upgrade, was reached.</summary>
+    public required IReadOnlyDictionary<string, int> Outcomes { get; init; }
 }

@@ -17,7 +17,11 @@ internal sealed record RunSettings(
     bool RealSignatures,
     FaultPlan? Plan,
     bool StopsAtFirst,
-    TimeSpan ShrinkTime);
+    TimeSpan ShrinkTime)
+{
+    /// <summary>Whether the validators also trade, propose and vote.</summary>
+    public bool Governance { get; init; }
+}
 
 /// <summary>Runs many seeds, each on one thread, as many at once as there are processors.</summary>
 internal sealed class SeedRunner(RunSettings settings)
@@ -26,6 +30,7 @@ internal sealed class SeedRunner(RunSettings settings)
     private const int SeedsShown = 20;
 
     private readonly Lock gate = new();
+    private readonly SortedDictionary<string, int> outcomes = new(StringComparer.Ordinal);
     private ulong heights;
     private long faults;
     private int done;
@@ -57,6 +62,7 @@ internal sealed class SeedRunner(RunSettings settings)
             [.. violatingSeeds.Take(SeedsShown)], violatingSeeds.Count > 0 ? Explain(violatingSeeds.Min) : null)
         {
             TraceHash = $"{traceHash:x16}",
+            Outcomes = outcomes,
         };
     }
 
@@ -64,8 +70,12 @@ internal sealed class SeedRunner(RunSettings settings)
     public SimulationResult RunFirst(bool keepsText) =>
         new Simulation(settings.Seed, PlanOf(settings.Seed), settings.RealSignatures, keepsText).Run();
 
-    private FaultPlan PlanOf(ulong seed) =>
-        settings.Plan ?? PlanMaker.Draw(seed, settings.Validators, settings.Heights, settings.Byzantine, settings.SetChanges);
+    private FaultPlan PlanOf(ulong seed)
+    {
+        if (settings.Plan is { } written) return written;
+        var drawn = PlanMaker.Draw(seed, settings.Validators, settings.Heights, settings.Byzantine, settings.SetChanges);
+        return settings.Governance ? PlanMaker.AddGovernance(drawn) : drawn;
+    }
 
     private void Count(ulong seed, SimulationResult result)
     {
@@ -78,6 +88,7 @@ internal sealed class SeedRunner(RunSettings settings)
             mostHeld = Math.Max(mostHeld, result.MostHeld);
             if (result.Disagreed) disagreements++;
             culprits += result.Culprits;
+            foreach (var outcome in result.Outcomes) outcomes[outcome] = outcomes.GetValueOrDefault(outcome) + 1;
             if (result.Violation is null) return;
             violatingSeeds.Add(seed);
         }

@@ -18,7 +18,11 @@ internal sealed record SimulationResult(
     int MostHeld,
     string TraceHash,
     long TraceLength,
-    IReadOnlyList<string> Trace);
+    IReadOnlyList<string> Trace)
+{
+    /// <summary>What became of proposals and upgrades.</summary>
+    public IReadOnlyList<string> Outcomes { get; init; } = [];
+}
 
 /// <summary>
 /// One run under one seed: n nodes on virtual time. First it is wild: whatever the plan says goes wrong. Then all heals but the liars, and
@@ -41,6 +45,7 @@ internal sealed class Simulation
     private readonly Crowd crowd;
     private readonly Governors? governors;
     private readonly Cast? cast;
+    private readonly Voters? voters;
     private ulong lastHeight;
     private long lastProgress;
 
@@ -48,7 +53,8 @@ internal sealed class Simulation
     {
         this.plan = plan;
         var authorities = plan.SetChange is null ? null : Authorities.Of(plan.Validators);
-        world = new World(seed, plan.Nodes, PlanMaker.Powers(seed, plan.Validators, plan.Honesty), authorities, realSignatures, keepsText);
+        var powers = PlanMaker.Powers(seed, plan.Validators, plan.Honesty);
+        world = new World(seed, plan.Nodes, powers, authorities, realSignatures, keepsText, plan.HasGovernance);
         injector = new FaultInjector(world, plan);
         world.Oracle.AllowsForks = plan.Honesty == Honesty.TooManyLiars;
         Traitor.Assign(world, plan);
@@ -58,6 +64,7 @@ internal sealed class Simulation
         crowd = new Crowd(world, plan.Validators, Pause);
         if (plan.SetChange is { } change) governors = new Governors(world, plan.Validators, change.Start);
         if (world.Story is { } story) cast = new Cast(world, story, plan.Validators);
+        if (world.Oracle.Governance is { } model) voters = new Voters(world, model, plan.Validators);
     }
 
     public World World => world;
@@ -88,7 +95,10 @@ internal sealed class Simulation
         var faults = injector.Begun + plan.Faults.Count(fault => fault.IsByzantine);
         return new SimulationResult(
             world.Oracle.Height, faults, violation, world.Oracle.Disagreement is not null, culprits, world.Oracle.MostHeld,
-            world.Trace.Hash, world.Trace.Count, world.Trace.Lines);
+            world.Trace.Hash, world.Trace.Count, world.Trace.Lines)
+        {
+            Outcomes = world.Oracle.Governance?.Outcomes ?? [],
+        };
     }
 
     private void Settle()
@@ -120,6 +130,7 @@ internal sealed class Simulation
         crowd.IsDone
         && governors?.IsDone != false
         && cast?.IsDone != false
+        && voters?.IsDone != false
         && world.Nodes.All(node => node.Traitor is not null || node.ChainFile.Height >= target)
         && !world.Oracle.Acknowledgements.Unsettled(world.Oracle.Height).Any();
 

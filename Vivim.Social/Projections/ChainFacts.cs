@@ -17,7 +17,8 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
     private const int PageSize = 20_000;
 
     private static readonly EventFilter Wanted = new([], Enum.GetValues<LedgerEventType>()
-        .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed or >= LedgerEventType.Posted));
+        .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed
+            or (>= LedgerEventType.Posted and <= LedgerEventType.Appealed)));
 
     public ulong Height => chain.State.Height;
 

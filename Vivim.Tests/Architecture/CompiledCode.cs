@@ -11,8 +11,8 @@ internal static class CompiledCode
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices", "Vivim.Actors",
-        "Vivim.Transport", "Vivim.Chain", "Vivim.Social", "Vivim.Messaging", "Vivim.Agents", "Vivim.Chats",
-        "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Social", "Vivim.Messaging", "Vivim.Agents",
+        "Vivim.Chats", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")

@@ -56,6 +56,7 @@ internal sealed class HostileNode : IAsyncDisposable
         AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
         MessagingReflection.Descriptor,
         ChatReflection.Descriptor,
+        GovernanceReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =
@@ -147,7 +148,7 @@ internal sealed class HostileNode : IAsyncDisposable
                 break;
             case FieldType.Bytes:
                 output.WriteTag(field.FieldNumber, WireFormat.WireType.LengthDelimited);
-                output.WriteBytes(field.Name == "genesis" && hostility != Hostility.Wild
+                output.WriteBytes(field.Name is "genesis" or "full_genesis" && hostility != Hostility.Wild
                     ? ByteString.CopyFrom(TestChain.GenesisWith(TestChain.Parameters).ToJson())
                     : ByteString.CopyFromUtf8(Text));
                 break;

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -33,6 +34,17 @@ internal class RegisterIdentityRule : ActionRule<RegisterIdentityAction>
         state.Set(identityKey, new IdentityRecord(action.SigningKey, action.RotationKeys, block.Height).ToBytes());
         state.Set(signingKeyKey, action.Identity.Identifier.ToArray());
         block.Emit(LedgerEventType.IdentityRegistered, action.Identity, transaction.Sender, transaction.Id);
+        if (block.Rules.AllowsTokens) MoveBalance(action.Identity, transaction, block);
         return ReceiptCode.Ok;
+    }
+
+    /// <summary>A did:key can receive tokens before it registers, and spends them as the person.</summary>
+    private static void MoveBalance(in Did person, Transaction transaction, BlockEffects block)
+    {
+        var balance = block.State.GetBalance(transaction.Sender);
+        if (balance == 0) return;
+        block.State.Debit(transaction.Sender, balance);
+        block.State.Credit(person, balance);
+        block.Emit(LedgerEventType.Transferred, transaction.Sender, person, transaction.Id, new(default, balance, 0));
     }
 }

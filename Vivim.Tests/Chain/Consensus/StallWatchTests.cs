@@ -17,11 +17,13 @@ public sealed class StallWatchTests : TestKit
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
+    private TimeSpan extension;
+
     public StallWatchTests()
         : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeFault));
-        var watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit, () => false)));
+        var watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit, () => false, () => extension)));
         // It listens once it has answered.
         watch.Ask<ActorIdentity>(new Identify(null)).Wait();
     }
@@ -41,6 +43,16 @@ public sealed class StallWatchTests : TestKit
         Assert.Contains($"{Did.OfKey(ann)}: height 5, round 7", reason, StringComparison.Ordinal);
         Assert.Contains($"{Did.OfKey(bob)}: takes no part", reason, StringComparison.Ordinal);
         Assert.DoesNotContain("round 0", reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_longer_interval_of_empty_blocks_extends_the_limit()
+    {
+        extension = TimeSpan.FromSeconds(90);
+
+        Pass(Limit + extension);
+
+        Assert.Contains("for 110 s", (await ExpectMsgAsync<NodeFault>(Patience)).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

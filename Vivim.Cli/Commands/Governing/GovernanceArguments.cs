@@ -1,0 +1,89 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
+using Vivim.Cli.Output;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Input;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Governing;
+
+/// <summary>Reads amounts, ids and parameter values as people type them.</summary>
+internal static class GovernanceArguments
+{
+    private const string AmountForm = "VIV with at most six decimals, such as 12.5";
+
+    public static Argument<ulong> Amount() => new("VIV") { Description = "The amount, such as 12.5", CustomParser = ParseAmount };
+
+    public static Option<ulong?> AmountOption(string name, string description) =>
+        new(name) { Description = description, HelpName = "VIV", CustomParser = result => ParseAmount(result) };
+
+    public static Option<ulong?> Fee() => AmountOption("--fee", "A higher fee than the chain's minimum, to enter a full block first");
+
+    public static Argument<ulong> ProposalId() => new("ID")
+    {
+        Description = "The proposal's number",
+        CustomParser = static result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (ParseCount(text.TrimStart('#')) is > 0 and var id) return id;
+            result.AddError($"'{text}' is not a proposal's number; see: vivim gov list");
+            return 0;
+        },
+    };
+
+    /// <summary>Reads <c>WHO=VIV</c>.</summary>
+    /// <exception cref="CommandFailedException">The text has another form.</exception>
+    public static (string Who, ulong Amount) ParsePayment(string text)
+    {
+        var split = text.LastIndexOf('=');
+        return split > 0 && TokenAmount.Parse(text[(split + 1)..]) is { } amount
+            ? (text[..split], amount)
+            : throw new CommandFailedException("BAD_AMOUNT", $"'{text}' is not a recipient, '=', and {AmountForm}");
+    }
+
+    /// <summary>Whether a typed name means a parameter. Case, hyphens and underscores do not matter.</summary>
+    public static bool IsNameOf(string typed, string parameter) =>
+        typed.Replace("-", "").Replace("_", "").Equals(parameter, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Reads a value with its unit, or as a plain number in the unit that its name says. Tokens are in VIV.</summary>
+    /// <exception cref="CommandFailedException">The text is no such value.</exception>
+    public static ulong ParseValue(string name, V1.ParameterUnit unit, string text)
+    {
+        var (value, form) = unit switch
+        {
+            V1.ParameterUnit.Tokens => (TokenAmount.Parse(text), AmountForm),
+            V1.ParameterUnit.Milliseconds => (ParseCount(text) ?? ParseMilliseconds(text), "a duration, such as 500ms, 90s or 3d"),
+            V1.ParameterUnit.PartsPerMillion => (ParseCount(text) ?? ParsePercent(text), "a share, such as 33.4% or 334000"),
+            V1.ParameterUnit.Bytes => (ParseCount(text) ?? (ulong?)Quantity.ParseBytes(text), "a size, such as 4MiB"),
+            _ => (ParseCount(text), "a whole number"),
+        };
+        return value ?? throw new CommandFailedException("BAD_PARAMETER", $"{name} takes {form}, not '{text}'");
+    }
+
+    private static ulong ParseAmount(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (TokenAmount.Parse(text) is { } units) return units;
+        result.AddError($"'{text}' is not an amount: write {AmountForm}, up to {TokenAmount.Format(TokenAmount.MaxSupply)}");
+        return 0;
+    }
+
+    /// <summary>A comma must separate thousands, so that a decimal comma is refused rather than misread.</summary>
+    private static ulong? ParseCount(string text) =>
+        ulong.TryParse(text, NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var count)
+        && (!text.Contains(',') || text == count.ToString("N0", CultureInfo.InvariantCulture))
+            ? count
+            : null;
+
+    private static ulong? ParseMilliseconds(string text) =>
+        Quantity.ParseDuration(text) is { } duration ? (ulong)(duration.Ticks / TimeSpan.TicksPerMillisecond) : null;
+
+    private static ulong? ParsePercent(string text) =>
+        text.EndsWith('%')
+        && decimal.TryParse(text[..^1].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)
+        && percent <= 100
+        && decimal.IsInteger(percent * 10_000)
+            ? (ulong)(percent * 10_000)
+            : null;
+}

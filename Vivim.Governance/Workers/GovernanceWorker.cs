@@ -1,0 +1,141 @@
+using Akka.Actor;
+using Vivim.Actors.Tasks;
+using Vivim.Actors.Workers;
+using Vivim.Chain.Queries;
+using Vivim.Protocol.Errors;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Governance.Workers;
+
+/// <summary>
+/// Closes and executes proposals when they are due, signals upgrades, and obeys orders. A cluster has one. The chain
+/// takes each step of a proposal once, however many workers ask for it, so this worker only has to ask at least once.
+/// </summary>
+internal sealed class GovernanceWorker(
+    IChain chain, ValidatorSender sender, ClusterRules rules, OrderRunner orders, TimeProvider clock)
+    : ServiceWorker, IDisposable
+{
+    public const string TypeName = "governance";
+
+    /// <summary>A step that came too early for the block's time or height must not use up the validator's quota.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
+
+    private readonly CancellationTokenSource stopping = new();
+    private readonly HashSet<ulong> submittedOrders = [];
+    private Task running = Task.CompletedTask;
+    private long? sentAt;
+    private volatile WorkerHealth health = new(HealthStatus.Healthy, "has not read the chain yet");
+
+    public override IReadOnlyList<Job> Jobs { get; } = [OrderRunner.Job];
+
+    public override Task Start(CancellationToken cancellationToken)
+    {
+        running = Run(stopping.Token);
+        return Task.CompletedTask;
+    }
+
+    public override async Task Stop(CancellationToken cancellationToken)
+    {
+        await stopping.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+    }
+
+    public override Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
+        orders.Run(ulong.Parse(attempt.Argument), cancellationToken);
+
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(health);
+
+    public void Dispose() => stopping.Dispose();
+
+    /// <summary>Whether the next round is likely to succeed. An operator may be using the validator's key too.</summary>
+    private static bool IsTransient(Exception failure) => failure is AskTimeoutException
+        || (failure is CallRefusedException { Reason: var reason }
+            && (reason.IsTemporary || reason == ErrorReason.NonceConflict || reason == ErrorReason.NonceStale));
+
+    private async Task Run(CancellationToken cancellation)
+    {
+        try
+        {
+            while (true) await RunRound(cancellation);
+        }
+        catch (Exception e)
+        {
+            if (!cancellation.IsCancellationRequested) Break(e);
+        }
+    }
+
+    private async Task RunRound(CancellationToken cancellation)
+    {
+        try
+        {
+            var answer = await chain.State.Read(
+                TypeName, (state, tip) => AgendaCore.Read(state, tip, sender.Keys), cancellation);
+            var agenda = answer.Value;
+            await SubmitOrders(agenda, cancellation);
+            await SendStep(agenda, cancellation);
+            health = new WorkerHealth(HealthStatus.Healthy, await Signal(agenda, cancellation) ?? Describe(agenda));
+            await chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation);
+        }
+        catch (Exception e) when (IsTransient(e))
+        {
+            await Task.Delay(RetryPause, clock, cancellation);
+        }
+    }
+
+    private async Task SubmitOrders(Agenda agenda, CancellationToken cancellation)
+    {
+        submittedOrders.IntersectWith(agenda.Orders);
+        foreach (var id in agenda.Orders.Except(submittedOrders).ToList())
+        {
+            await orders.Submit(id, cancellation);
+            submittedOrders.Add(id);
+        }
+    }
+
+    private async Task SendStep(Agenda agenda, CancellationToken cancellation)
+    {
+        if (agenda is not { Executor: { } executor, Steps: [var step, ..] }) return;
+        if (GetWait(agenda, step) > TimeSpan.Zero) return;
+        var action = new V1.TransactionBody { ExecuteProposal = new() { ProposalId = step.ProposalId } };
+        if (await sender.TrySend(executor, action, agenda.Tip, cancellation)) sentAt = clock.GetTimestamp();
+    }
+
+    /// <returns>Why no signal can be sent yet, or null.</returns>
+    private async Task<string?> Signal(Agenda agenda, CancellationToken cancellation)
+    {
+        if (agenda.Tip.System.Upgrade is not { } plan || agenda.Unsignalled.Count == 0) return null;
+        if (await rules.ListLacking(plan.Version, cancellation) is { Count: > 0 } lacking)
+        {
+            return $"signals rules-version {plan.Version} once these nodes have it: {string.Join(", ", lacking)}";
+        }
+
+        var action = new V1.TransactionBody { SignalUpgrade = new() { Version = plan.Version } };
+        await Task.WhenAll(agenda.Unsignalled.Select(key => sender.TrySend(key, action, agenda.Tip, cancellation)));
+        return null;
+    }
+
+    /// <summary>A block is never older than its parent, so a step is also due if the chain's time has passed it.</summary>
+    private TimeSpan GetWait(Agenda agenda, ProposalStep step)
+    {
+        var nowMs = Math.Max(clock.GetUtcNow().ToUnixTimeMilliseconds(), agenda.Tip.TimeMs);
+        var untilDue = TimeSpan.FromMilliseconds(Math.Clamp(step.SendAtMs - nowMs, 0, (long)LongestSleep.TotalMilliseconds));
+        var pause = sentAt is { } sent ? RetryPause - clock.GetElapsedTime(sent) : TimeSpan.Zero;
+        return untilDue > pause ? untilDue : pause;
+    }
+
+    private TimeSpan GetSleep(Agenda agenda)
+    {
+        if (agenda is not { Executor: not null, Steps: [var step, ..] }) return LongestSleep;
+        var wait = GetWait(agenda, step);
+        return wait > TimeSpan.Zero ? wait : RetryPause;
+    }
+
+    private static string Describe(Agenda agenda) => agenda switch
+    {
+        { Tip.System.Governance: null } => "the chain has no tokens, and so no proposals",
+        { Executor: null } => $"{agenda.Steps.Count} open proposals, which operators with validators execute",
+        _ => $"{agenda.Steps.Count} open proposals",
+    };
+}

@@ -1,0 +1,51 @@
+using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.State;
+using Vivim.Protocol;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.State;
+
+namespace Vivim.Ledger.Execution.Tokens;
+
+/// <summary>Checks that balances, treasury and deposits add up to the supply.</summary>
+internal static class SupplyAudit
+{
+    /// <summary>Checks a block by the keys that it has changed, so the cost does not grow with the accounts.</summary>
+    /// <exception cref="BrokenInvariantException">The block has made or lost tokens.</exception>
+    public static void CheckChanges(IStateReader parent, IReadOnlyDictionary<byte[], byte[]?> changes, ulong height)
+    {
+        var surplus = Int128.Zero;
+        foreach (var (key, value) in changes)
+        {
+            if (HoldsTokens(key)) surplus += Count(key, value) - Count(key, parent.Get(key));
+        }
+
+        Require(surplus, height);
+    }
+
+    /// <summary>Checks a whole state.</summary>
+    /// <exception cref="BrokenInvariantException">The tokens do not add up.</exception>
+    public static void CheckState(LedgerState state)
+    {
+        byte[][] prefixes = [[GovernanceKey.BalanceTag], [GovernanceKey.ProposalTag], GovernanceKey.Treasury];
+        var rows = prefixes.SelectMany(prefix => state.RangeAt(state.Height, prefix, after: [], int.MaxValue));
+        Require(rows.Aggregate(Int128.Zero, (sum, row) => sum + Count(row.Key, row.Value)), state.Height);
+    }
+
+    private static bool HoldsTokens(byte[] key) =>
+        key[0] is GovernanceKey.BalanceTag or GovernanceKey.ProposalTag || key[0] == GovernanceKey.Treasury[0];
+
+    /// <summary>The supply counts against the tokens, so that a correct state adds up to 0.</summary>
+    private static Int128 Count(byte[] key, byte[]? value) => (key[0], value) switch
+    {
+        (_, null) => 0,
+        (GovernanceKey.BalanceTag, _) => TokenAmount.FromState(value),
+        (GovernanceKey.ProposalTag, _) => ProposalRecord.FromBytes(value).HeldDeposit,
+        _ => TreasuryRecord.FromState(value) is { } treasury ? (Int128)treasury.Balance - treasury.Supply : 0,
+    };
+
+    private static void Require(Int128 surplus, ulong height)
+    {
+        if (surplus == 0) return;
+        throw new BrokenInvariantException($"the tokens add up to the supply, but height {height} is off by {surplus} units");
+    }
+}

@@ -78,6 +78,25 @@ test("the genesis has the golden hash", () => {
   equal(parseGenesis(/```json\n(.*?)```/s.exec(spec("examples.md"))![1]!).hash, golden("genesis hash"));
 });
 
+test("a genesis with tokens has the node's hash, despite defaults, unsorted accounts and amounts above 2^53", () => {
+  const json = `{
+    "chainId": "vivim-test",
+    "time": 1700000000000,
+    "rulesVersion": 3,
+    "validators": [{ "key": "did:key:z6Mkh1xAfityGfxNbcaciay55ovDd1uxNDgkVPVU5QzfE5mE", "power": 10 }],
+    "parameters": { "registrationWorkBits": 8 },
+    "tokens": {
+      "treasury": 9007199254740993,
+      "accounts": [
+        { "did": "did:vivim:baaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "amount": 9007199254740995 },
+        { "did": "did:key:z6Mkh1xAfityGfxNbcaciay55ovDd1uxNDgkVPVU5QzfE5mE", "amount": 1 }
+      ],
+      "parameters": { "minFee": 5 }
+    }
+  }`;
+  equal(parseGenesis(json).hash, "bd7755ddc06abab2be5e5098fd3b82373ea8d32aa981298a948f02ce01f83d3e");
+});
+
 test("documents, keys and values of the state are the golden ones", async () => {
   const captions = [{ mediaType: "image/png", alt: "a cat" }];
   const document = { author: aliceDid, nonce: 7n, salt: hashOf("salt"), text: "東京", language: "ja", captions };

@@ -37,9 +37,9 @@ export async function follow(client: Client, count: number, folder: string, paus
 
   const edge = { follower: follower.did, followee: followees.at(-1)!.did };
   const { proof } = await client.call(Graph.method.getEdge, { ...edge, prove: true, minHeight });
-  const { genesis } = await client.call(Chain.method.getGenesis, {});
+  const { genesis, fullGenesis } = await client.call(Chain.method.getGenesis, {});
   await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, "genesis.json"), genesis);
+  await writeFile(join(folder, "genesis.json"), fullGenesis.length > 0 ? fullGenesis : genesis);
   await writeFile(join(folder, "follow.proof"), proof);
   console.log(`proof ${edge.follower} ${edge.followee}`);
 }

@@ -24,10 +24,10 @@ const PERSONAL_EVENTS = [
 /** The state of the connection, as any tab has last seen it. */
 export const connection = createStore<Connection>("up");
 
-/** Returns the node's genesis file. */
+/** Returns the node's genesis file. On a chain that began with tokens, only the full file has the chain's hash. */
 export async function fetchGenesis(): Promise<string> {
-  const { genesis } = await chain.getGenesis({});
-  return new TextDecoder().decode(genesis);
+  const { genesis, fullGenesis } = await chain.getGenesis({});
+  return new TextDecoder().decode(fullGenesis.length > 0 ? fullGenesis : genesis);
 }
 
 /** Tells all tabs of new blocks, and of events that concern the user. These are only hints, so a gap does no harm. */

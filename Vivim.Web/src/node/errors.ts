@@ -17,6 +17,8 @@ const EXPLANATIONS: Record<string, string> = {
   TOO_MANY_DEVICES: "An account has at most 16 devices, and each grant takes one. Revoke one first.",
   ALREADY_REQUESTED: "There is already a friendship or a friend request between you.",
   NO_REQUEST: "The friend request has been withdrawn.",
+  VOTING_OVER: "The voting has ended.",
+  NOT_AN_ELECTOR: "This validator no longer lets you vote for it.",
 };
 
 /** The reason for which the node has refused a call. Undefined for any other error. */

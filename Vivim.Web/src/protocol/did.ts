@@ -1,7 +1,10 @@
 // DIDs as text: docs/spec/encoding.md#dids.
 import { base32nopad, base58 } from "@scure/base";
-import { concat, ensure, sha256, text } from "./encoding.ts";
+import { concat, ensure, sha256, text, u8 } from "./encoding.ts";
 import { cleanCode } from "./pasted.ts";
+
+const DID_KEY_METHOD = 1;
+const DID_VIVIM_METHOD = 2;
 
 /** Matches a did:vivim within a text. */
 export const DID = /did:vivim:b[a-z2-7]{51}[aq]/;
@@ -45,4 +48,9 @@ export function parseShortDid(value: string): Uint8Array | undefined {
 export function identifierOf(did: string): Uint8Array {
   ensure(isDid(did), `${did} is not a did:vivim`);
   return base32nopad.decode(did.slice("did:vivim:b".length).toUpperCase());
+}
+
+/** Encodes a did:vivim or a did:key as its method and its 32 bytes. */
+export function encodeDid(did: string): Uint8Array {
+  return isDid(did) ? concat(u8(DID_VIVIM_METHOD), identifierOf(did)) : concat(u8(DID_KEY_METHOD), keyOf(did));
 }

@@ -1,6 +1,6 @@
 // The genesis file: docs/spec/files.md#the-genesis-file.
-import { keyOf } from "./did.ts";
-import { compare, ensure, sha256, text, toHex, u32, u64 } from "./encoding.ts";
+import { encodeDid, keyOf } from "./did.ts";
+import { compare, concat, ensure, sha256, text, toHex, u32, u64 } from "./encoding.ts";
 import { createSet, type ValidatorSet } from "./validators.ts";
 
 /** The root of trust for all proofs. `hash` is in hexadecimal. */
@@ -14,7 +14,13 @@ type GenesisFile = {
   votingPower?: string;
   validators: { key: string; power: bigint }[];
   parameters?: Record<string, number>;
+  tokens?: Tokens | null;
 };
+
+type Tokens = { treasury?: bigint; accounts: { did: string; amount: bigint }[]; parameters?: Record<string, number> };
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 
 /** In the order in which the hash covers them. */
 const DEFAULT_PARAMETERS = {
@@ -31,22 +37,39 @@ const DEFAULT_PARAMETERS = {
   maxEvidenceAge: 100_000,
 };
 
+/** In the order in which the hash covers them. */
+const DEFAULT_GOVERNANCE_PARAMETERS = {
+  epochHeights: 600,
+  minVotingMs: 12 * HOUR_MS,
+  minTimelockMs: 12 * HOUR_MS,
+  minFee: 0,
+  minDeposit: 100_000_000,
+  votingMs: 7 * DAY_MS,
+  expeditedVotingMs: DAY_MS,
+  timelockMs: 2 * DAY_MS,
+  graceMs: 14 * DAY_MS,
+  quorumPpm: 334_000,
+  thresholdPpm: 500_000,
+  vetoPpm: 334_000,
+  treasurySpendPpm: 100_000,
+};
+
 /** Reads what proofs depend on. It validates no parameter, so compare the hash with a source that you trust. */
 export function parseGenesis(json: string): Genesis {
-  const file = JSON.parse(json, revivePower) as GenesisFile;
+  const file = JSON.parse(json, reviveBigInt) as GenesisFile;
   ensure(file.chainId && file.validators, "the genesis lacks chainId or validators");
   const validators = file.validators.map(({ key, power }) => ({ key: keyOf(key), power }));
   const set = createSet(validators.toSorted((a, b) => compare(a.key, b.key)));
   return { chainId: file.chainId, set, hash: toHex(hashGenesis(file, set)) };
 }
 
-/** A power can exceed 2^53, so it comes from the source text and not from the rounded number. */
-function revivePower(name: string, value: unknown, context?: { source?: string }): unknown {
-  return name === "power" ? BigInt(context?.source ?? String(value)) : value;
+/** Powers and amounts can exceed 2^53, so they come from the source text and not from the rounded number. */
+function reviveBigInt(name: string, value: unknown, context?: { source?: string }): unknown {
+  return ["power", "treasury", "amount"].includes(name) ? BigInt(context?.source ?? String(value)) : value;
 }
 
 function hashGenesis(file: GenesisFile, set: ValidatorSet): Uint8Array {
-  const parameters = Object.entries(DEFAULT_PARAMETERS).map(([name, fallback]) => file.parameters?.[name] ?? fallback);
+  const parameters = listValues(DEFAULT_PARAMETERS, file.parameters);
   if (file.parameters?.registrationWorkBits) {
     parameters.push(file.parameters.registrationWorkBits);
   }
@@ -58,5 +81,20 @@ function hashGenesis(file: GenesisFile, set: ValidatorSet): Uint8Array {
     text(file.votingPower ?? "proof-of-authority"),
     set.bytes,
     ...parameters.map(u32),
+    ...(file.tokens ? encodeTokens(file.tokens) : []),
   );
+}
+
+function encodeTokens({ treasury = 0n, accounts, parameters }: Tokens): Uint8Array[] {
+  return [
+    text("tokens"),
+    u64(treasury),
+    u32(accounts.length),
+    ...accounts.map(({ did, amount }) => concat(encodeDid(did), u64(amount))).sort(compare),
+    ...listValues(DEFAULT_GOVERNANCE_PARAMETERS, parameters).map((value) => u64(BigInt(value))),
+  ];
+}
+
+function listValues(defaults: Record<string, number>, given?: Record<string, number>): number[] {
+  return Object.entries(defaults).map(([name, fallback]) => given?.[name] ?? fallback);
 }

@@ -1,10 +1,8 @@
 // Keys and values of the state: docs/spec/encoding.md#state and docs/spec/social.md#state.
 import { cidText } from "./cid.ts";
-import { didKey, didVivim, identifierOf, isDid, keyOf } from "./did.ts";
-import { compare, concat, fromHex, Reader, toHex, u8, utf8 } from "./encoding.ts";
+import { didKey, didVivim, encodeDid, identifierOf } from "./did.ts";
+import { compare, concat, fromHex, Reader, toHex, utf8 } from "./encoding.ts";
 
-const DID_KEY_METHOD = 1;
-const DID_VIVIM_METHOD = 2;
 const ACCOUNT_BYTES = 28;
 
 /** A position in the chain. */
@@ -37,13 +35,9 @@ export type Account = { nonce: bigint; quotaWindow: bigint; quotaUsed: number; f
 
 const buildKey = (prefix: string, ...parts: Uint8Array[]) => concat(utf8(prefix), ...parts);
 
-function encodeSender(did: string): Uint8Array {
-  return isDid(did) ? concat(u8(DID_VIVIM_METHOD), identifierOf(did)) : concat(u8(DID_KEY_METHOD), keyOf(did));
-}
-
 /** Builds the keys of the state. Persons are did:vivims, and posts are ids in hexadecimal. */
 export const stateKey = {
-  account: (did: string): Uint8Array => buildKey("a", encodeSender(did)),
+  account: (did: string): Uint8Array => buildKey("a", encodeDid(did)),
   identity: (person: string): Uint8Array => buildKey("i", identifierOf(person)),
   devices: (person: string): Uint8Array => buildKey("d", identifierOf(person)),
   edge: (follower: string, followee: string): Uint8Array =>

@@ -45,6 +45,7 @@ object? report = args switch
     ["web-streams"] => await WebStreamsBenchmark.Run(),
     ["upgrade", var release, var graph] => await UpgradeBenchmark.Run(release, graph, CancellationToken.None),
     ["transport"] => await TransportBenchmark.Run(),
+    ["governance"] => GovernanceBenchmark.Run(),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
     ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] =>
@@ -59,7 +60,8 @@ if (report is null)
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "agents|chat|mcp|messages|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
-        + "ai PORTKEY-FILE|content|transport|feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
+        + "governance|ai PORTKEY-FILE|content|transport|"
+        + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }
 

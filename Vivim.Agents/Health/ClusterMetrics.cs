@@ -21,6 +21,9 @@ internal sealed record NodeMetrics
     /// <summary>The age of the node's newest block.</summary>
     public TimeSpan BlockAge { get; init; }
 
+    /// <summary>The current parameter, which proposals can change. Null from a node that does not report it.</summary>
+    public TimeSpan? EmptyBlockInterval { get; init; }
+
     public long PendingTransactions { get; init; }
 
     public int LinkedPeers { get; init; }

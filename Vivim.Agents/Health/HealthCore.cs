@@ -7,7 +7,7 @@ namespace Vivim.Agents.Health;
 /// A deterministic core.
 /// </summary>
 /// <param name="gracePeriod">How long supervision and redialling get to solve a problem by themselves.</param>
-/// <param name="emptyBlockInterval">The pause between the blocks of an idle chain.</param>
+/// <param name="emptyBlockInterval">The pause between the blocks of an idle chain, unless a node reports another.</param>
 internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterval)
 {
     /// <summary>As in the alert NodeBehind.</summary>
@@ -94,7 +94,7 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
         {
             yield return Create(IssueKind.NodeBehind, $"is more than {MaxBlocksBehind} blocks behind");
         }
-        else if (metrics.BlockAge > 2 * emptyBlockInterval)
+        else if (metrics.BlockAge > 2 * (metrics.EmptyBlockInterval ?? emptyBlockInterval))
         {
             yield return Create(IssueKind.ChainStalled, $"sees the chain stalled at height {metrics.Height}");
         }

@@ -52,6 +52,9 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
             Height = status.Newest,
             NetworkHeight = status.Sync?.NetworkHeight ?? status.Newest,
             BlockAge = TimeSpan.FromMilliseconds(nowMs - (status.Ledger?.Tip.TimeMs ?? nowMs)),
+            EmptyBlockInterval = status.Ledger is { } ledger
+                ? TimeSpan.FromMilliseconds(ledger.Tip.System.Parameters.EmptyBlockIntervalMs)
+                : null,
             PendingTransactions = status.PoolPending,
             LinkedPeers = links[true].Count(),
             CutLinks = [.. links[false].Take(MaxCutLinks).Select(Describe)],

@@ -118,7 +118,7 @@ public sealed class BlockMaker : JournaledActor
             if (Transaction.TryDecode(envelope, out var transaction, out _)) candidates.Add(transaction);
         }
 
-        var byFee = FeeOrder.Sort(candidates);
+        var byFee = FeeOrder.Sort(candidates, parameters.MaxBlockTransactions, parameters.MaxBlockBytes);
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
             ? ledger.Assemble(InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator)
             : throw new InvalidOperationException(

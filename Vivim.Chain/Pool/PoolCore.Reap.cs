@@ -11,15 +11,15 @@ public sealed partial class PoolCore
     private const int TurnLength = 16;
 
     /// <summary>
-    /// What the next block could include: durable, and nonces without gaps. Higher fees come first, and then senders
-    /// take turns with their free transactions.
+    /// What the next block could include: durable, and nonces without gaps. The highest fees get up to half of it, and
+    /// then senders take turns.
     /// </summary>
     public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes)
     {
         var reaped = new List<TransactionEnvelope>();
         var registrationsLeft = tip.RegistrationsLeft;
         var blocked = new HashSet<Did>();
-        foreach (var transaction in ListCandidates())
+        foreach (var transaction in ListCandidates(maxTransactions, maxBytes))
         {
             var isRegistration = transaction.Action is RegisterIdentityAction;
             if (isRegistration && registrationsLeft == 0) blocked.Add(transaction.Sender);
@@ -35,18 +35,15 @@ public sealed partial class PoolCore
         return reaped;
     }
 
-    private IEnumerable<Transaction> ListCandidates()
+    private IEnumerable<Transaction> ListCandidates(int maxTransactions, long maxBytes)
     {
-        var paying = new List<Transaction>();
-        var inTurn = new Queue<(SenderQueue Sender, int From)>();
-        foreach (var queue in turns.Where(queue => queue.HasWork))
-        {
-            var index = 0;
-            for (; queue.IsReapable(index) && queue[index].Transaction.Fee > 0; index++) paying.Add(queue[index].Transaction);
-            inTurn.Enqueue((queue, index));
-        }
+        var working = turns.Where(queue => queue.HasWork).ToList();
+        var first = FeeOrder.Select([.. working.SelectMany(ListPaying)], maxTransactions, maxBytes);
+        foreach (var transaction in first) yield return transaction;
 
-        foreach (var transaction in FeeOrder.Sort(paying)) yield return transaction;
+        var taken = first.CountBy(transaction => transaction.Sender).ToDictionary();
+        var inTurn = new Queue<(SenderQueue Sender, int From)>(
+            working.Select(queue => (queue, taken.GetValueOrDefault(queue.Sender))));
         while (inTurn.TryDequeue(out var turn))
         {
             var index = turn.From;
@@ -56,6 +53,14 @@ public sealed partial class PoolCore
             }
 
             if (index == turn.From + TurnLength) inTurn.Enqueue((turn.Sender, index));
+        }
+    }
+
+    private static IEnumerable<Transaction> ListPaying(SenderQueue queue)
+    {
+        for (var index = 0; queue.IsReapable(index) && queue[index].Transaction.Fee > 0; index++)
+        {
+            yield return queue[index].Transaction;
         }
     }
 }

@@ -112,10 +112,10 @@ public sealed partial class PoolCore
     /// The waiting transactions that may have lost their funds, in the order of each sender's nonces. A balance falls only by
     /// its owner's transactions, which may have reached the chain through another pool.
     /// </summary>
-    /// <param name="spenders">The senders of a block, or null if any may have spent.</param>
-    public IReadOnlyList<Transaction> FundsInDoubt(IEnumerable<Did>? spenders) =>
+    /// <param name="spenders">The senders of a block.</param>
+    public IReadOnlyList<Transaction> FundsInDoubt(IEnumerable<Did> spenders) =>
     [
-        .. (spenders ?? senders.Keys).Select(senders.GetValueOrDefault).OfType<SenderQueue>()
+        .. spenders.Select(senders.GetValueOrDefault).OfType<SenderQueue>()
             .Where(queue => queue.Cost > 0)
             .SelectMany(queue => queue.Transactions.Where(transaction => transaction.Cost > 0)),
     ];

@@ -18,10 +18,11 @@ public sealed partial class PoolPartition
     /// <param name="block">The block after the last one that the partition heard of, or null if it has missed some.</param>
     private void ReviewSenders(BlockCommitted? block)
     {
-        if (!hasReviewedAll) block = null;
+        var signed = core.SignersInDoubt(hasReviewedAll ? block?.Revokers : null);
         hasReviewedAll = true;
-        var signed = core.SignersInDoubt(block?.Revokers);
-        var funded = core.FundsInDoubt(block?.NextNonces.Keys);
+
+        // Not all senders' funds: this node may lag behind the one that has admitted their transactions.
+        var funded = core.FundsInDoubt(block?.NextNonces.Keys ?? []);
         if (signed.Count + funded.Count == 0) return;
         settings.Ledger
             .Read(ledger => new SignersReviewed([.. ReviewSigners(ledger, signed), .. ReviewFunds(ledger, funded)]))

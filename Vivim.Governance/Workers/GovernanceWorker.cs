@@ -22,6 +22,10 @@ internal sealed class GovernanceWorker(
 
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
 
+    /// <summary>An operator may use the validator's key too, and the chain may move on while a transaction travels.</summary>
+    private static readonly ErrorReason[] Races =
+        [ErrorReason.NonceConflict, ErrorReason.NonceStale, ErrorReason.NotAnAuthority, ErrorReason.SenderUnknown, ErrorReason.Expired];
+
     private readonly CancellationTokenSource stopping = new();
     private readonly HashSet<ulong> submittedOrders = [];
     private Task running = Task.CompletedTask;
@@ -49,10 +53,9 @@ internal sealed class GovernanceWorker(
 
     public void Dispose() => stopping.Dispose();
 
-    /// <summary>Whether the next round is likely to succeed. An operator may be using the validator's key too.</summary>
+    /// <summary>Whether the next round is likely to succeed.</summary>
     private static bool IsTransient(Exception failure) => failure is AskTimeoutException
-        || (failure is CallRefusedException { Reason: var reason }
-            && (reason.IsTemporary || reason == ErrorReason.NonceConflict || reason == ErrorReason.NonceStale));
+        || (failure is CallRefusedException { Reason: var reason } && (reason.IsTemporary || Races.Contains(reason)));
 
     private async Task Run(CancellationToken cancellation)
     {
@@ -73,8 +76,8 @@ internal sealed class GovernanceWorker(
             var answer = await chain.State.Read(
                 TypeName, (state, tip) => AgendaCore.Read(state, tip, sender.Keys), cancellation);
             var agenda = answer.Value;
-            await SubmitOrders(agenda, cancellation);
             await SendStep(agenda, cancellation);
+            await SubmitOrders(agenda, cancellation);
             health = new WorkerHealth(HealthStatus.Healthy, await Signal(agenda, cancellation) ?? Describe(agenda));
             await chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation);
         }
@@ -106,6 +109,7 @@ internal sealed class GovernanceWorker(
     private async Task<string?> Signal(Agenda agenda, CancellationToken cancellation)
     {
         if (agenda.Tip.System.Upgrade is not { } plan || agenda.Unsignalled.Count == 0) return null;
+        if (agenda.Tip.NewestRules < plan.Version) return $"cannot signal rules-version {plan.Version}, which this node lacks";
         if (await rules.ListLacking(plan.Version, cancellation) is { Count: > 0 } lacking)
         {
             return $"signals rules-version {plan.Version} once these nodes have it: {string.Join(", ", lacking)}";

@@ -69,7 +69,7 @@ public sealed record ExecutionRules
             .. Version2.Actions, new ApproveAllocationRule(), new TransferRule(), new AppointVoterRule(),
             new SubmitProposalRule(), new VoteOnProposalRule(), new ExecuteProposalRule(), new SignalUpgradeRule(),
         ],
-        LastReceiptCode = ReceiptCode.NotQueued,
+        LastReceiptCode = ReceiptCode.CancelTooLate,
         HasLongReactions = true,
         AllowsTokens = true,
     };

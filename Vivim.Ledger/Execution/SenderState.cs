@@ -51,7 +51,8 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     public Refusal? CheckBalance(Transaction transaction, UInt128 reserved = default)
     {
         if (transaction.Cost == 0 || reserved + transaction.Cost <= Balance) return null;
-        var pending = reserved == 0 ? "" : $", and its earlier transactions {TokenAmount.Format(reserved)}";
+        var earlier = UInt128.Min(reserved, Balance);
+        var pending = earlier == 0 ? "" : $", and its earlier transactions {TokenAmount.Format(earlier)}";
         return new Refusal(
             RefusalReason.BalanceTooLow,
             $"{transaction.Sender} has {TokenAmount.Format(Balance)}, but this takes {TokenAmount.Format(transaction.Cost)}{pending}")

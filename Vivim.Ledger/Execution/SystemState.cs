@@ -12,7 +12,10 @@ namespace Vivim.Ledger.Execution;
 public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, ValidatorSchedule Schedule)
 {
     private static readonly byte[][] Keys =
-        [StateKey.RulesVersion, StateKey.Parameters, StateKey.Validators, GovernanceKey.Parameters, GovernanceKey.Upgrade];
+    [
+        StateKey.RulesVersion, StateKey.Parameters, StateKey.Validators, StateKey.Activation,
+        GovernanceKey.Parameters, GovernanceKey.Upgrade,
+    ];
 
     /// <summary>What the work of the next registrations is judged by.</summary>
     public WorkBook Work { get; init; }
@@ -23,25 +26,33 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
     /// <summary>The upgrade that has passed and awaits its height, or null.</summary>
     public UpgradePlan? Upgrade { get; init; }
 
+    /// <summary>Null unless the next rules-version is decided on, or likely to be.</summary>
+    public ComingRules? Coming { get; init; }
+
     /// <exception cref="InvalidDataException">The state lacks one of them: it is not a chain's state.</exception>
     public static SystemState Read(IStateReader state)
     {
         var rules = new CanonicalReader(Required(state, StateKey.RulesVersion, "rules-version"));
         var parameters = new CanonicalReader(Required(state, StateKey.Parameters, "parameters"));
         var governance = new CanonicalReader(state.Get(GovernanceKey.Parameters));
-        return new SystemState(rules.U32(), ChainParameters.Decode(ref parameters), ValidatorSchedule.Read(state))
+        var version = rules.U32();
+        return new SystemState(version, ChainParameters.Decode(ref parameters), ValidatorSchedule.Read(state))
         {
             Work = WorkBook.Read(state),
             Governance = governance.Remaining == 0 ? null : GovernanceParameters.Decode(ref governance),
             Upgrade = UpgradePlan.Read(state),
+            Coming = ComingRules.Read(state, version + 1),
         };
     }
 
     /// <summary>Returns the system state after a block's changes. It rereads the state only if the changes affect it.</summary>
-    public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state) =>
-        Keys.Any(changes.ContainsKey)
-            ? Read(state)
-            : changes.ContainsKey(StateKey.Work) ? this with { Work = WorkBook.Read(state) } : this;
+    public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state)
+    {
+        if (Keys.Any(changes.ContainsKey)) return Read(state);
+        var next = changes.ContainsKey(StateKey.Work) ? this with { Work = WorkBook.Read(state) } : this;
+        var affectsProposals = Governance is not null && changes.Keys.Any(key => key[0] == GovernanceKey.ProposalTag);
+        return affectsProposals ? next with { Coming = ComingRules.Read(state, RulesVersion + 1) } : next;
+    }
 
     private static byte[] Required(IStateReader state, byte[] key, string name) =>
         state.Get(key) ?? throw new InvalidDataException($"the state has no {name}");

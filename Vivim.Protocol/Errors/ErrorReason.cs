@@ -48,7 +48,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "undo a thief's operations, or wait until the oldest of the last 16 is 72 hours old");
     public static readonly ErrorReason KeyInUse = Row(StatusCode.AlreadyExists, "make a new key");
     public static readonly ErrorReason NotAnAuthority =
-        Row(StatusCode.PermissionDenied, "only the did:key of a current validator proposes and approves validator changes");
+        Row(StatusCode.PermissionDenied, "only the did:key of a current validator may send this action");
     public static readonly ErrorReason NonceStale = Row(
         StatusCode.FailedPrecondition,
         "if you never sent these bytes before, sign again with nextFreeNonce",

@@ -28,7 +28,7 @@ public abstract record GovernanceAction
     /// <summary>Pays a budget or rewards from the treasury.</summary>
     public sealed record Pay(IReadOnlyList<Payment> Payments) : GovernanceAction;
 
-    /// <summary>Cancels a proposal during its timelock.</summary>
+    /// <summary>Cancels a proposal during its voting or its timelock.</summary>
     public sealed record Cancel(ulong ProposalId) : GovernanceAction;
 
     /// <summary>Asks clusters to stop their agents.</summary>

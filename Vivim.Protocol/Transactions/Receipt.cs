@@ -134,8 +134,8 @@ public enum ReceiptCode : ushort
     /// <summary>The height is more than 1,000 epochs ahead, or 64 changes are scheduled already.</summary>
     ScheduleImpossible = 42,
 
-    /// <summary>Only a proposal in its timelock can be cancelled.</summary>
-    NotQueued = 43,
+    /// <summary>The proposal has ended before its cancellation was executed.</summary>
+    CancelTooLate = 43,
 }
 
 /// <summary>

@@ -181,7 +181,9 @@ internal sealed class GovernanceModel
                 foreach (var (recipient, amount) in pay.Payments) Accounts.Move(TokenAccounts.Treasury, $"{recipient}", amount);
                 return true;
             case GovernanceAction.Cancel cancel:
-                if (Find(cancel.ProposalId) is not { Stage: Stage.Queued } target) return false;
+                if (Find(cancel.ProposalId) is not { IsOpen: true } target) return false;
+                var held = target.Stage == Stage.Voting ? target.Content.Deposit : 0;
+                Accounts.Move(TokenAccounts.Deposits, $"{target.Proposer}", held);
                 Move(target, Stage.Cancelled);
                 return true;
             default:

@@ -48,7 +48,8 @@ internal sealed class ModelProposal(
 
     public bool TakesVotes(ulong atHeight, long nowMs) => Stage == Stage.Voting && (nowMs < votingEndMs || atHeight < height + 3);
 
-    public bool HasLapsed(long nowMs) => nowMs >= votingEndMs + TimelockMs + (long)parameters["graceMs"];
+    public bool HasLapsed(long nowMs) =>
+        nowMs >= votingEndMs + TimelockMs + (long)Math.Max(parameters["graceMs"], 30 * parameters["blockIntervalMs"]);
 
     public bool IsDue(ulong atHeight, long nowMs)
     {

@@ -28,7 +28,7 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
         ("minFee", [0, MaxMinFee]),
         ("votingMs", [300, 1_000, 2_000]),
         ("timelockMs", [200, 1_200]),
-        ("graceMs", [100, 3_000]),
+        ("graceMs", [100, 9_000]),
         ("quorumPpm", [100_000, 800_000]),
         ("thresholdPpm", [500_000, 700_000]),
         ("vetoPpm", [200_000, 500_000]),
@@ -61,7 +61,7 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
     {
         var open = model.Proposals.Where(proposal => proposal.IsOpen).ToList();
         var unvoted = open.Find(proposal => proposal.TakesVotes(model.Height + 1, nowMs) && !proposal.HasVoted(sender));
-        var due = open.FindAll(proposal => proposal.IsDue(model.Height + 1, nowMs));
+        var due = open.FindAll(proposal => proposal.IsDue(model.Height + 1, nowMs) && !IsNeglected(proposal, nowMs));
         var body = random.Below(100) switch
         {
             < 80 when unvoted is not null => Vote(unvoted.Id),
@@ -73,6 +73,9 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
         body.Fee = needsFee || random.Chance(200) ? (ulong)random.Between(MaxMinFee, 2 * MaxMinFee) : 0;
         return body;
     }
+
+    /// <summary>Every seventh proposal is left to lapse.</summary>
+    private static bool IsNeglected(ModelProposal proposal, long nowMs) => proposal.Id % 7 == 3 && !proposal.HasLapsed(nowMs);
 
     private V1.TransactionBody DrawAnything(List<ModelProposal> open) => random.Below(6) switch
     {

@@ -33,4 +33,18 @@ public sealed class DemoTests
         Assert.Contains("it is advisory, and decides by rules", details);
         Assert.Contains("awaiting-approval -> scheduled -> started -> done", details);
     }
+
+    [Fact]
+    [SystemTest(SystemPart.Node)]
+    public async Task A_proposal_changes_a_parameter_after_its_vote_and_its_timelock()
+    {
+        var steps = new List<DemoStep>();
+        using var demo = new GovernanceDemo(GatewayProcess.Find(), VivimCommand.Open, steps.Add);
+
+        Assert.True(await demo.RunAsync(CancellationToken.None), steps.LastOrDefault()?.Detail);
+
+        var details = steps.ConvertAll(step => step.Detail);
+        Assert.Contains("quotaActions is 3000", details);
+        Assert.Contains("all tokens add up to 10,000,000 VIV", details);
+    }
 }

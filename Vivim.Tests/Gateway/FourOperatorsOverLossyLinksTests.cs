@@ -26,7 +26,7 @@ public sealed class FourOperatorsOverLossyLinksTests : FourOperatorsTests
         var authorities = Enumerable.Range(0, 3).Select(i => new Person($"operator {i}")).ToList();
         var invitation = authorities[0].Invite(authorities[0].KeyDid, new Person("newcomer"), nonce: 1);
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes[0].Submit(invitation));
-        Assert.EndsWith("rules-version 1, which lacks this action", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("rules-version 1, which lacks this action", refused.Message, StringComparison.Ordinal);
 
         var before = (await nodes[0].Tip()).Height;
         await Eventually.Async(() => Task.FromResult(network.LastHeightOf(keys[3].PublicKey) > before));

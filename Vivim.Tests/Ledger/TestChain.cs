@@ -5,6 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
@@ -27,13 +28,15 @@ internal sealed class TestChain
         IStateStore? values = null,
         uint rulesVersion = 1,
         IReadOnlyList<GenesisValidator>? validators = null,
-        string chainId = ChainId)
+        string chainId = ChainId,
+        TokenAllocation? tokens = null,
+        uint newestRules = ExecutionRules.Newest)
     {
-        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId };
+        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId, Tokens = tokens };
         if (validators is not null) Genesis = Genesis with { Validators = validators };
         for (var i = 0; i < 10; i++) keys[ValidatorOf(i).Key.PublicKey] = ValidatorOf(i).Key;
         Chain = chain ?? new MemoryChainStore();
-        Ledger = new NodeLedger(Genesis, Chain, values ?? new MemoryStateStore(), Ed25519Scheme.Instance);
+        Ledger = new NodeLedger(Genesis, Chain, values ?? new MemoryStateStore(), Ed25519Scheme.Instance, newestRules: newestRules);
         Remember();
     }
 

@@ -35,6 +35,19 @@ public sealed class McpReadingTests(McpNode node)
     }
 
     [Fact]
+    public async Task Governance_shows_the_parameters_and_the_proposals()
+    {
+        var client = await (await node.Register()).Grant();
+
+        var governance = await client.Read("vivim://governance");
+        var proposals = await client.Read("vivim://governance/proposals");
+
+        Assert.Equal("9000000000000", $"{governance["treasury"]}");
+        Assert.Contains(governance["parameters"]!.AsArray(), parameter => $"{parameter!["name"]}" == "quorumPpm");
+        Assert.Empty(proposals["proposals"]!.AsArray());
+    }
+
+    [Fact]
     public async Task Profiles_graphs_and_searches_show_people_by_name_and_did()
     {
         var (alice, bob) = await node.RegisterTwo();
@@ -151,4 +164,5 @@ public sealed class McpReadingTests(McpNode node)
     }
 
     private static IEnumerable<string> ListIds(JsonNode page) => page["posts"]!.AsArray().Select(post => $"{post!["id"]}");
+
 }

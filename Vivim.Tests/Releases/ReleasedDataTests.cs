@@ -1,3 +1,4 @@
+using Vivim.Faults.Processes;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 
@@ -28,6 +29,48 @@ public sealed class ReleasedDataTests(ReleasedData released) : IClassFixture<Rel
         await cli.RunAsync(node, "ai ask again --model gpt-4o-mini");
         Assert.Equal(2, released.Provider[ReleasedData.ProviderSecret].Requests);
         await node.StopAsync();
+    }
+
+    [ReleaseFact]
+    public async Task The_chain_activates_version_3_gets_tokens_and_passes_a_proposal()
+    {
+        const string AsValidator = "--key @data/keys/validator.key";
+        using var files = released.Files.Copy();
+        var own = new CliProcess(files);
+        await using var node = await NodeProcess.StartAsync(files);
+        var refusal = await Assert.ThrowsAsync<FaultsException>(() => own.RunAsync(node, $"wallet {AsValidator}"));
+        Assert.Contains("vivim validators activate-rules 3", refusal.Message, StringComparison.Ordinal);
+
+        var validator = (string?)(await own.RunAsync(node, "genesis show"))["validators"]?[0]?["key"];
+        var height = (await node.Client.GetStatusAsync()).Height + 6;
+        await own.RunAsync(node, $"validators activate-rules 3 --height {height} {AsValidator}");
+        while ((await node.Client.GetGovernanceAsync()).RulesVersion < 3) await node.RegisterPersonAsync();
+        const string Times = "--development --parameter votingMs=6s --parameter timelockMs=1s";
+        await own.RunAsync(node, $"gov allocate --account {validator}=500 --treasury 1,000 {Times} {AsValidator}");
+        await own.RunAsync(node, $"gov propose budget {validator} 99.5 {AsValidator}");
+        await own.RunAsync(node, $"gov vote 1 yes {AsValidator}");
+        await own.RunAsync(node, "gov show 1 --wait");
+
+        Assert.Equal("599500000", (string?)(await own.RunAsync(node, $"wallet {AsValidator}"))["balance"]);
+        Assert.True((bool?)(await own.RunAsync(node, "chain verify"))["matches"]);
+        await node.StopAsync();
+    }
+
+    [ReleaseFact]
+    public async Task The_released_command_line_verifies_proofs_of_a_new_chain_with_tokens()
+    {
+        using var files = new NodeFiles();
+        var old = new CliProcess(files, Release.Latest.Cli);
+        await using var node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");
+        var bob = await node.RegisterPersonAsync();
+        await old.RunAsync(node, "key new ann");
+        await old.RunAsync(node, "id register --key ann");
+        await old.RunAsync(node, $"follow {bob.Did} --key ann");
+
+        await old.RunAsync(node, $"proof follow ann {bob.Did} -o @proof");
+        var proof = await new CliProcess(files).RunAsync(null, "proof verify @proof --genesis @data/genesis");
+
+        Assert.True((bool?)proof["claims"]?[0]?["exists"]);
     }
 
     [ReleaseFact]

@@ -32,6 +32,17 @@ public sealed class SimulationTests
             4, 20, 1, Heights, Byzantine: false, SetChanges: true, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
 
     [Fact]
+    public void Proposals_end_as_the_model_says_whatever_goes_wrong()
+    {
+        var settings = new RunSettings(
+            4, 12, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero);
+
+        var report = Run(settings with { Governance = true });
+
+        Assert.True(report.Outcomes.GetValueOrDefault("executed") >= 12, $"only {string.Join(", ", report.Outcomes)}");
+    }
+
+    [Fact]
     public void Where_nothing_goes_wrong_nothing_stalls_while_the_set_changes()
     {
         var plan = FaultPlan.Parse("n4,h20,t4000,b0,SetChange@500+0:0:0");

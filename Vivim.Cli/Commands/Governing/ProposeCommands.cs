@@ -107,7 +107,7 @@ internal static class ProposeCommands
     private static Command Cancel(CommandRunner vivim)
     {
         var id = GovernanceArguments.ProposalId();
-        var command = new Command("cancel", "Cancel a proposal during its timelock, in the fast lane") { id };
+        var command = new Command("cancel", "Cancel an open proposal, in the fast lane") { id };
         return Propose(vivim, command, (context, _, _) => Task.FromResult(
             new V1.SubmitProposal { Expedited = true, Cancel = new() { ProposalId = context.Arguments.GetValue(id) } }));
     }

@@ -16,7 +16,7 @@ internal abstract class ActionRule
         { Action: AuthorityAction } when sender.IsAuthority => null,
         { Action: AuthorityAction } => new(
             RefusalReason.NotAnAuthority,
-            $"{transaction.Sender} is not the did:key of a current validator: only those change the validators or the rules"),
+            $"{transaction.Sender} is not the did:key of a current validator: only those may send this action"),
         { Sender.Method: DidMethod.Key } => new(
             RefusalReason.SenderUnknown, "a did:key may only register, or act as an authority: register, then send as the did:vivim"),
         _ => null,

@@ -1,7 +1,6 @@
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Transactions;
-using ProposalStage = Vivim.Protocol.V1.ProposalStage;
 
 namespace Vivim.Ledger.Execution.Governance;
 
@@ -23,7 +22,7 @@ internal sealed class Enactment(ProposalRecord proposal, Transaction cause, Bloc
     /// <summary>Tells a proposer now if the action is bound to fail. It changes no state.</summary>
     public ReceiptCode Rehearse(GovernanceAction action) => action switch
     {
-        // By the time of the execution a new window may have opened, and the other proposal may have passed.
+        // By the time of the execution a new window may have opened.
         GovernanceAction.Pay pay => CheckPayments(pay, block.State.GetTreasury().GetCap(Parameters)),
         GovernanceAction.Cancel cancel => ProposalRecord.Read(block.State, cancel.ProposalId) switch
         {
@@ -93,8 +92,8 @@ internal sealed class Enactment(ProposalRecord proposal, Transaction cause, Bloc
     private ReceiptCode Cancel(GovernanceAction.Cancel cancel)
     {
         var target = ProposalRecord.Require(block.State, cancel.ProposalId);
-        if (target.Stage != ProposalStage.Queued) return ReceiptCode.NotQueued;
-        ProposalStages.Move(target, ProposalStage.Cancelled, cause, block);
+        if (!target.IsOpen) return ReceiptCode.CancelTooLate;
+        ProposalStages.Cancel(target, cause, block);
         return ReceiptCode.Ok;
     }
 

@@ -16,8 +16,8 @@ public sealed record ProposalIndex(ulong Count, IReadOnlyList<OpenProposal> Open
     private const int MaxOpen = 64;
     private const int MaxOpenOfProposer = 4;
 
-    /// <summary>A flood of proposals must not keep a cancellation out.</summary>
-    private const int FastLaneSlots = 8;
+    /// <summary>Only for validators' expedited proposals, so that a flood cannot keep a cancellation out.</summary>
+    private const int ReservedSlots = 8;
 
     private const int OpenPerDoubling = 8;
 
@@ -27,7 +27,7 @@ public sealed record ProposalIndex(ulong Count, IReadOnlyList<OpenProposal> Open
         if (state.Get(GovernanceKey.ProposalIndex) is not { } bytes) return new ProposalIndex(0, []);
         var reader = new CanonicalReader(bytes);
         var count = reader.U64();
-        var open = new OpenProposal[reader.Count(MaxOpen + FastLaneSlots, 8 + Did.Size)];
+        var open = new OpenProposal[reader.Count(MaxOpen + ReservedSlots, 8 + Did.Size)];
         for (var i = 0; i < open.Length; i++) open[i] = new OpenProposal(reader.U64(), Did.Decode(ref reader));
         return new ProposalIndex(count, open);
     }
@@ -35,9 +35,9 @@ public sealed record ProposalIndex(ulong Count, IReadOnlyList<OpenProposal> Open
     /// <summary>Returns the smallest deposit of the next proposal.</summary>
     public ulong GetDeposit(GovernanceParameters parameters) => parameters.MinDeposit << (Open.Count / OpenPerDoubling);
 
-    internal bool HasSlot(Did proposer, bool isExpedited) =>
-        Open.Count < MaxOpen + (isExpedited ? FastLaneSlots : 0)
-        && Open.Count(open => open.Proposer == proposer) < MaxOpenOfProposer + (isExpedited ? 1 : 0);
+    internal bool HasSlot(Did proposer, bool mayUseReserve) =>
+        Open.Count < MaxOpen + (mayUseReserve ? ReservedSlots : 0)
+        && Open.Count(open => open.Proposer == proposer) < MaxOpenOfProposer + (mayUseReserve ? 1 : 0);
 
     internal ProposalIndex Add(in Did proposer) => new(Count + 1, [.. Open, new OpenProposal(Count + 1, proposer)]);
 

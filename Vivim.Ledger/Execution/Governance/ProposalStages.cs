@@ -19,7 +19,19 @@ internal static class ProposalStages
         Move(proposal with { ClosedMs = block.TimeMs, ExecutableMs = executableMs }, stage, cause, block);
     }
 
-    /// <summary>Gives an open proposal its next stage. Only <see cref="Close"/> may end a voting.</summary>
+    /// <summary>Ends an open proposal without its action. A deposit that it still holds goes back.</summary>
+    public static void Cancel(ProposalRecord proposal, Transaction cause, BlockEffects block)
+    {
+        if (proposal.Stage == ProposalStage.Voting)
+        {
+            block.State.Credit(proposal.Proposer, proposal.Deposit);
+            proposal = proposal with { ClosedMs = block.TimeMs };
+        }
+
+        Move(proposal, ProposalStage.Cancelled, cause, block);
+    }
+
+    /// <summary>Gives an open proposal its next stage. Its deposit has been settled.</summary>
     public static void Move(ProposalRecord proposal, ProposalStage stage, Transaction cause, BlockEffects block)
     {
         if (!proposal.IsOpen) throw new BrokenInvariantException("a final stage is final");

@@ -1,6 +1,7 @@
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -10,6 +11,9 @@ namespace Vivim.Ledger.Execution.Governance;
 /// <summary>Anybody who pays the deposit opens a vote. The electorate and the thresholds are fixed here.</summary>
 internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
 {
+    /// <summary>Closing and executing take blocks. With less time than so many, even a correction would lapse.</summary>
+    private const long MinGraceBlocks = 30;
+
     /// <summary>Bounds and floors never change, so what a pool has admitted stays valid.</summary>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
     {
@@ -26,7 +30,8 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
         var state = block.State;
         var sender = transaction.Sender;
         var index = ProposalIndex.Read(state);
-        if (!index.HasSlot(sender, action.IsExpedited)) return ReceiptCode.TooManyProposals;
+        var isAuthority = sender.Method == DidMethod.Key && block.Authorities.IndexOf(sender.Key) >= 0;
+        if (!index.HasSlot(sender, mayUseReserve: action.IsExpedited && isAuthority)) return ReceiptCode.TooManyProposals;
         if (action.Deposit < index.GetDeposit(block.AllParameters.Governance)) return ReceiptCode.DepositTooLow;
 
         var rehearsal = new Enactment(CreateRecord(index.Count + 1, action, transaction, block), transaction, block);
@@ -59,7 +64,7 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
             ExpeditedEndMs = action.IsExpedited ? block.TimeMs + (long)parameters.ExpeditedVotingMs : 0,
             VotingEndMs = block.TimeMs + (long)parameters.VotingMs,
             TimelockMs = (long)parameters.TimelockMs,
-            GraceMs = (long)parameters.GraceMs,
+            GraceMs = Math.Max((long)parameters.GraceMs, MinGraceBlocks * block.Parameters.BlockIntervalMs),
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using System.Reflection;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Settings;
@@ -13,6 +14,7 @@ using Vivim.Chain.Hosting;
 using Vivim.Chats.Settings;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
+using Vivim.Governance.Workers;
 using Vivim.Messaging;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
@@ -34,6 +36,10 @@ public sealed class SettingsTests : IDisposable
     /// <summary>A second value for the settings that refuse the one of <see cref="Vary"/>.</summary>
     private static readonly Dictionary<string, string> Others = new()
     {
+        ["genesis.tokens"] = "public",
+        ["genesis.voting-time"] = "90s",
+        ["genesis.timelock"] = "90s",
+        ["governance.workers.accept"] = "assistant",
         ["agents.defaults.behavior"] = "moderation",
         ["agents.defaults.level"] = "manual",
         ["agents.defaults.tools"] = "current_time",
@@ -385,11 +391,11 @@ public sealed class SettingsTests : IDisposable
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
-            + Describe(ChatSettings.From(reader))
+            + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
-            value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties()
+            value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
                 .Select(p => $"{p.Name}={Describe(p.GetValue(value))}")) + ")",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };

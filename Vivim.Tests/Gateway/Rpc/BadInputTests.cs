@@ -146,11 +146,11 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
     }
 
     [Fact]
-    public Task A_fee()
+    public Task A_fee_without_the_tokens()
     {
         var body = Alice.Following(Alice.Did, Free);
         body.Fee = 1;
-        return RefusesAsync(StatusCode.InvalidArgument, "FEE_NOT_ZERO", body);
+        return RefusesAsync(StatusCode.FailedPrecondition, "BALANCE_TOO_LOW", body);
     }
 
     [Fact]

@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Vivim.Faults.Processes;
+using Vivim.Tests.Cli;
+using Vivim.Tests.Gateway;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Governance;
+
+/// <summary>A node's process, driven by the command line.</summary>
+[SystemTest(SystemPart.Node)]
+public sealed class GovernanceNodeTests : IDisposable
+{
+    private const string Quick = "genesis { block-interval = 250ms, voting-time = 6s, timelock = 1s }";
+    private const string AsValidator = "--key @data/keys/validator.key";
+
+    private readonly NodeFiles files = new();
+    private readonly CliProcess cli;
+
+    public GovernanceNodeTests() => cli = new CliProcess(files);
+
+    public void Dispose() => files.Dispose();
+
+    [Fact]
+    public async Task A_person_gets_tokens_proves_them_and_votes_for_a_validator()
+    {
+        await using var node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");
+        await cli.RunAsync(node, "key new ann");
+        await cli.RunAsync(node, $"wallet send ann 12.5 {AsValidator}");
+        var ann = (string?)(await cli.RunAsync(node, "id register --key ann"))["did"];
+        await cli.RunAsync(node, "gov propose parameter block-interval-ms 2s --title Slower --key ann");
+        await AssertRefused(node, "gov vote 1 yes --key ann", "NOT_AN_ELECTOR");
+        await cli.RunAsync(node, $"gov appoint ann {AsValidator}");
+        await cli.RunAsync(node, "gov vote 1 yes --key ann");
+        await AssertRefused(node, "gov execute 1 --key ann", "TOO_EARLY");
+        await AssertRefused(node, "wallet send ann 2.6 --key ann", $"{ann} has 2.5 VIV");
+
+        await cli.RunAsync(node, "proof balance ann -o @proof");
+        var proof = await cli.RunAsync(null, "proof verify @proof --genesis @data/genesis");
+        Assert.Contains("2500000", $"{proof["claims"]}", StringComparison.Ordinal);
+
+        using var http = new HttpClient { BaseAddress = node.Http };
+        var proposal = (await http.GetFromJsonAsync<JsonNode>("/v1/proposals/1"))!["proposal"]!;
+        Assert.Equal(("1", "250", "2000"), ($"{proposal["yes"]}", $"{proposal["oldValue"]}", $"{proposal["content"]!["parameterChange"]!["value"]}"));
+        using var unknown = await http.GetAsync("/v1/proposals/2");
+        Assert.Equal(HttpStatusCode.NotFound, unknown.StatusCode);
+        using var direct = await http.PostAsJsonAsync("/v1/governance/parameters", new { name = "quotaActions", value = 500 });
+        Assert.Contains("ONLY_BY_PROPOSAL", await direct.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_obeys_only_the_orders_that_its_operator_accepts_and_each_only_once()
+    {
+        await using (var node = await NodeProcess.StartAsync(files, $"{Quick}, governance.workers.accept = assistant"))
+        {
+            foreach (var order in new[] { "add-worker assistant-2", "add-worker pool-9", "stop-agents" }) await Pass(node, order);
+
+            Assert.Equal("obeyed: 3 workers of type assistant take tasks", await ReadOutcome(node, 1));
+            Assert.Equal("declined: pool is not in governance.workers.accept", await ReadOutcome(node, 2));
+            Assert.Equal("declined: the setting governance.agents.stop is false", await ReadOutcome(node, 3));
+            await node.StopAsync();
+        }
+
+        await using var restarted = await NodeProcess.StartAsync(files, "governance.agents.stop = true");
+        Assert.StartsWith("declined", await ReadOutcome(restarted, 3), StringComparison.Ordinal);
+        await Pass(restarted, "stop-agents");
+        Assert.StartsWith("obeyed", await ReadOutcome(restarted, 4), StringComparison.Ordinal);
+        Assert.Equal("proposal 4", (string?)(await cli.RunAsync(restarted, "agents list"))["stop"]?["by"]);
+    }
+
+    [Fact]
+    public async Task A_node_without_the_planned_rules_warns_then_ends_and_goes_on_after_its_upgrade()
+    {
+        const string Idle = "genesis.empty-block-interval = 250ms";
+        ulong height;
+        await using (var upgraded = await NodeProcess.StartAsync(files, $"{Quick}, {Idle}, testing.trial-rules = true"))
+        {
+            await Pass(upgraded, "upgrade 4");
+            await Eventually.Async(async () => (await upgraded.Client.GetGovernanceAsync()).Upgrade?.Signals.Count == 1);
+            height = (await upgraded.Client.GetGovernanceAsync()).Upgrade.Height;
+            Assert.Empty((await upgraded.Client.GetStatusAsync()).Warnings);
+            await upgraded.StopAsync();
+        }
+
+        await using (var old = NodeProcess.Launch(new NodeStart(files)))
+        {
+            var exit = await old.ExitAsync();
+            var log = string.Join('\n', old.Output) + exit.Error;
+            Assert.Contains($"proposal 1 plans rules-version 4 from height {height}", log, StringComparison.Ordinal);
+            Assert.Contains($"height {height} needs rules-version 4, this program knows 3: upgrade it", exit.Error, StringComparison.Ordinal);
+        }
+
+        await using var node = await NodeProcess.StartAsync(files, "testing.trial-rules = true");
+        await node.RegisterPersonAsync();
+        Assert.Equal(4U, (await node.Client.GetGovernanceAsync()).RulesVersion);
+    }
+
+    private async Task Pass(NodeProcess node, string action)
+    {
+        var proposal = await cli.RunAsync(node, $"gov propose {action} {AsValidator}");
+        await cli.RunAsync(node, $"gov vote {proposal["id"]} yes {AsValidator}");
+    }
+
+    private async Task<string?> ReadOutcome(NodeProcess node, ulong id)
+    {
+        await Eventually.Async(async () => (await node.Client.GetProposalAsync(id)).Proposal.Stage == V1.ProposalStage.Executed);
+        return await Eventually.ValueAsync(
+            async () => (string?)(await cli.RunAsync(node, "workers tasks governance-0 --phase done"))["tasks"]!.AsArray()
+                .FirstOrDefault(task => (string?)task!["id"] == $"proposal-{id}")?["outcome"],
+            outcome => outcome is not null,
+            _ => $"the order of proposal {id} is not done");
+    }
+
+    private async Task AssertRefused(NodeProcess node, string command, string expected)
+    {
+        var failure = await Assert.ThrowsAsync<FaultsException>(() => cli.RunAsync(node, command));
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+}

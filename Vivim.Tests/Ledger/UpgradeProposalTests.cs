@@ -1,0 +1,85 @@
+using Vivim.Ledger;
+using Vivim.Ledger.Execution;
+using Vivim.Ledger.Execution.Governance;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Ledger;
+
+public sealed class UpgradeProposalTests
+{
+    private static readonly V1.SubmitProposal Upgrade = new() { Upgrade = new() { Version = ExecutionRules.Trial } };
+
+    [Fact]
+    public void An_upgrade_waits_for_three_quarters_of_the_signals_and_begins_with_an_epoch()
+    {
+        var chain = new GovernedChain();
+        var height = chain.Enact(Upgrade).EffectiveHeight;
+        Assert.Equal(1UL, height % GovernedChain.Terms.EpochHeights);
+        Assert.InRange(height - chain.Chain.NextHeight, 8UL, 11UL);
+
+        Signal(chain, 0, 1);
+        chain.CommitUpTo(height);
+        Assert.Equal(new UpgradePlan(1, ExecutionRules.Trial, height + 4, Postponements: 1), chain.System.Upgrade);
+
+        Signal(chain, 2);
+        chain.CommitUpTo(height + 4);
+        var versions = chain.Chain.Stored().TakeLast(2).Select(stored => stored.Block.Header.RulesVersion);
+        Assert.Equal([ExecutionRules.Newest, ExecutionRules.Trial], versions);
+        Assert.Null(chain.System.Coming);
+    }
+
+    [Fact]
+    public void An_upgrade_without_signals_is_dropped_after_eight_more_epochs()
+    {
+        var chain = new GovernedChain();
+        var height = chain.Enact(Upgrade).EffectiveHeight;
+
+        chain.CommitUpTo(height + 30);
+        Assert.NotNull(chain.System.Upgrade);
+        chain.CommitUpTo(height + 31);
+
+        Assert.Null(chain.System.Upgrade);
+        Assert.Equal(ExecutionRules.Newest, chain.System.RulesVersion);
+    }
+
+    [Fact]
+    public void A_program_without_the_rules_knows_of_them_from_the_votes_and_executes_the_last_old_block()
+    {
+        var chain = new GovernedChain(newestRules: ExecutionRules.Newest);
+        var id = chain.Propose(Upgrade);
+        chain.Vote(id, "yy--");
+        Assert.Null(chain.System.Coming);
+        chain.Vote(id, "--y-");
+        Assert.Equal(new ComingRules(id, Height: 0), chain.System.Coming);
+
+        chain.Advance(id);
+        chain.Advance(id);
+        var height = chain.GetProposal(id).EffectiveHeight;
+        Assert.Equal(new ComingRules(id, height), chain.System.Coming);
+
+        Signal(chain, 0, 1, 2);
+        chain.CommitUpTo(height - 1);
+        Assert.Throws<RulesVersionUnknownException>(() => chain.Chain.Assemble([]));
+    }
+
+    [Theory]
+    [InlineData(0U)]
+    [InlineData(ExecutionRules.Newest)]
+    [InlineData(ExecutionRules.Trial + 1)]
+    public void Only_the_next_version_can_be_proposed_or_signalled(uint version)
+    {
+        var chain = new GovernedChain();
+        var validator = chain.Validators[0];
+
+        Assert.Equal("UPGRADE_IMPOSSIBLE", chain.Send(validator, GovernedChain.Submit(new() { Upgrade = new() { Version = version } })));
+        Assert.Equal("UPGRADE_IMPOSSIBLE", chain.Send(validator, new() { SignalUpgrade = new() { Version = version } }));
+    }
+
+    private static void Signal(GovernedChain chain, params int[] validators)
+    {
+        foreach (var index in validators)
+        {
+            Assert.Equal("OK", chain.Send(chain.Validators[index], new() { SignalUpgrade = new() { Version = ExecutionRules.Trial } }));
+        }
+    }
+}

@@ -32,17 +32,25 @@ internal static class GovernanceBenchmark
         chain.Commit(dids.Select(did => chain.Sign(chain.Validators[0], Transfer(did, TokenAmount.UnitsPerViv))));
         chain.Commit(chain.Validators.Take(Proposals).Select(key => chain.Sign(key, Propose())));
 
-        List<BlockCost> follows = [], transfers = [], votes = [];
+        List<BlockCost> follows = [];
+        List<BlockCost> transfers = [];
+        List<BlockCost> votes = [];
         for (var round = 1; round <= WarmUpRounds + Rounds; round++)
         {
             var choice = round % 2 == 0 ? V1.VoteChoice.Yes : V1.VoteChoice.No;
             follows.Add(chain.Commit(SignByEverybody(round, other => new() { Follow = new() { Followee = $"{other}" } })));
-            transfers.Add(chain.Commit(SignByEverybody(round, other => Transfer(other, (ulong)Random.Shared.Next(1, 1_000)))));
+            transfers.Add(
+                chain.Commit(SignByEverybody(round, other => Transfer(other, (ulong)Random.Shared.Next(1, 1_000)))));
             votes.Add(chain.Commit(Enumerable.Range(1, Proposals).SelectMany(id => SignVotes(chain, (ulong)id, choice))));
         }
 
         keys.ForEach(key => key.Dispose());
-        return new { followsPerSecond = GetRate(follows), transfersPerSecond = GetRate(transfers), votesPerSecond = GetRate(votes) };
+        return new
+        {
+            followsPerSecond = GetRate(follows),
+            transfersPerSecond = GetRate(transfers),
+            votesPerSecond = GetRate(votes),
+        };
 
         IEnumerable<TransactionEnvelope> SignByEverybody(int distance, Func<Did, V1.TransactionBody> act) =>
             keys.Select((key, index) => chain.Sign(key, act(dids[(index + distance) % People]), dids[index]));
@@ -72,7 +80,8 @@ internal static class GovernanceBenchmark
     }
 
     private static IEnumerable<TransactionEnvelope> SignVotes(GovernanceChain chain, ulong id, V1.VoteChoice choice) =>
-        chain.Validators.Select(key => chain.Sign(key, new() { VoteOnProposal = new() { ProposalId = id, Choice = choice } }));
+        chain.Validators.Select(
+            key => chain.Sign(key, new() { VoteOnProposal = new() { ProposalId = id, Choice = choice } }));
 
     private static V1.TransactionBody Transfer(Did recipient, ulong amount) =>
         new() { Fee = 1, Transfer = new() { Recipient = $"{recipient}", Amount = amount } };
@@ -80,7 +89,8 @@ internal static class GovernanceBenchmark
     private static V1.TransactionBody Propose() =>
         new() { SubmitProposal = new() { Title = "stop", Deposit = 1_000 * TokenAmount.UnitsPerViv, StopAgents = new() } };
 
-    private static double GetRate(List<BlockCost> costs) => Math.Round(People / GetMedian(costs, cost => cost.Time.TotalSeconds));
+    private static double GetRate(List<BlockCost> costs) =>
+        Math.Round(People / GetMedian(costs, cost => cost.Time.TotalSeconds));
 
     private static double GetMedian(List<BlockCost> costs, Func<BlockCost, double> read) =>
         costs.Skip(WarmUpRounds).Select(read).Order().ElementAt(Rounds / 2);

@@ -61,7 +61,9 @@ internal sealed class GovernanceChain : IDisposable
         return TransactionEnvelope.Sign(body, key);
     }
 
-    /// <summary>Decodes, assembles, verifies, executes and stores a block in which every transaction must succeed.</summary>
+    /// <summary>
+    /// Decodes, assembles, verifies, executes and stores a block in which every transaction must succeed.
+    /// </summary>
     /// <param name="after">The time since the last block, by default a second.</param>
     public BlockCost Commit(IEnumerable<TransactionEnvelope> transactions, TimeSpan? after = null)
     {
@@ -74,13 +76,15 @@ internal sealed class GovernanceChain : IDisposable
         var signer = Validators[0];
         var vote = Vote.Sign(VoteType.Precommit, block.Header.Height, 0, block.Id, ChainId, signer);
         var signature = new CommitSignature((ushort)ledger.Tip.Validators.IndexOf(signer.PublicKey), vote.Signature);
-        var result = ledger.Commit(block, new CommitCertificate(block.Header.Height, 0, block.Id, [signature]), static _ => false);
+        var result = ledger.Commit(
+            block, new CommitCertificate(block.Header.Height, 0, block.Id, [signature]), static _ => false);
 
         var cost = new BlockCost(Stopwatch.GetElapsedTime(start), GC.GetTotalAllocatedBytes(precise: true) - allocated);
         var succeeded = result.Receipts.Count(receipt => receipt.Code == ReceiptCode.Ok);
         return succeeded == envelopes.Count
             ? cost
-            : throw new InvalidOperationException($"{succeeded} of {envelopes.Count} transactions succeeded in block {block.Header.Height}");
+            : throw new InvalidOperationException(
+                $"{succeeded} of {envelopes.Count} transactions succeeded in block {block.Header.Height}");
     }
 
     public void Dispose()

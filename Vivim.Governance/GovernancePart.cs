@@ -47,7 +47,8 @@ public sealed class GovernancePart : INodePart
             node.Loggers.CreateLogger<OrderRunner>());
         var sender = new ValidatorSender(chain, offers.Require<IValidatorKeys>());
         node.WorkerTypes.Add(
-            new WorkerType(settings.Worker, Partitions: 1, _ => new GovernanceWorker(chain, sender, rules, orders, node.Clock))
+            new WorkerType(
+                settings.Worker, Partitions: 1, _ => new GovernanceWorker(chain, sender, rules, orders, node.Clock))
             {
                 MostlyWaits = true,
             });

@@ -15,7 +15,8 @@ internal sealed class UpgradeWatch(NodeHealth health, TimeProvider clock, ILogge
     private long loggedAt;
 
     /// <summary>Whether the chain heads for rules that this program lacks.</summary>
-    public static bool LacksPlannedRules(ChainTip tip) => tip.System.Coming is not null && tip.System.RulesVersion >= tip.NewestRules;
+    public static bool LacksPlannedRules(ChainTip tip) =>
+        tip.System.Coming is not null && tip.System.RulesVersion >= tip.NewestRules;
 
     /// <summary>Takes note of a commit. Calls must not overlap.</summary>
     public void Update(ChainTip tip)

@@ -11,7 +11,8 @@ internal static class FeeOrder
 {
     /// <summary>Moves the best-paying candidates to the front. All others keep their order.</summary>
     /// <param name="candidates">Each sender's transactions are in the order of their nonces.</param>
-    public static IReadOnlyList<Transaction> Sort(IReadOnlyList<Transaction> candidates, long maxTransactions, long maxBytes)
+    public static IReadOnlyList<Transaction> Sort(
+        IReadOnlyList<Transaction> candidates, long maxTransactions, long maxBytes)
     {
         var first = Select(candidates, maxTransactions, maxBytes);
         if (first.Count == 0) return candidates;
@@ -24,7 +25,8 @@ internal static class FeeOrder
     /// with the lowest fee among itself and those.
     /// </summary>
     /// <param name="candidates">Each sender's transactions are in the order of their nonces.</param>
-    public static IReadOnlyList<Transaction> Select(IReadOnlyList<Transaction> candidates, long maxTransactions, long maxBytes)
+    public static IReadOnlyList<Transaction> Select(
+        IReadOnlyList<Transaction> candidates, long maxTransactions, long maxBytes)
     {
         if (candidates.All(candidate => candidate.Fee == 0)) return [];
 

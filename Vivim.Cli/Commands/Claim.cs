@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Vivim.Protocol;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Proofs;
@@ -10,6 +11,10 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
 {
     /// <summary>The author's own words: a revision's text, and then its alt texts. They are shown apart from the claim.</summary>
     public IReadOnlyList<string> Quoted { get; init; } = [];
+
+    /// <summary>The units of a proven balance. They are text, since JSON numbers lose digits.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Balance { get; init; }
 
     /// <summary>Says which texts a proof of a post leaves out, so that nobody takes it for the whole history.</summary>
     public static IEnumerable<string> Gaps(ProvenFacts facts) =>
@@ -72,7 +77,10 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
     private static Claim OfBalance(StateProof proof)
     {
         var units = TokenAmount.FromState((proof as StateProof.Existence)?.Leaf.Value.ToArray());
-        return new("balance", Exists: units > 0, $"the {StateKey.Describe(proof.Key.Span)} is {TokenAmount.Format(units)}");
+        return new("balance", Exists: units > 0, $"the {StateKey.Describe(proof.Key.Span)} is {TokenAmount.Format(units)}")
+        {
+            Balance = $"{units}",
+        };
     }
 
     private static Claim OfEdge(StateProof proof)

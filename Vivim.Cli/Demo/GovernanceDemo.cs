@@ -37,24 +37,31 @@ internal sealed class GovernanceDemo : DemoScript
         return await StepAsync("start a node", node.CommandLine, () => StartAsync(cancellationToken))
             && await TypeAsync("its validator has tokens", "wallet", DescribeBalance)
             && await TypeAsync("read a parameter", "gov params", json => $"{Parameter} is {ReadValue(json)}")
-            && await RefuseAsync("a value that would stop the chain", $"gov propose parameter {Parameter} 0", "PARAMETER_INVALID")
+            && await RefuseAsync(
+                "a value that would stop the chain", $"gov propose parameter {Parameter} 0", "PARAMETER_INVALID")
             && await TypeAsync("propose a change", $"gov propose parameter {Parameter} {NewValue}", DescribeProposal)
             && await TypeAsync("vote", "gov vote 1 yes", json => $"yes has {Parse<V1.GovernanceProposal>(json).Yes} of 1")
-            && await AwaitAsync("the voting closes", "gov show 1", json => ReadProposal(json).ClosedMs > 0, "its timelock begins")
+            && await AwaitAsync(
+                "the voting closes", "gov show 1", json => ReadProposal(json).ClosedMs > 0, "its timelock begins")
             && await AwaitAsync("the worker executes it", "gov show 1", IsExecuted, "the timelock is over")
-            && await AwaitAsync("the value has changed", "gov params", json => ReadValue(json) == NewValue, $"{Parameter} is {NewValue}")
+            && await AwaitAsync(
+                "the value has changed", "gov params", json => ReadValue(json) == NewValue, $"{Parameter} is {NewValue}")
             && await RefuseAsync("it runs only once", "gov execute 1", "PROPOSAL_ENDED")
             && await TypeAsync("the deposit is back", "wallet", DescribeBalance)
             && await TypeAsync("re-execute the chain", "chain verify", DescribeSupply);
 
-        Task<bool> TypeAsync(string title, string command, Func<JsonElement, string> describe) => StepAsync(
-            title, $"vivim {command}", async () => describe(Succeeded(await RunCommandAsync(command, cancellationToken)).Json));
+        Task<bool> TypeAsync(string title, string command, Func<JsonElement, string> describe) =>
+            StepAsync(title, $"vivim {command}", async () =>
+                describe(Succeeded(await RunCommandAsync(command, cancellationToken)).Json));
 
-        Task<bool> RefuseAsync(string title, string command, string reason) => StepAsync(title, $"vivim {command}", async () =>
-        {
-            var outcome = await RunCommandAsync(command, cancellationToken);
-            return outcome.Error.Contains(reason, StringComparison.Ordinal) ? outcome.Message : throw Fail($"it has not failed with {reason}");
-        });
+        Task<bool> RefuseAsync(string title, string command, string reason) =>
+            StepAsync(title, $"vivim {command}", async () =>
+            {
+                var outcome = await RunCommandAsync(command, cancellationToken);
+                return outcome.Error.Contains(reason, StringComparison.Ordinal)
+                    ? outcome.Message
+                    : throw Fail($"it has not failed with {reason}");
+            });
 
         Task<bool> AwaitAsync(string title, string command, Func<JsonElement, bool> isDone, string detail) =>
             StepAsync(title, $"vivim {command}", async () =>
@@ -99,7 +106,8 @@ internal sealed class GovernanceDemo : DemoScript
 
     private static string DescribeBalance(JsonElement json) => FormatUnits(json.GetProperty("balance"));
 
-    private static string DescribeSupply(JsonElement json) => $"all tokens add up to {FormatUnits(json.GetProperty("supply"))}";
+    private static string DescribeSupply(JsonElement json) =>
+        $"all tokens add up to {FormatUnits(json.GetProperty("supply"))}";
 
     private static string FormatUnits(JsonElement units) => TokenAmount.Format(ulong.Parse($"{units}"));
 

@@ -45,7 +45,8 @@ internal sealed class GovernanceService(Offered<IChain> chain, Offered<Governanc
 
     public override Task<V1.UpdateParameterResponse> UpdateParameter(
         V1.UpdateParameterRequest request, ServerCallContext context) =>
-        throw ErrorReason.OnlyByProposal.Because("only a proposal changes a parameter: vivim gov propose parameter NAME VALUE");
+        throw ErrorReason.OnlyByProposal.Because(
+            "only a proposal changes a parameter: vivim gov propose parameter NAME VALUE");
 
     public override Task<V1.DistributeRewardsResponse> DistributeRewards(
         V1.DistributeRewardsRequest request, ServerCallContext context) =>

@@ -28,7 +28,12 @@ public sealed class GovernanceQueries(IChain chain)
     public async Task<V1.GetBalanceResponse> GetBalance(string caller, Did did, bool prove, CancellationToken cancellation)
     {
         var (balance, height, proof) = await chain.State.Read(caller, prove, state => state.GetBalance(did), cancellation);
-        return new V1.GetBalanceResponse { Balance = balance, Height = height, Proof = ByteString.CopyFrom(proof?.ToBytes()) };
+        return new V1.GetBalanceResponse
+        {
+            Balance = balance,
+            Height = height,
+            Proof = ByteString.CopyFrom(proof?.ToBytes() ?? []),
+        };
     }
 
     /// <summary>Lists one page of proposals, newest first.</summary>
@@ -36,7 +41,11 @@ public sealed class GovernanceQueries(IChain chain)
     public async Task<V1.ListProposalsResponse> ListProposals(
         string caller, V1.ListProposalsRequest request, CancellationToken cancellation)
     {
-        if (request.PageSize > MaxPageSize) throw ErrorReason.InvalidArgument.Because($"a page has at most {MaxPageSize} items");
+        if (request.PageSize > MaxPageSize)
+        {
+            throw ErrorReason.InvalidArgument.Because($"a page has at most {MaxPageSize} items");
+        }
+
         return (await chain.State.Read(caller, (state, tip) => ReadPage(state, tip, request), cancellation)).Value;
     }
 
@@ -45,7 +54,8 @@ public sealed class GovernanceQueries(IChain chain)
     public async Task<V1.GetProposalResponse> GetProposal(string caller, ulong id, CancellationToken cancellation)
     {
         var answer = await chain.State.Read(caller, (state, tip) => ReadProposal(state, tip, id), cancellation);
-        return answer.Value ?? throw ErrorReason.ProposalNotFound.Because($"there is no proposal {id}; see: vivim gov list");
+        return answer.Value
+            ?? throw ErrorReason.ProposalNotFound.Because($"there is no proposal {id}; see: vivim gov list");
     }
 
     private static V1.ListProposalsResponse ReadPage(IStateReader state, ChainTip tip, V1.ListProposalsRequest request)

@@ -28,7 +28,9 @@ internal static class AgendaCore
     /// </summary>
     private const long OrderLifetimeMs = 3 * 24 * 3_600_000;
 
-    /// <summary>Each operator could send every step. They wait by their place in the set, so that mostly one does.</summary>
+    /// <summary>
+    /// Each operator could send every step. They wait by their place in the set, so that mostly one does.
+    /// </summary>
     private const int BlocksPerPlace = 2;
 
     private const int MaxPlaces = 5;

@@ -22,9 +22,14 @@ internal sealed class GovernanceWorker(
 
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
 
-    /// <summary>An operator may use the validator's key too, and the chain may move on while a transaction travels.</summary>
+    /// <summary>
+    /// An operator may use the validator's key too, and the chain may move on while a transaction travels.
+    /// </summary>
     private static readonly ErrorReason[] Races =
-        [ErrorReason.NonceConflict, ErrorReason.NonceStale, ErrorReason.NotAnAuthority, ErrorReason.SenderUnknown, ErrorReason.Expired];
+    [
+        ErrorReason.NonceConflict, ErrorReason.NonceStale, ErrorReason.Expired,
+        ErrorReason.NotAnAuthority, ErrorReason.SenderUnknown,
+    ];
 
     private readonly CancellationTokenSource stopping = new();
     private readonly HashSet<ulong> submittedOrders = [];
@@ -109,7 +114,11 @@ internal sealed class GovernanceWorker(
     private async Task<string?> Signal(Agenda agenda, CancellationToken cancellation)
     {
         if (agenda.Tip.System.Upgrade is not { } plan || agenda.Unsignalled.Count == 0) return null;
-        if (agenda.Tip.NewestRules < plan.Version) return $"cannot signal rules-version {plan.Version}, which this node lacks";
+        if (agenda.Tip.NewestRules < plan.Version)
+        {
+            return $"cannot signal rules-version {plan.Version}, which this node lacks";
+        }
+
         if (await rules.ListLacking(plan.Version, cancellation) is { Count: > 0 } lacking)
         {
             return $"signals rules-version {plan.Version} once these nodes have it: {string.Join(", ", lacking)}";
@@ -124,7 +133,8 @@ internal sealed class GovernanceWorker(
     private TimeSpan GetWait(Agenda agenda, ProposalStep step)
     {
         var nowMs = Math.Max(clock.GetUtcNow().ToUnixTimeMilliseconds(), agenda.Tip.TimeMs);
-        var untilDue = TimeSpan.FromMilliseconds(Math.Clamp(step.SendAtMs - nowMs, 0, (long)LongestSleep.TotalMilliseconds));
+        var untilDue = TimeSpan.FromMilliseconds(
+            Math.Clamp(step.SendAtMs - nowMs, 0, (long)LongestSleep.TotalMilliseconds));
         var pause = sentAt is { } sent ? RetryPause - clock.GetElapsedTime(sent) : TimeSpan.Zero;
         return untilDue > pause ? untilDue : pause;
     }

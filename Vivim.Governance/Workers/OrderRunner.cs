@@ -25,7 +25,9 @@ internal sealed class OrderRunner(
     Offered<IEmergencyStop> agents,
     ILogger log)
 {
-    /// <summary>Its argument is a proposal's id. A second attempt finds the cluster as ordered, and changes nothing.</summary>
+    /// <summary>
+    /// Its argument is a proposal's id. A second attempt finds the cluster as ordered, and changes nothing.
+    /// </summary>
     public static readonly Job Job = new("obey", IsIdempotent: true);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
@@ -33,7 +35,8 @@ internal sealed class OrderRunner(
     /// <summary>Journals the task of an order, unless the worker has or had it.</summary>
     public async Task Submit(ulong proposalId, CancellationToken cancellation)
     {
-        var task = new SubmitTask(settings.Worker.WorkerId, $"proposal-{proposalId}", Job.Name, $"{proposalId}", DueAtMs: 0);
+        var task = new SubmitTask(
+            settings.Worker.WorkerId, $"proposal-{proposalId}", Job.Name, $"{proposalId}", DueAtMs: 0);
         var answer = await workers.Value.Region.Ask<TaskAnswer>(task, AnswerTimeout, cancellation);
         if (answer.Task is null) throw ErrorReason.NotAnswered.Because(answer.Message);
     }

@@ -14,7 +14,9 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
     /// <summary>Puts all faults on the agenda.</summary>
     public void Schedule()
     {
-        foreach (var fault in plan.Faults.Where(fault => !fault.IsByzantine && fault.Kind is not (FaultKind.SetChange or FaultKind.Governance)))
+        var injected = plan.Faults.Where(
+            fault => !fault.IsByzantine && fault.Kind is not (FaultKind.SetChange or FaultKind.Governance));
+        foreach (var fault in injected)
         {
             world.Agenda.At(fault.Start, () =>
             {

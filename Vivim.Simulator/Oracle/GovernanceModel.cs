@@ -108,7 +108,11 @@ internal sealed class GovernanceModel
             case VoteOnProposalAction vote:
                 if (Find(vote.ProposalId) is not { } proposal) return ReceiptCode.ProposalUnknown;
                 if (!proposal.TakesVotes(Height, nowMs)) return ReceiptCode.VotingOver;
-                if (!proposal.IsElector(sender) || (vote.Validator ?? sender.Key) != sender.Key) return ReceiptCode.NotAnElector;
+                if (!proposal.IsElector(sender) || (vote.Validator ?? sender.Key) != sender.Key)
+                {
+                    return ReceiptCode.NotAnElector;
+                }
+
                 proposal.Vote(sender.Key, vote.Choice, nowMs);
                 return ReceiptCode.Ok;
             case ExecuteProposalAction execute:
@@ -126,7 +130,11 @@ internal sealed class GovernanceModel
     {
         var open = proposals.FindAll(proposal => proposal.IsOpen);
         if (open.Count >= (content.IsExpedited ? 72 : 64)) return ReceiptCode.TooManyProposals;
-        if (open.Count(proposal => proposal.Proposer == sender) >= (content.IsExpedited ? 5 : 4)) return ReceiptCode.TooManyProposals;
+        if (open.Count(proposal => proposal.Proposer == sender) >= (content.IsExpedited ? 5 : 4))
+        {
+            return ReceiptCode.TooManyProposals;
+        }
+
         if (content.Deposit < NextDeposit) return ReceiptCode.DepositTooLow;
         var code = content.Action switch
         {
@@ -135,7 +143,8 @@ internal sealed class GovernanceModel
             GovernanceAction.Cancel cancel => Find(cancel.ProposalId) is not { } target ? ReceiptCode.ProposalUnknown
                 : target.IsOpen ? ReceiptCode.Ok
                 : ReceiptCode.ProposalEnded,
-            GovernanceAction.ChangeParameter change => TrySchedule(change) is null ? ReceiptCode.ParametersConflict : ReceiptCode.Ok,
+            GovernanceAction.ChangeParameter change =>
+                TrySchedule(change) is null ? ReceiptCode.ParametersConflict : ReceiptCode.Ok,
             GovernanceAction.Upgrade upgrade when upgrade.Version != RulesVersion + 1 => ReceiptCode.UpgradeImpossible,
             _ => ReceiptCode.Ok,
         };
@@ -155,9 +164,13 @@ internal sealed class GovernanceModel
             var recipient = proposal.Stage == Stage.Vetoed ? TokenAccounts.Treasury : $"{proposal.Proposer}";
             Accounts.Move(TokenAccounts.Deposits, recipient, proposal.Content.Deposit);
         }
+        else if (proposal.HasLapsed(nowMs))
+        {
+            Move(proposal, Stage.Lapsed);
+        }
         else
         {
-            Move(proposal, proposal.HasLapsed(nowMs) ? Stage.Lapsed : Run(proposal.Content.Action) ? Stage.Executed : Stage.Failed);
+            Move(proposal, Run(proposal.Content.Action) ? Stage.Executed : Stage.Failed);
         }
 
         return ReceiptCode.Ok;
@@ -174,11 +187,16 @@ internal sealed class GovernanceModel
             case GovernanceAction.Upgrade upgrade:
                 if (upgrade.Version != RulesVersion + 1) return false;
                 var epoch = parameters["epochHeights"];
-                plan = new Plan(upgrade.Version, Math.Max(upgrade.Height, ((((Height - 1) / epoch) + 3) * epoch) + 1), Moves: 0);
+                plan = new Plan(
+                    upgrade.Version, Math.Max(upgrade.Height, ((((Height - 1) / epoch) + 3) * epoch) + 1), Moves: 0);
                 return true;
             case GovernanceAction.Pay pay:
                 if (!Accounts.TryReserve(Payment.Sum(pay.Payments), parameters["treasurySpendPpm"], nowMs)) return false;
-                foreach (var (recipient, amount) in pay.Payments) Accounts.Move(TokenAccounts.Treasury, $"{recipient}", amount);
+                foreach (var (recipient, amount) in pay.Payments)
+                {
+                    Accounts.Move(TokenAccounts.Treasury, $"{recipient}", amount);
+                }
+
                 return true;
             case GovernanceAction.Cancel cancel:
                 if (Find(cancel.ProposalId) is not { IsOpen: true } target) return false;
@@ -212,7 +230,9 @@ internal sealed class GovernanceModel
         var signalled = Power.Of(members.Where(member => signals.GetValueOrDefault(member.Key) == due.Version));
         var isReady = 4 * signalled >= 3 * Power.Of(members);
         if (isReady) RulesVersion = due.Version;
-        plan = isReady || due.Moves == 8 ? null : new Plan(due.Version, due.Height + parameters["epochHeights"], due.Moves + 1);
+        plan = isReady || due.Moves == 8
+            ? null
+            : new Plan(due.Version, due.Height + parameters["epochHeights"], due.Moves + 1);
         outcomes.Add(isReady ? "upgraded" : plan is null ? "upgrade-dropped" : "upgrade-postponed");
     }
 
@@ -221,7 +241,10 @@ internal sealed class GovernanceModel
         var chain = new CanonicalReader(read(StateKey.Parameters));
         var governance = new CanonicalReader(read(GovernanceKey.Parameters));
         var actual = Flatten(ChainParameters.Decode(ref chain), GovernanceParameters.Decode(ref governance));
-        foreach (var (name, value) in parameters) Require(actual[name] == value, $"leaves {name} at {actual[name]}, not {value}");
+        foreach (var (name, value) in parameters)
+        {
+            Require(actual[name] == value, $"leaves {name} at {actual[name]}, not {value}");
+        }
     }
 
     private void Move(ModelProposal proposal, Stage stage)

@@ -6,7 +6,9 @@ using VoteChoice = Vivim.Protocol.V1.VoteChoice;
 
 namespace Vivim.Simulator.Oracle;
 
-/// <summary>A proposal as the specification describes it. It keeps every vote, and counts them again whenever asked.</summary>
+/// <summary>
+/// A proposal as the specification describes it. It keeps every vote, and counts them again whenever asked.
+/// </summary>
 /// <param name="parameters">As they were when it was proposed.</param>
 internal sealed class ModelProposal(
     ulong id,
@@ -33,7 +35,8 @@ internal sealed class ModelProposal(
 
     private long TimelockMs => (long)parameters["timelockMs"];
 
-    private bool HasQuorum => (UInt128)Count(static _ => true) * 1_000_000 >= (UInt128)parameters["quorumPpm"] * Power.Of(electorate);
+    private bool HasQuorum =>
+        (UInt128)Count(static _ => true) * 1_000_000 >= (UInt128)parameters["quorumPpm"] * Power.Of(electorate);
 
     private bool HasTwoThirds => Power.IsMoreThanTwoThirds(Count(choice => choice == VoteChoice.Yes), Power.Of(electorate));
 
@@ -46,7 +49,8 @@ internal sealed class ModelProposal(
 
     public bool HasVoted(PublicKey key) => votes.ContainsKey(key);
 
-    public bool TakesVotes(ulong atHeight, long nowMs) => Stage == Stage.Voting && (nowMs < votingEndMs || atHeight < height + 3);
+    public bool TakesVotes(ulong atHeight, long nowMs) =>
+        Stage == Stage.Voting && (nowMs < votingEndMs || atHeight < height + 3);
 
     public bool HasLapsed(long nowMs) =>
         nowMs >= votingEndMs + TimelockMs + (long)Math.Max(parameters["graceMs"], 30 * parameters["blockIntervalMs"]);

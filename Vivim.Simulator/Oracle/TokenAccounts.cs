@@ -33,7 +33,11 @@ internal sealed class TokenAccounts
 
     public void Move(string from, string to, ulong amount)
     {
-        if (this[from] < amount) throw new ViolationException("tokens", $"{from} has {this[from]} units, and pays {amount}");
+        if (this[from] < amount)
+        {
+            throw new ViolationException("tokens", $"{from} has {this[from]} units, and pays {amount}");
+        }
+
         balances[from] = this[from] - amount;
         balances[to] = this[to] + amount;
     }
@@ -59,12 +63,18 @@ internal sealed class TokenAccounts
         Require(Treasury, totals.U64(), this[Treasury]);
         foreach (var (account, balance) in balances)
         {
-            if (Did.TryParse(account, out var did)) Require(account, TokenAmount.FromState(read(GovernanceKey.Balance(did))), balance);
+            if (Did.TryParse(account, out var did))
+            {
+                Require(account, TokenAmount.FromState(read(GovernanceKey.Balance(did))), balance);
+            }
         }
 
         void Require(string what, ulong actual, ulong expected)
         {
-            if (actual != expected) throw new ViolationException("tokens", $"after block {height}, {what} is {actual}, not {expected}");
+            if (actual != expected)
+            {
+                throw new ViolationException("tokens", $"after block {height}, {what} is {actual}, not {expected}");
+            }
         }
     }
 }

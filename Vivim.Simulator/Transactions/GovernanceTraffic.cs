@@ -75,14 +75,16 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
     }
 
     /// <summary>Every seventh proposal is left to lapse.</summary>
-    private static bool IsNeglected(ModelProposal proposal, long nowMs) => proposal.Id % 7 == 3 && !proposal.HasLapsed(nowMs);
+    private static bool IsNeglected(ModelProposal proposal, long nowMs) =>
+        proposal.Id % 7 == 3 && !proposal.HasLapsed(nowMs);
 
     private V1.TransactionBody DrawAnything(List<ModelProposal> open) => random.Below(6) switch
     {
         0 => Vote(DrawId()),
         1 => new() { ExecuteProposal = new() { ProposalId = DrawId() } },
         2 => new() { SubmitProposal = DrawProposal(open) },
-        3 => new() { SignalUpgrade = new() { Version = random.Chance(900) ? ExecutionRules.Trial : ExecutionRules.Newest } },
+        3 =>
+            new() { SignalUpgrade = new() { Version = random.Chance(900) ? ExecutionRules.Trial : ExecutionRules.Newest } },
         4 => new() { Transfer = new() { Recipient = $"{new Did(DidMethod.Vivim, default)}", Amount = 1 } },
         _ => new() { Transfer = new() { Recipient = DrawRecipient(), Amount = (ulong)random.Between(1, 5_000_000) } },
     };
@@ -101,16 +103,22 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
         {
             < 4 => new() { ParameterChange = DrawChange() },
             < 6 => new() { AllocateBudget = DrawPayment(DrawRecipient()) },
-            6 => new() { DistributeRewards = new() { Recipients = { validators.Take(2).Select(key => DrawPayment($"{Did.OfKey(key)}")) } } },
+            6 => new() { DistributeRewards = DrawRewards() },
             7 => new() { Upgrade = new() { Version = ExecutionRules.Trial } },
             8 => new() { StopAgents = new(), Expedited = random.Chance(500) },
             9 => new() { AddWorker = new() { WorkerId = "assistant-1" } },
-            _ => new() { Cancel = new() { ProposalId = open.Count > 0 ? random.Pick(open).Id : DrawId() }, Expedited = true },
+            _ => new() { Cancel = DrawCancel(open), Expedited = true },
         };
         proposal.Title = "drawn";
         proposal.Deposit = random.Chance(50) ? model.NextDeposit - 1 : model.NextDeposit;
         return proposal;
     }
+
+    private V1.DistributeRewards DrawRewards() =>
+        new() { Recipients = { validators.Take(2).Select(key => DrawPayment($"{Did.OfKey(key)}")) } };
+
+    private V1.CancelProposal DrawCancel(List<ModelProposal> open) =>
+        new() { ProposalId = open.Count > 0 ? random.Pick(open).Id : DrawId() };
 
     private V1.ChangeParameter DrawChange()
     {
@@ -119,7 +127,9 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
         return new V1.ChangeParameter { Name = name, Value = (ulong)random.Pick(values), Height = height };
     }
 
-    /// <summary>Up to a ninth of the treasury, so that one payment is mostly within the cap, and two are often not.</summary>
+    /// <summary>
+    /// Up to a ninth of the treasury, so that one payment is mostly within the cap, and two are often not.
+    /// </summary>
     private V1.PaymentEntry DrawPayment(string recipient) =>
         new() { Recipient = recipient, Amount = (ulong)random.Between(1, (int)(TreasuryUnits / 9)) };
 

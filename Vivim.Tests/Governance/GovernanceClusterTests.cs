@@ -51,7 +51,8 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
 
         await AwaitStage(2, V1.ProposalStage.Executed);
         var tasks = await Eventually.ValueAsync(
-            () => Client.OperateWorkers(key).ListTasksAsync(Worker, V1.TaskPhase.Done, "", 10), page => page.Tasks.Count > 0, _ => "no task", Failover);
+            () => Client.OperateWorkers(key).ListTasksAsync(
+                Worker, V1.TaskPhase.Done, "", 10), page => page.Tasks.Count > 0, _ => "no task", Failover);
         Assert.Equal("obeyed: 3 workers of type assistant take tasks", Assert.Single(tasks.Tasks).Outcome);
         Assert.Equal(Budget, (await Client.GetBalanceAsync(recipient)).Balance);
     }
@@ -65,7 +66,9 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
             var joining = isFirst ? "" : $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
             files.Add(new NodeFiles());
             nodes[name] = await NodeProcess.StartAsync(prepared.Node(
-                files[^1], name, isFirst ? seed : FreePort.Next(), more: $"governance.workers.accept = assistant\n{joining}"));
+                files[^1], name, isFirst
+                    ? seed
+                    : FreePort.Next(), more: $"governance.workers.accept = assistant\n{joining}"));
         }
     }
 
@@ -84,5 +87,6 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
     }
 
     private Task<V1.GetProposalResponse> AwaitStage(ulong id, V1.ProposalStage stage) =>
-        Eventually.ValueAsync(() => Client.GetProposalAsync(id), now => now.Proposal.Stage == stage, now => $"{now}", Failover);
+        Eventually.ValueAsync(
+            () => Client.GetProposalAsync(id), now => now.Proposal.Stage == stage, now => $"{now}", Failover);
 }

@@ -38,14 +38,16 @@ public sealed class GovernanceNodeTests : IDisposable
 
         await cli.RunAsync(node, "proof balance ann -o @proof");
         var proof = await cli.RunAsync(null, "proof verify @proof --genesis @data/genesis");
-        Assert.Contains("2500000", $"{proof["claims"]}", StringComparison.Ordinal);
+        Assert.Equal("2500000", (string?)proof["claims"]?[0]?["balance"]);
 
         using var http = new HttpClient { BaseAddress = node.Http };
         var proposal = (await http.GetFromJsonAsync<JsonNode>("/v1/proposals/1"))!["proposal"]!;
-        Assert.Equal(("1", "250", "2000"), ($"{proposal["yes"]}", $"{proposal["oldValue"]}", $"{proposal["content"]!["parameterChange"]!["value"]}"));
+        Assert.Equal(("1", "250"), ($"{proposal["yes"]}", $"{proposal["oldValue"]}"));
+        Assert.Equal("2000", $"{proposal["content"]!["parameterChange"]!["value"]}");
         using var unknown = await http.GetAsync("/v1/proposals/2");
         Assert.Equal(HttpStatusCode.NotFound, unknown.StatusCode);
-        using var direct = await http.PostAsJsonAsync("/v1/governance/parameters", new { name = "quotaActions", value = 500 });
+        using var direct = await http.PostAsJsonAsync(
+            "/v1/governance/parameters", new { name = "quotaActions", value = 500 });
         Assert.Contains("ONLY_BY_PROPOSAL", await direct.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
@@ -54,7 +56,10 @@ public sealed class GovernanceNodeTests : IDisposable
     {
         await using (var node = await NodeProcess.StartAsync(files, $"{Quick}, governance.workers.accept = assistant"))
         {
-            foreach (var order in new[] { "add-worker assistant-2", "add-worker pool-9", "stop-agents" }) await Pass(node, order);
+            foreach (var order in new[] { "add-worker assistant-2", "add-worker pool-9", "stop-agents" })
+            {
+                await Pass(node, order);
+            }
 
             Assert.Equal("obeyed: 3 workers of type assistant take tasks", await ReadOutcome(node, 1));
             Assert.Equal("declined: pool is not in governance.workers.accept", await ReadOutcome(node, 2));
@@ -88,7 +93,7 @@ public sealed class GovernanceNodeTests : IDisposable
             var exit = await old.ExitAsync();
             var log = string.Join('\n', old.Output) + exit.Error;
             Assert.Contains($"proposal 1 plans rules-version 4 from height {height}", log, StringComparison.Ordinal);
-            Assert.Contains($"height {height} needs rules-version 4, this program knows 3: upgrade it", exit.Error, StringComparison.Ordinal);
+            Assert.Contains($"height {height} needs rules-version 4, this program knows 3", exit.Error, StringComparison.Ordinal);
         }
 
         await using var node = await NodeProcess.StartAsync(files, "testing.trial-rules = true");
@@ -104,7 +109,8 @@ public sealed class GovernanceNodeTests : IDisposable
 
     private async Task<string?> ReadOutcome(NodeProcess node, ulong id)
     {
-        await Eventually.Async(async () => (await node.Client.GetProposalAsync(id)).Proposal.Stage == V1.ProposalStage.Executed);
+        await Eventually.Async(
+            async () => (await node.Client.GetProposalAsync(id)).Proposal.Stage == V1.ProposalStage.Executed);
         return await Eventually.ValueAsync(
             async () => (string?)(await cli.RunAsync(node, "workers tasks governance-0 --phase done"))["tasks"]!.AsArray()
                 .FirstOrDefault(task => (string?)task!["id"] == $"proposal-{id}")?["outcome"],

@@ -9,7 +9,9 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
 
-/// <summary>A chain with tokens, whose validators have a power of 1 and 1,000 VIV each. Blocks are a second apart.</summary>
+/// <summary>
+/// A chain with tokens, whose validators have a power of 1 and 1,000 VIV each. Blocks are a second apart.
+/// </summary>
 internal sealed class GovernedChain
 {
     public const ulong Viv = TokenAmount.UnitsPerViv;
@@ -39,7 +41,9 @@ internal sealed class GovernedChain
             Parameters = terms ?? Terms,
         };
         Chain = new TestChain(
-            rulesVersion: 3, validators: TestChain.Validators(validators), tokens: hasTokens ? Allocation : null, newestRules: newestRules);
+            rulesVersion: 3, validators: TestChain.Validators(validators), tokens: hasTokens
+                ? Allocation
+                : null, newestRules: newestRules);
     }
 
     public TestChain Chain { get; }

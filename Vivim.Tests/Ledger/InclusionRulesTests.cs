@@ -55,7 +55,7 @@ public sealed class InclusionRulesTests
         },
         {
             "an approval by anybody", Alice.Approve(Bob, Bob.Register(), 1), RefusalReason.NotAnAuthority,
-            "only those change the validators"
+            "only those may send this action"
         },
         { "a proposal by an authority", new Person("validator").Propose(Bob, 1, 0), null, "" },
         {

@@ -32,7 +32,8 @@ public sealed class ProposalTests
 
         Assert.Equal(TestChain.Parameters.QuotaActions, chain.System.Parameters.QuotaActions);
         Assert.Equal("PROPOSAL_ENDED", chain.Execute(id));
-        Assert.Equal((500U, chain.Chain.NextHeight), (chain.System.Parameters.QuotaActions, chain.GetProposal(id).EffectiveHeight));
+        Assert.Equal(
+            (500U, chain.Chain.NextHeight), (chain.System.Parameters.QuotaActions, chain.GetProposal(id).EffectiveHeight));
         Assert.Equal(Funds, chain.GetBalance(Proposer.KeyDid));
         Assert.Equal("PROPOSAL_UNKNOWN", chain.Execute(id + 1));
     }
@@ -197,7 +198,10 @@ public sealed class ProposalTests
         var bob = new Person("bob");
         var rewards = new V1.SubmitProposal
         {
-            DistributeRewards = new() { Recipients = { Budget(Ann.KeyDid, Viv).AllocateBudget, Budget(bob.KeyDid, 40 * Viv).AllocateBudget } },
+            DistributeRewards = new()
+            {
+                Recipients = { Budget(Ann.KeyDid, Viv).AllocateBudget, Budget(bob.KeyDid, 40 * Viv).AllocateBudget },
+            },
         };
         Assert.Equal("TREASURY_LIMIT", chain.Send(Proposer, Submit(Budget(Ann.KeyDid, (100 * Viv) + 1))));
         Assert.Equal("PERSON_UNKNOWN", chain.Send(Proposer, Submit(Budget(Ann.Did, 1))));
@@ -208,7 +212,8 @@ public sealed class ProposalTests
 
         chain.Chain.NextTimeMs += (long)TimeSpan.FromDays(30).TotalMilliseconds;
         chain.Enact(rewards);
-        Assert.Equal((61 * Viv, 40 * Viv, 899 * Viv), (chain.GetBalance(Ann.KeyDid), chain.GetBalance(bob.KeyDid), chain.Treasury));
+        Assert.Equal(
+            (61 * Viv, 40 * Viv, 899 * Viv), (chain.GetBalance(Ann.KeyDid), chain.GetBalance(bob.KeyDid), chain.Treasury));
     }
 
     [Theory]
@@ -259,7 +264,8 @@ public sealed class ProposalTests
         Assert.Equal((Stage.Executed, Stage.Failed), (chain.Advance(first), chain.Advance(second)));
         Assert.Equal(ReceiptCode.ParametersConflict, chain.GetProposal(second).Failure);
         Assert.Equal(500UL, Assert.Single(ParameterSchedule.Read(chain.Chain.Ledger.State)).Height);
-        Assert.Equal("SCHEDULE_IMPOSSIBLE", chain.Send(Proposer, Submit(Change("quotaActions", 500, height: ulong.MaxValue))));
+        Assert.Equal(
+            "SCHEDULE_IMPOSSIBLE", chain.Send(Proposer, Submit(Change("quotaActions", 500, height: ulong.MaxValue))));
     }
 
     [Fact]
@@ -268,7 +274,8 @@ public sealed class ProposalTests
         chain.Enact(Change("registrationWorkBits", 2));
         chain.CommitUpTo(chain.Chain.NextHeight);
         Assert.Empty(chain.Chain.Assemble([Ann.Register()]).Transactions);
-        Assert.Equal(ReceiptCode.Ok, chain.Chain.Commit(Ann.Pay(Ann.Work(chain.System.Work.Anchor, bits: 3))).Receipts[0].Code);
+        Assert.Equal(
+            ReceiptCode.Ok, chain.Chain.Commit(Ann.Pay(Ann.Work(chain.System.Work.Anchor, bits: 3))).Receipts[0].Code);
 
         chain.Enact(Change("registrationWorkBits", 0));
         chain.CommitUpTo(chain.Chain.NextHeight);

@@ -25,7 +25,8 @@ public sealed class TokenTests
         Assert.Equal("OK", chain.Send(Rich, Transfer(Ann.Did, 5, fee: 1)));
         Assert.Equal("OK", chain.Send(Ann, Transfer(Ann.Did, 5)));
 
-        Assert.Equal((Funds - 8, 5UL, Funds + 3), (chain.GetBalance(Rich.KeyDid), chain.GetBalance(Ann.Did), chain.Treasury));
+        Assert.Equal(
+            (Funds - 8, 5UL, Funds + 3), (chain.GetBalance(Rich.KeyDid), chain.GetBalance(Ann.Did), chain.Treasury));
         Assert.Equal(5 * Funds, chain.SumTokens());
     }
 
@@ -42,11 +43,13 @@ public sealed class TokenTests
     [Fact]
     public void A_block_cannot_spend_a_balance_twice()
     {
-        TransactionEnvelope[] transfers = [chain.Sign(Rich, Transfer(Ann.KeyDid, Funds)), chain.Sign(Rich, Transfer(Ann.KeyDid, 1), ahead: 1)];
+        TransactionEnvelope[] transfers =
+            [chain.Sign(Rich, Transfer(Ann.KeyDid, Funds)), chain.Sign(Rich, Transfer(Ann.KeyDid, 1), ahead: 1)];
 
         Assert.Single(chain.Chain.Assemble(transfers).Transactions);
         Assert.Contains(
-            "BALANCE_TOO_LOW", chain.Chain.Ledger.Judge(chain.Chain.Make(transfers), static _ => false), StringComparison.Ordinal);
+            "BALANCE_TOO_LOW", chain.Chain.Ledger.Judge(
+                chain.Chain.Make(transfers), static _ => false), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,7 +97,8 @@ public sealed class TokenTests
         Assert.Equal("FEE_TOO_LOW", priced.Send(Rich, proposal));
         Assert.Equal("OK", priced.Send(Rich, new V1.TransactionBody(proposal) { Fee = 10 }));
         Assert.Equal("OK", priced.Vote(Rich, 1));
-        Assert.Equal("OK", priced.Send(priced.Register("ann"), new() { Follow = new() { Followee = $"{priced.Register("bob").Did}" } }));
+        var follow = new V1.Follow { Followee = $"{priced.Register("bob").Did}" };
+        Assert.Equal("OK", priced.Send(priced.Register("ann"), new() { Follow = follow }));
     }
 
     [Fact]
@@ -108,7 +112,8 @@ public sealed class TokenTests
         Assert.Equal("NOT_AN_AUTHORITY", bare.Send(bare.Register("ann"), new() { ApproveAllocation = agreed.ToMessage() }));
         Assert.Equal("PARAMETER_INVALID", Approve(0, agreed with { Parameters = Terms with { EpochHeights = 0 } }));
         Assert.Equal("PARAMETER_INVALID", Approve(0, agreed with { Treasury = long.MaxValue }));
-        Assert.Equal(["OK", "OK", "OK"], [Approve(0, agreed), Approve(1, agreed), Approve(2, agreed with { Treasury = 1 })]);
+        Assert.Equal(
+            ["OK", "OK", "OK"], [Approve(0, agreed), Approve(1, agreed), Approve(2, agreed with { Treasury = 1 })]);
         Assert.Equal("TOKENS_MISSING", bare.Send(Rich, Transfer(Ann.Did, 1)));
         Assert.Equal("FEE_NOT_ZERO", bare.Send(Rich, Transfer(Ann.Did, 1, fee: 1)));
 
@@ -125,7 +130,8 @@ public sealed class TokenTests
     {
         var random = new SeededRandom(seed, stream: 0);
         var keys = chain.Validators.Select(validator => validator.Key.PublicKey).ToList();
-        var governed = new GovernedChain(terms: Terms with { VotingMs = 6_000, ExpeditedVotingMs = 2_000, TimelockMs = 3_000 });
+        var governed = new GovernedChain(
+            terms: Terms with { VotingMs = 6_000, ExpeditedVotingMs = 2_000, TimelockMs = 3_000 });
         var model = new GovernanceModel(governed.Chain.Genesis);
         var traffic = new GovernanceTraffic(model, keys, random);
         var members = keys.ConvertAll(key => new Member(key, 1));
@@ -134,7 +140,8 @@ public sealed class TokenTests
         {
             var time = governed.Chain.NextTimeMs;
             var block = governed.Chain.Assemble(
-                random.Shuffled(governed.Validators).Select(sender => governed.Sign(sender, traffic.Draw(sender.Key.PublicKey, time))));
+                random.Shuffled(governed.Validators).Select(
+                    sender => governed.Sign(sender, traffic.Draw(sender.Key.PublicKey, time))));
             model.Check(block, members, members, governed.Chain.Commit(block).Receipts, governed.Chain.Ledger.State.Get);
         }
 
@@ -147,7 +154,8 @@ public sealed class TokenTests
     public void Extreme_amounts_make_no_rule_throw_and_keep_the_supply(int seed)
     {
         var random = new Random(seed);
-        var governed = new GovernedChain(terms: Terms with { VotingMs = 3_000, ExpeditedVotingMs = 1_000, TimelockMs = 1_000 });
+        var governed = new GovernedChain(
+            terms: Terms with { VotingMs = 3_000, ExpeditedVotingMs = 1_000, TimelockMs = 1_000 });
         Person[] people = [.. governed.Validators, Ann, new("bob")];
         Did[] accounts = [.. people.SelectMany(person => new[] { person.Did, person.KeyDid })];
         ulong[] numbers = [0, 0, 1, 1, 2, 3, Viv, 90 * Viv, Funds / 2, Funds, uint.MaxValue, long.MaxValue, ulong.MaxValue];
@@ -167,8 +175,10 @@ public sealed class TokenTests
 
         for (var height = 1; height <= 40; height++)
         {
-            var signed = people.SelectMany(sender => Enumerable.Range(0, 3).Select(ahead => governed.Sign(sender, Draw(sender), (ulong)ahead)));
-            governed.Chain.Commit(governed.Chain.Assemble(signed.Where(envelope => Transaction.TryDecode(envelope, out _, out _))));
+            var signed = people.SelectMany(
+                sender => Enumerable.Range(0, 3).Select(ahead => governed.Sign(sender, Draw(sender), (ulong)ahead)));
+            governed.Chain.Commit(
+                governed.Chain.Assemble(signed.Where(envelope => Transaction.TryDecode(envelope, out _, out _))));
         }
 
         Assert.Equal(5 * Funds, governed.SumTokens());

@@ -70,8 +70,9 @@ public sealed class UpgradeProposalTests
     {
         var chain = new GovernedChain();
         var validator = chain.Validators[0];
+        var proposal = GovernedChain.Submit(new() { Upgrade = new() { Version = version } });
 
-        Assert.Equal("UPGRADE_IMPOSSIBLE", chain.Send(validator, GovernedChain.Submit(new() { Upgrade = new() { Version = version } })));
+        Assert.Equal("UPGRADE_IMPOSSIBLE", chain.Send(validator, proposal));
         Assert.Equal("UPGRADE_IMPOSSIBLE", chain.Send(validator, new() { SignalUpgrade = new() { Version = version } }));
     }
 
@@ -79,7 +80,8 @@ public sealed class UpgradeProposalTests
     {
         foreach (var index in validators)
         {
-            Assert.Equal("OK", chain.Send(chain.Validators[index], new() { SignalUpgrade = new() { Version = ExecutionRules.Trial } }));
+            var signal = new V1.SignalUpgrade { Version = ExecutionRules.Trial };
+            Assert.Equal("OK", chain.Send(chain.Validators[index], new() { SignalUpgrade = signal }));
         }
     }
 }

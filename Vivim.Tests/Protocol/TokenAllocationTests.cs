@@ -24,7 +24,8 @@ public sealed class TokenAllocationTests
     [InlineData("1e3", null)]
     [InlineData(".", null)]
     [InlineData("", null)]
-    public void An_amount_is_read_exactly_or_not_at_all(string text, ulong? units) => Assert.Equal(units, TokenAmount.Parse(text));
+    public void An_amount_is_read_exactly_or_not_at_all(string text, ulong? units) =>
+        Assert.Equal(units, TokenAmount.Parse(text));
 
     [SeededProperty]
     public void A_formatted_amount_reads_back(uint high, uint low)
@@ -46,7 +47,8 @@ public sealed class TokenAllocationTests
         ];
 
         Assert.All(others, other => Assert.NotEqual(Genesis.Hash, (Genesis with { Tokens = other }).Hash));
-        Assert.Equal(Genesis.Hash, (Genesis with { Tokens = Tokens with { Accounts = [.. Tokens.Accounts.Reverse()] } }).Hash);
+        Assert.Equal(
+            Genesis.Hash, (Genesis with { Tokens = Tokens with { Accounts = [.. Tokens.Accounts.Reverse()] } }).Hash);
         Assert.Equal(Genesis.Hash, GenesisFile.FromJson(Genesis.ToJson()).Hash);
     }
 

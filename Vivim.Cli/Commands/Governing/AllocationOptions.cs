@@ -14,7 +14,8 @@ internal sealed class AllocationOptions
         HelpName = "DID=VIV",
     };
 
-    private readonly Option<ulong?> treasury = GovernanceArguments.AmountOption("--treasury", "The tokens that only proposals spend");
+    private readonly Option<ulong?> treasury = GovernanceArguments.AmountOption(
+        "--treasury", "The tokens that only proposals spend");
 
     private readonly Option<bool> development = new("--development")
     {

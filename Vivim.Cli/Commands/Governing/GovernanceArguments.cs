@@ -13,12 +13,14 @@ internal static class GovernanceArguments
 {
     private const string AmountForm = "VIV with at most six decimals, such as 12.5";
 
-    public static Argument<ulong> Amount() => new("VIV") { Description = "The amount, such as 12.5", CustomParser = ParseAmount };
+    public static Argument<ulong> Amount() =>
+        new("VIV") { Description = "The amount, such as 12.5", CustomParser = ParseAmount };
 
     public static Option<ulong?> AmountOption(string name, string description) =>
         new(name) { Description = description, HelpName = "VIV", CustomParser = result => ParseAmount(result) };
 
-    public static Option<ulong?> Fee() => AmountOption("--fee", "A higher fee than the chain's minimum, to enter a full block first");
+    public static Option<ulong?> Fee() =>
+        AmountOption("--fee", "A higher fee than the chain's minimum, to enter a full block first");
 
     public static Argument<ulong> ProposalId() => new("ID")
     {
@@ -46,15 +48,19 @@ internal static class GovernanceArguments
     public static bool IsNameOf(string typed, string parameter) =>
         typed.Replace("-", "").Replace("_", "").Equals(parameter, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reads a value with its unit, or as a plain number in the unit that its name says. Tokens are in VIV.</summary>
+    /// <summary>
+    /// Reads a value with its unit, or as a plain number in the unit that its name says. Tokens are in VIV.
+    /// </summary>
     /// <exception cref="CommandFailedException">The text is no such value.</exception>
     public static ulong ParseValue(string name, V1.ParameterUnit unit, string text)
     {
         var (value, form) = unit switch
         {
             V1.ParameterUnit.Tokens => (TokenAmount.Parse(text), AmountForm),
-            V1.ParameterUnit.Milliseconds => (ParseCount(text) ?? ParseMilliseconds(text), "a duration, such as 500ms, 90s or 3d"),
-            V1.ParameterUnit.PartsPerMillion => (ParseCount(text) ?? ParsePercent(text), "a share, such as 33.4% or 334000"),
+            V1.ParameterUnit.Milliseconds =>
+                (ParseCount(text) ?? ParseMilliseconds(text), "a duration, such as 500ms, 90s or 3d"),
+            V1.ParameterUnit.PartsPerMillion =>
+                (ParseCount(text) ?? ParsePercent(text), "a share, such as 33.4% or 334000"),
             V1.ParameterUnit.Bytes => (ParseCount(text) ?? (ulong?)Quantity.ParseBytes(text), "a size, such as 4MiB"),
             _ => (ParseCount(text), "a whole number"),
         };
@@ -65,7 +71,8 @@ internal static class GovernanceArguments
     {
         var text = result.Tokens[0].Value;
         if (TokenAmount.Parse(text) is { } units) return units;
-        result.AddError($"'{text}' is not an amount: write {AmountForm}, up to {TokenAmount.Format(TokenAmount.MaxSupply)}");
+        result.AddError(
+            $"'{text}' is not an amount: write {AmountForm}, up to {TokenAmount.Format(TokenAmount.MaxSupply)}");
         return 0;
     }
 
@@ -81,7 +88,8 @@ internal static class GovernanceArguments
 
     private static ulong? ParsePercent(string text) =>
         text.EndsWith('%')
-        && decimal.TryParse(text[..^1].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)
+        && decimal.TryParse(
+            text[..^1].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)
         && percent <= 100
         && decimal.IsInteger(percent * 10_000)
             ? (ulong)(percent * 10_000)

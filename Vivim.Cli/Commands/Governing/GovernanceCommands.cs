@@ -38,7 +38,8 @@ internal static class GovernanceCommands
         var open = new Option<bool>("--open") { Description = "Only those that are being voted on, or are queued" };
         var limit = LimitOption.Of("Proposals to show", usual: 20, most: MaxPageSize);
         var before = new Option<ulong>("--before") { Description = "Only lower numbers than this", HelpName = "ID" };
-        return vivim.Run(new("list", "List proposals, newest first") { open, limit, before }, async (context, cancellationToken) =>
+        var command = new Command("list", "List proposals, newest first") { open, limit, before };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var arguments = context.Arguments;
             var listed = await context.Client.ListProposalsAsync(
@@ -63,7 +64,8 @@ internal static class GovernanceCommands
     {
         var id = GovernanceArguments.ProposalId();
         var wait = new Option<bool>("--wait") { Description = "Wait until it is executed, or has ended otherwise" };
-        return vivim.Run(new("show", "Show a proposal, its votes and its timeline") { id, wait }, async (context, cancellationToken) =>
+        var command = new Command("show", "Show a proposal, its votes and its timeline") { id, wait };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var client = context.Client;
             var answer = await client.GetProposalAsync(context.Arguments.GetValue(id), cancellationToken);
@@ -79,7 +81,11 @@ internal static class GovernanceCommands
             context.ShowAnswer(answer, page =>
             {
                 ProposalOutput.Print(page, answer.Proposal);
-                if (governance.Upgrade?.ProposalId == answer.Proposal.Id) ProposalOutput.Print(page, governance.Upgrade, governance.Height);
+                if (governance.Upgrade?.ProposalId == answer.Proposal.Id)
+                {
+                    ProposalOutput.Print(page, governance.Upgrade, governance.Height);
+                }
+
                 ProposalOutput.Print(page, answer.Electors);
             });
             return ExitCodes.Success;
@@ -95,12 +101,16 @@ internal static class GovernanceCommands
             CustomParser = static result =>
             {
                 var text = result.Tokens[0].Value;
-                var found = Enum.GetValues<V1.VoteChoice>().FirstOrDefault(one => $"{one}".Equals(text, StringComparison.OrdinalIgnoreCase));
+                var found = Enum.GetValues<V1.VoteChoice>()
+                    .FirstOrDefault(one => $"{one}".Equals(text, StringComparison.OrdinalIgnoreCase));
                 if (found == V1.VoteChoice.Unspecified) result.AddError($"'{text}' is not yes, no, abstain or veto");
                 return found;
             },
         };
-        var command = new Command("vote", "Vote with a validator's key, or for all validators that have appointed you") { id, choice };
+        var command = new Command("vote", "Vote with a validator's key, or for all validators that have appointed you")
+        {
+            id, choice,
+        };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenAccountKey();
@@ -112,7 +122,11 @@ internal static class GovernanceCommands
     }
 
     private static async Task CastAsync(
-        CommandContext context, SigningKey key, V1.GetProposalResponse found, V1.VoteChoice choice, CancellationToken cancellationToken)
+        CommandContext context,
+        SigningKey key,
+        V1.GetProposalResponse found,
+        V1.VoteChoice choice,
+        CancellationToken cancellationToken)
     {
         var id = found.Proposal.Id;
         var own = Did.OfKey(key.PublicKey).ToString();
@@ -132,13 +146,14 @@ internal static class GovernanceCommands
                 + "each can let a registered person vote for it, with: vivim gov appoint WHO");
         }
 
-        await Task.WhenAll(represented.Select(one => person.VoteAsync(id, choice, Did.Parse(one.Elector), cancellationToken)));
+        await Task.WhenAll(
+            represented.Select(one => person.VoteAsync(id, choice, Did.Parse(one.Elector), cancellationToken)));
     }
 
     private static Command Execute(CommandRunner vivim)
     {
         var id = GovernanceArguments.ProposalId();
-        var command = new Command("execute", "Close a voting, or run a proposal after its timelock. Validators' nodes do so too") { id };
+        var command = new Command("execute", "Close a voting, or run a proposal that is due, as validators' nodes do") { id };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenAccountKey();
@@ -153,7 +168,10 @@ internal static class GovernanceCommands
     {
         var who = new Argument<string?>("WHO") { Description = "A registered person", Arity = ArgumentArity.ZeroOrOne };
         var nobody = new Option<bool>("--nobody") { Description = "End the appointment" };
-        var command = new Command("appoint", "With a validator's key, let a person cast its votes, as in the web app") { who, nobody };
+        var command = new Command("appoint", "With a validator's key, let a person cast its votes, as in the web app")
+        {
+            who, nobody,
+        };
         command.Validators.Add(result =>
         {
             var isNamed = result.GetResult(who)?.Tokens.Count > 0;
@@ -162,7 +180,9 @@ internal static class GovernanceCommands
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenAccountKey();
-            Did? voter = context.Arguments.GetValue(who) is { } name ? await context.ResolveAsync(name, cancellationToken) : null;
+            Did? voter = context.Arguments.GetValue(who) is { } name
+                ? await context.ResolveAsync(name, cancellationToken)
+                : null;
             var validator = context.Client.AsValidator(key);
             var receipt = await validator.AppointVoterAsync(voter, cancellationToken);
             context.Terminal.Show(
@@ -182,10 +202,14 @@ internal static class GovernanceCommands
             Description = "Change a parameter of governance, such as votingMs=3d. May be repeated",
             HelpName = "NAME=VALUE",
         };
-        var command = new Command("allocate", "Agree, with a validator's key, to the tokens of a chain that has none") { parameters };
+        var command = new Command("allocate", "Agree, with a validator's key, to the tokens of a chain that has none")
+        {
+            parameters,
+        };
         return vivim.Run(options.AddTo(command), async (context, cancellationToken) =>
         {
-            var allocation = options.Read(context, context.Arguments.GetValue(parameters) ?? []) ?? throw AllocationOptions.NeedsAccount();
+            var allocation = options.Read(context, context.Arguments.GetValue(parameters) ?? [])
+                ?? throw AllocationOptions.NeedsAccount();
             using var key = context.OpenAccountKey();
             await context.Client.AsValidator(key).ApproveAllocationAsync(allocation, cancellationToken);
             var hasTokens = (await context.Client.GetGovernanceAsync(cancellationToken)).HasTokens;
@@ -193,7 +217,7 @@ internal static class GovernanceCommands
                 new { hash = $"{allocation.Hash}", supply = $"{allocation.Supply}", hasTokens },
                 ("allocation", allocation.Hash),
                 ("supply", TokenAmount.Format(allocation.Supply)),
-                ("decided", hasTokens ? "yes: the chain has tokens" : "not yet: more validators must approve the same allocation"));
+                ("decided", hasTokens ? "yes: the chain has tokens" : "not yet: more validators must approve the same"));
             return ExitCodes.Success;
         });
     }

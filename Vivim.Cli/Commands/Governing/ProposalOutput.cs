@@ -47,7 +47,10 @@ internal static class ProposalOutput
             ["parameter", "value", "a proposal may set", "meaning"],
             governance.Parameters.Select(parameter => (object?[])
             [
-                parameter.Name, Parameter.Format(parameter.Unit, parameter.Value), DescribeBounds(parameter), parameter.Description,
+                parameter.Name,
+                Parameter.Format(parameter.Unit, parameter.Value),
+                DescribeBounds(parameter),
+                parameter.Description,
             ]));
         if (!governance.HasTokens)
         {
@@ -55,11 +58,12 @@ internal static class ProposalOutput
             return;
         }
 
+        var spendable = TokenAmount.Format(governance.Spendable);
         page.Line($"* needs yes from more than two thirds of the voting power");
         page.Fields(
         [
             ("supply", TokenAmount.Format(governance.Supply)),
-            ("treasury", $"{TokenAmount.Format(governance.Treasury)}, of which {TokenAmount.Format(governance.Spendable)} can be spent now"),
+            ("treasury", $"{TokenAmount.Format(governance.Treasury)}, of which {spendable} can be spent now"),
             ("next deposit", TokenAmount.Format(governance.NextDeposit)),
             ("height", $"{governance.Height}, in epoch {governance.Epoch}"),
             ("scheduled", governance.Scheduled.Count == 0 ? null : governance.Scheduled.Select(DescribeScheduled)),
@@ -108,7 +112,9 @@ internal static class ProposalOutput
             yield return $"{UtcTime.Of(proposal.ExpeditedEndMs)}  two thirds can close the voting early";
         }
 
-        yield return isVoting ? $"{UtcTime.Of(proposal.VotingEndMs)}  voting ends" : $"{UtcTime.Of(proposal.ClosedMs)}  voting closed";
+        yield return isVoting
+            ? $"{UtcTime.Of(proposal.VotingEndMs)}  voting ends"
+            : $"{UtcTime.Of(proposal.ClosedMs)}  voting closed";
         if (proposal.EndedMs > 0)
         {
             yield return $"{UtcTime.Of(proposal.EndedMs)}  {NameOf(proposal.Stage)}";
@@ -125,7 +131,8 @@ internal static class ProposalOutput
             + (parameter.NeedsSupermajority ? " *" : "");
 
     private static string DescribeScheduled(V1.ScheduledChange change) =>
-        $"proposal {change.ProposalId} will {ActionSummary.Of(new GovernanceAction.ChangeParameter(change.Name, change.Value, change.Height))}";
+        $"proposal {change.ProposalId} will "
+        + ActionSummary.Of(new GovernanceAction.ChangeParameter(change.Name, change.Value, change.Height));
 
     private static string FormatShare(ulong ppm) => Parameter.Format(V1.ParameterUnit.PartsPerMillion, ppm);
 }

@@ -14,7 +14,8 @@ internal static class ProposeCommands
     private delegate Task<V1.SubmitProposal> ActionReader(
         CommandContext context, V1.GetGovernanceResponse governance, CancellationToken cancellationToken);
 
-    public static Command Build(CommandRunner vivim) => new("propose", "Ask the validators to decide something, for a deposit")
+    public static Command Build(CommandRunner vivim) =>
+        new("propose", "Ask the validators to decide something, for a deposit")
     {
         ChangeParameter(vivim),
         Upgrade(vivim),
@@ -35,11 +36,13 @@ internal static class ProposeCommands
         {
             var typed = context.Arguments.GetRequiredValue(name);
             var parameter = governance.Parameters.FirstOrDefault(one => GovernanceArguments.IsNameOf(typed, one.Name))
-                ?? throw new CommandFailedException("BAD_PARAMETER", $"there is no parameter '{typed}'; see: vivim gov params");
+                ?? throw new CommandFailedException(
+                    "BAD_PARAMETER", $"there is no parameter '{typed}'; see: vivim gov params");
             var change = new V1.ChangeParameter
             {
                 Name = parameter.Name,
-                Value = GovernanceArguments.ParseValue(parameter.Name, parameter.Unit, context.Arguments.GetRequiredValue(value)),
+                Value = GovernanceArguments.ParseValue(
+                    parameter.Name, parameter.Unit, context.Arguments.GetRequiredValue(value)),
                 Height = context.Arguments.GetValue(height),
             };
             return Task.FromResult(new V1.SubmitProposal { ParameterChange = change });
@@ -65,13 +68,18 @@ internal static class ProposeCommands
         return Propose(vivim, command, async (context, _, cancellationToken) =>
         {
             var recipient = await context.FindRecipientAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            return new() { AllocateBudget = new() { Recipient = $"{recipient}", Amount = context.Arguments.GetValue(amount) } };
+            var payment = new V1.PaymentEntry { Recipient = $"{recipient}", Amount = context.Arguments.GetValue(amount) };
+            return new() { AllocateBudget = payment };
         });
     }
 
     private static Command Rewards(CommandRunner vivim)
     {
-        var payments = new Argument<string[]>("WHO=VIV") { Description = "Up to 48 recipients", Arity = ArgumentArity.OneOrMore };
+        var payments = new Argument<string[]>("WHO=VIV")
+        {
+            Description = "Up to 48 recipients",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var command = new Command("rewards", "Pay several from the treasury, all or none") { payments };
         return Propose(vivim, command, async (context, _, cancellationToken) =>
         {
@@ -138,7 +146,8 @@ internal static class ProposeCommands
             content.Title = arguments.GetValue(title)?.Trim() ?? Summarize(content);
 
             var proposer = await context.OpenAccountAsync(key, cancellationToken);
-            var proposal = await proposer.ProposeAsync(content, arguments.GetValue(fee) ?? governance.MinFee, cancellationToken);
+            var proposal = await proposer.ProposeAsync(
+                content, arguments.GetValue(fee) ?? governance.MinFee, cancellationToken);
             context.ShowAnswer(proposal, page => ProposalOutput.Print(page, proposal));
             context.Terminal.Remark($"Validators vote with: vivim gov vote {proposal.Id} yes");
             return ExitCodes.Success;

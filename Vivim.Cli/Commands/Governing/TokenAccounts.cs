@@ -15,7 +15,11 @@ internal static class TokenAccounts
     /// <summary>Reads the key that --key names. The caller disposes it.</summary>
     public static SigningKey OpenAccountKey(this CommandContext context)
     {
-        if (context.HasKey || context.Arguments.GetResult(GlobalOptions.Key) is { Implicit: false }) return context.OpenKey();
+        if (context.HasKey || context.Arguments.GetResult(GlobalOptions.Key) is { Implicit: false })
+        {
+            return context.OpenKey();
+        }
+
         throw new CommandFailedException(
             "KEY_NOT_FOUND",
             "name a key with --key. A new chain's tokens and votes are its validators', as in: --key data/keys/validator.key");
@@ -27,7 +31,9 @@ internal static class TokenAccounts
         this CommandContext context, CancellationToken cancellationToken)
     {
         var governance = await context.Client.GetGovernanceAsync(cancellationToken);
-        return governance.HasTokens ? governance : throw new CommandFailedException("TOKENS_MISSING", governance.ActivationHint);
+        return governance.HasTokens
+            ? governance
+            : throw new CommandFailedException("TOKENS_MISSING", governance.ActivationHint);
     }
 
     /// <summary>Acts for the person that a key signs for, or else as the key itself, which suits a validator.</summary>
@@ -48,7 +54,8 @@ internal static class TokenAccounts
     }
 
     /// <summary>Finds whom to pay. It asks before it trusts a profile's name.</summary>
-    public static async Task<Did> FindRecipientAsync(this CommandContext context, string who, CancellationToken cancellationToken)
+    public static async Task<Did> FindRecipientAsync(
+        this CommandContext context, string who, CancellationToken cancellationToken)
     {
         var found = await context.People.FindAsync(who, context.Client, cancellationToken);
         return found.IsGuess
@@ -57,17 +64,20 @@ internal static class TokenAccounts
     }
 
     /// <summary>Finds whose balance to read. Without a name it is that of the key that --key names.</summary>
-    public static async Task<Did> FindHolderAsync(this CommandContext context, string? who, CancellationToken cancellationToken)
+    public static async Task<Did> FindHolderAsync(
+        this CommandContext context, string? who, CancellationToken cancellationToken)
     {
         if (who is not null)
         {
-            return await context.FindOwnerAsync(await context.FindForReadingAsync(who, cancellationToken), cancellationToken);
+            return await context.FindOwnerAsync(
+                await context.FindForReadingAsync(who, cancellationToken), cancellationToken);
         }
 
         using var key = context.OpenAccountKey();
         return await context.FindOwnerAsync(Did.OfKey(key.PublicKey), cancellationToken);
     }
 
-    private static async Task<Did> FindOwnerAsync(this CommandContext context, Did did, CancellationToken cancellationToken) =>
+    private static async Task<Did> FindOwnerAsync(
+        this CommandContext context, Did did, CancellationToken cancellationToken) =>
         await context.People.TryResolveAsync(did, context.Client, cancellationToken) ?? did;
 }

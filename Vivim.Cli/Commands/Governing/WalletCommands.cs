@@ -19,7 +19,8 @@ internal static class WalletCommands
             (context, cancellationToken) => ShowBalanceAsync(context, who: null, cancellationToken));
     }
 
-    private static async Task<int> ShowBalanceAsync(CommandContext context, string? who, CancellationToken cancellationToken)
+    private static async Task<int> ShowBalanceAsync(
+        CommandContext context, string? who, CancellationToken cancellationToken)
     {
         await context.RequireTokensAsync(cancellationToken);
         var did = await context.FindHolderAsync(who, cancellationToken);

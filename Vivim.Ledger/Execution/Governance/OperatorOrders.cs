@@ -17,5 +17,6 @@ public static class OperatorOrders
         state.ReadList(GovernanceKey.Orders, static (ref CanonicalReader reader) => reader.U64());
 
     internal static void Add(WriteSet state, ulong proposalId) => state.WriteList<ulong>(
-        GovernanceKey.Orders, [.. Read(state).Append(proposalId).TakeLast(MaxCount)], static (id, writer) => writer.U64(id));
+        GovernanceKey.Orders, [.. Read(state).Append(proposalId).TakeLast(MaxCount)], static (id, writer) =>
+            writer.U64(id));
 }

@@ -25,7 +25,8 @@ public static class ParameterSchedule
     /// <summary>Lists the changes in the order in which they apply.</summary>
     public static List<ScheduledChange> Read(IStateReader state) => state.ReadList(
         GovernanceKey.ScheduledChanges,
-        static (ref CanonicalReader reader) => new ScheduledChange(reader.U64(), reader.Text(64), reader.U64(), reader.U64()));
+        static (ref CanonicalReader reader) =>
+            new ScheduledChange(reader.U64(), reader.Text(64), reader.U64(), reader.U64()));
 
     /// <summary>Returns the value that a change would replace, after the changes that are scheduled before it.</summary>
     internal static ulong GetOldValue(ScheduledChange change, BlockEffects block) =>

@@ -104,7 +104,8 @@ public sealed record ProposalRecord(ulong Id, Hash256 TransactionId, Did Propose
     internal static ProposalRecord FromBytes(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
-        return new ProposalRecord(reader.U64(), reader.Hash(), Did.Decode(ref reader), reader.U64(), Tally.Decode(ref reader))
+        return new ProposalRecord(
+            reader.U64(), reader.Hash(), Did.Decode(ref reader), reader.U64(), Tally.Decode(ref reader))
         {
             Stage = (ProposalStage)reader.U8(),
             Failure = (ReceiptCode)reader.U16(),

@@ -48,7 +48,8 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
         return ReceiptCode.Ok;
     }
 
-    private static ProposalRecord CreateRecord(ulong id, SubmitProposalAction action, Transaction transaction, BlockEffects block)
+    private static ProposalRecord CreateRecord(
+        ulong id, SubmitProposalAction action, Transaction transaction, BlockEffects block)
     {
         var parameters = block.AllParameters.Governance;
         var tally = new Tally(

@@ -57,7 +57,8 @@ public sealed record Tally(ulong Electorate, ulong QuorumPpm, ulong ThresholdPpm
             Veto = Update(Veto, VoteChoice.Veto),
         };
 
-        ulong Update(ulong sum, VoteChoice choice) => sum - (before == choice ? weight : 0) + (after == choice ? weight : 0);
+        ulong Update(ulong sum, VoteChoice choice) =>
+            sum - (before == choice ? weight : 0) + (after == choice ? weight : 0);
     }
 
     internal static Tally Decode(ref CanonicalReader reader) =>

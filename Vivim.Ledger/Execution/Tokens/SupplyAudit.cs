@@ -46,6 +46,7 @@ internal static class SupplyAudit
     private static void Require(Int128 surplus, ulong height)
     {
         if (surplus == 0) return;
-        throw new BrokenInvariantException($"the tokens add up to the supply, but height {height} is off by {surplus} units");
+        throw new BrokenInvariantException(
+            $"the tokens add up to the supply, but height {height} is off by {surplus} units");
     }
 }

@@ -9,7 +9,8 @@ namespace Vivim.Ledger.Execution.Tokens;
 /// <param name="WindowEndMs">The end of the spending window, which the first payment after the last window opens.</param>
 /// <param name="WindowBase">The treasury when that window opened.</param>
 /// <param name="Spent">What proposals have paid in that window.</param>
-public sealed record TreasuryRecord(ulong Supply, ulong Balance, long WindowEndMs = 0, ulong WindowBase = 0, ulong Spent = 0)
+public sealed record TreasuryRecord(
+    ulong Supply, ulong Balance, long WindowEndMs = 0, ulong WindowBase = 0, ulong Spent = 0)
 {
     private const long WindowMs = 30L * 24 * 3_600_000;
 

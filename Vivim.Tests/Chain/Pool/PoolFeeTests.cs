@@ -11,7 +11,8 @@ public sealed class PoolFeeTests
     private readonly GovernedChain chain = new();
     private readonly PoolCore pool;
 
-    public PoolFeeTests() => pool = new PoolCore(TestChain.ChainId, new PoolLimits(1_000, 1 << 20), PoolTip.Of(chain.Chain.Ledger));
+    public PoolFeeTests() =>
+        pool = new PoolCore(TestChain.ChainId, new PoolLimits(1_000, 1 << 20), PoolTip.Of(chain.Chain.Ledger));
 
     [Fact]
     public void Higher_fees_come_first_but_never_before_an_earlier_nonce()
@@ -80,7 +81,8 @@ public sealed class PoolFeeTests
     }
 
     private Transaction Sign(int validator, ulong fee, ulong ahead) =>
-        TestChain.Decode(chain.Sign(chain.Validators[validator], GovernedChain.Transfer(chain.Validators[0].KeyDid, 1, fee), ahead));
+        TestChain.Decode(
+            chain.Sign(chain.Validators[validator], GovernedChain.Transfer(chain.Validators[0].KeyDid, 1, fee), ahead));
 
     private Admission Admit(Transaction transaction) =>
         pool.Admit(transaction, new SenderStates(chain.Chain.Ledger.State, chain.Chain.Ledger.Tip).Of(transaction));

@@ -212,7 +212,8 @@ public sealed class ChainWorkerTests : ActorTests
         var tip = new TestChain().Ledger.Tip;
         var foreign = new ForeignValidators(node.Peers, validators, sequence: 0, () => tip, TimeProvider.System, Sys.Log);
         var numbered = validators.Index().ToDictionary(key => key.Index + 1, key => key.Item);
-        var needs = new EntityNeeds(numbered, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null, () => TimeSpan.Zero);
+        var needs = new EntityNeeds(
+            numbered, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null, () => TimeSpan.Zero);
         return new(node, ChainSettings.From(settings.Reader), needs);
     }
 

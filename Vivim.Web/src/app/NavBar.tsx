@@ -3,6 +3,7 @@ import {
   CircleUserRound,
   Globe,
   House,
+  Landmark,
   type LucideIcon,
   MessageCircle,
   Search,
@@ -52,6 +53,7 @@ export function NavBar(): ReactNode {
             <NavLink href={`/profile/${viewer}`} icon={CircleUserRound} label="Profile" />
           </>
         )}
+        <NavLink href="/govern" icon={Landmark} label="Govern" className="max-sm:hidden" />
         <NavLink href="/settings" icon={Settings} label="Settings" className="max-sm:hidden" />
       </nav>
       {viewer ? <ViewerControls did={viewer} /> : <Invitation />}

@@ -18,6 +18,7 @@ import { SettingsPage } from "./SettingsPage.tsx";
 import { AccountLinks } from "./SignInPrompt.tsx";
 
 const ChatPage = lazy(() => import("../chat/ChatPage.tsx").catch(throwLoadError));
+const GovernPage = lazy(() => import("../govern/GovernPage.tsx").catch(throwLoadError));
 
 /** The views that the first feed does not need. They load together, as one file. */
 export default function SecondaryRoutes(): ReactNode {
@@ -32,6 +33,7 @@ export default function SecondaryRoutes(): ReactNode {
       <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>
       <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
       <Route path="/chat/:target?">{({ target }) => requireAccount(<ChatPage segment={target} />)}</Route>
+      <Route path="/govern/:segment?">{({ segment }) => <GovernPage segment={segment} />}</Route>
       <Route path="/settings" component={SettingsPage} />
       <Route component={NotFoundPage} />
     </Switch>

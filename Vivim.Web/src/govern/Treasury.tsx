@@ -1,0 +1,33 @@
+import type { ReactNode } from "react";
+import { getViewer } from "../device/device.ts";
+import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
+import { formatTokens } from "./format.ts";
+import { useBalance } from "./queries.ts";
+
+/** The chain's tokens, and the user's. */
+export function Treasury({ overview }: { overview: GetGovernanceResponse }): ReactNode {
+  const viewer = getViewer();
+  return (
+    <dl className="grid grid-cols-2 gap-3">
+      <Figure label="Treasury">{formatTokens(overview.treasury)}</Figure>
+      <Figure label="Spendable now">{formatTokens(overview.spendable)}</Figure>
+      <Figure label="Supply">{formatTokens(overview.supply)}</Figure>
+      {viewer ? <Balance did={viewer} /> : <Figure label="Deposit">{formatTokens(overview.nextDeposit)}</Figure>}
+    </dl>
+  );
+}
+
+function Balance({ did }: { did: string }): ReactNode {
+  const { data, error } = useBalance(did);
+  const placeholder = error ? "Not available" : "…";
+  return <Figure label="Your balance">{data === undefined ? placeholder : formatTokens(data)}</Figure>;
+}
+
+function Figure({ label, children }: { label: string; children: ReactNode }): ReactNode {
+  return (
+    <div className="rounded-xl bg-muted p-3">
+      <dt className="text-xs text-muted-foreground">{label}</dt>
+      <dd className="font-bold tabular-nums">{children}</dd>
+    </div>
+  );
+}

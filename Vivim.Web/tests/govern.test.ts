@@ -62,6 +62,7 @@ test("a timeline has only the steps that its proposal took, or still can take", 
   equal(describeSteps({ stage: ProposalStage.QUEUED }), `${closed}, [Timelock ends], [Execution]`);
   equal(describeSteps({ stage: ProposalStage.VETOED, endedMs: 5n }), `${closed}, Vetoed`);
   equal(describeSteps({ stage: ProposalStage.CANCELLED, executableMs: 9n, endedMs: 5n }), `${closed}, Cancelled`);
+  equal(describeSteps({ stage: ProposalStage.CANCELLED, endedMs: 5n }), "Proposed, Cancelled");
 
   const executed = { stage: ProposalStage.EXECUTED, executableMs: 5n, endedMs: 5n, effectiveHeight: 40n };
   equal(describeSteps(executed, 39n), `${closed}, Timelock ended, Executed, [Takes effect]`);

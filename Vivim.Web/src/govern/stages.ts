@@ -28,7 +28,7 @@ const ENDINGS: Partial<Record<ProposalStage, string>> = {
   [ProposalStage.REJECTED]: "Too few voted yes.",
   [ProposalStage.VETOED]: "The deposit went to the treasury.",
   [ProposalStage.NO_QUORUM]: "Too few voted.",
-  [ProposalStage.CANCELLED]: "Another proposal cancelled it during its timelock.",
+  [ProposalStage.CANCELLED]: "Another proposal cancelled it.",
   [ProposalStage.LAPSED]: "Nobody executed it in time.",
 };
 
@@ -38,7 +38,7 @@ const FAILURES: Record<string, string> = {
   TREASURY_LIMIT: "The payment exceeded what the treasury may spend in 30 days.",
   UPGRADE_IMPOSSIBLE: "The version was not the next one.",
   SCHEDULE_IMPOSSIBLE: "The height was too far ahead, or too many changes were scheduled.",
-  NOT_QUEUED: "The proposal to cancel was not in its timelock.",
+  CANCEL_TOO_LATE: "The proposal to cancel had already ended.",
 };
 
 /** Whether a proposal is being voted on, or waits for its timelock. */

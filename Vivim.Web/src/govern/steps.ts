@@ -18,7 +18,8 @@ export function listSteps(proposal: GovernanceProposal, height: bigint): Step[] 
   if (stage === ProposalStage.VOTING) return [proposed, ...listVotingSteps(proposal)];
   const closed = { label: "Voting ended", isDone: true, timeMs: closedMs };
   const rest = stage === ProposalStage.QUEUED ? listQueuedSteps(proposal) : listFinalSteps(proposal, height);
-  return [proposed, closed, ...rest];
+  const isCancelledEarly = stage === ProposalStage.CANCELLED && proposal.executableMs === 0n;
+  return isCancelledEarly ? [proposed, ...rest] : [proposed, closed, ...rest];
 }
 
 function listVotingSteps({ expeditedEndMs, votingEndMs, executableMs }: GovernanceProposal): Step[] {

@@ -9,7 +9,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Governance;
 
 /// <summary>A node's process, driven by the command line.</summary>
-[SystemTest(SystemPart.Node)]
+[SoakTest(SoakPart.Nodes)]
 public sealed class GovernanceNodeTests : IDisposable
 {
     private const string Quick = "genesis { block-interval = 250ms, voting-time = 6s, timelock = 1s }";
@@ -23,6 +23,7 @@ public sealed class GovernanceNodeTests : IDisposable
     public void Dispose() => files.Dispose();
 
     [Fact]
+    [SystemTest(SystemPart.Node)]
     public async Task A_person_gets_tokens_proves_them_and_votes_for_a_validator()
     {
         await using var node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");

@@ -41,7 +41,7 @@ public sealed class ReleasedDataTests(ReleasedData released) : IClassFixture<Rel
         var refusal = await Assert.ThrowsAsync<FaultsException>(() => own.RunAsync(node, $"wallet {AsValidator}"));
         Assert.Contains("vivim validators activate-rules 3", refusal.Message, StringComparison.Ordinal);
 
-        var validator = (string?)(await own.RunAsync(node, "genesis show"))["validators"]?[0]?["key"];
+        var validator = (await node.Client.GetGenesisAsync()).Validators[0].Key;
         var height = (await node.Client.GetStatusAsync()).Height + 6;
         await own.RunAsync(node, $"validators activate-rules 3 --height {height} {AsValidator}");
         while ((await node.Client.GetGovernanceAsync()).RulesVersion < 3) await node.RegisterPersonAsync();

@@ -132,7 +132,9 @@ internal static class GovernanceCommands
         var own = Did.OfKey(key.PublicKey).ToString();
         if (found.Electors.Any(elector => elector.Elector == own))
         {
-            await context.Client.AsValidator(key).VoteAsync(id, choice, validator: null, cancellationToken);
+            var validator = context.Client.AsValidator(key);
+            await context.SendAsync(
+                validator, () => validator.VoteAsync(id, choice, validator: null, cancellationToken), cancellationToken);
             return;
         }
 
@@ -158,8 +160,9 @@ internal static class GovernanceCommands
         {
             using var key = context.OpenAccountKey();
             var sender = await context.OpenAccountAsync(key, cancellationToken);
-            await sender.ExecuteProposalAsync(context.Arguments.GetValue(id), cancellationToken);
-            await ShowBrieflyAsync(context, context.Arguments.GetValue(id), cancellationToken);
+            var number = context.Arguments.GetValue(id);
+            await context.SendAsync(sender, () => sender.ExecuteProposalAsync(number, cancellationToken), cancellationToken);
+            await ShowBrieflyAsync(context, number, cancellationToken);
             return ExitCodes.Success;
         });
     }
@@ -184,7 +187,8 @@ internal static class GovernanceCommands
                 ? await context.ResolveAsync(name, cancellationToken)
                 : null;
             var validator = context.Client.AsValidator(key);
-            var receipt = await validator.AppointVoterAsync(voter, cancellationToken);
+            var receipt = await context.SendAsync(
+                validator, () => validator.AppointVoterAsync(voter, cancellationToken), cancellationToken);
             context.Terminal.Show(
                 new { validator = $"{validator.Did}", voter = voter?.ToString(), height = receipt.Height },
                 ("validator", validator.Did),

@@ -146,8 +146,9 @@ internal static class ProposeCommands
             content.Title = arguments.GetValue(title)?.Trim() ?? Summarize(content);
 
             var proposer = await context.OpenAccountAsync(key, cancellationToken);
-            var proposal = await proposer.ProposeAsync(
-                content, arguments.GetValue(fee) ?? governance.MinFee, cancellationToken);
+            var paid = arguments.GetValue(fee) ?? governance.MinFee;
+            var proposal = await context.SendAsync(
+                proposer, () => proposer.ProposeAsync(content, paid, cancellationToken), cancellationToken);
             context.ShowAnswer(proposal, page => ProposalOutput.Print(page, proposal));
             context.Terminal.Remark($"Validators vote with: vivim gov vote {proposal.Id} yes");
             return ExitCodes.Success;

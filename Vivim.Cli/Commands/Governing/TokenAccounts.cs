@@ -9,6 +9,7 @@ namespace Vivim.Cli.Commands.Governing;
 internal static class TokenAccounts
 {
     private const int MaxPolls = 25;
+    private const int MaxAttempts = 3;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -41,16 +42,31 @@ internal static class TokenAccounts
         this CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
         var did = await context.FindOwnerAsync(Did.OfKey(key.PublicKey), cancellationToken);
-        if (did.Method == DidMethod.Vivim) return await context.Client.AsAsync(key, did, cancellationToken);
+        return did.Method == DidMethod.Vivim
+            ? await context.Client.AsAsync(key, did, cancellationToken)
+            : context.Client.AsValidator(key);
+    }
 
-        // The governance worker signs with this key too, and a pending transaction would hold the nonce.
-        for (var poll = 0; poll < MaxPolls; poll++)
+    /// <summary>
+    /// Sends an action. A validator shares its key with its node's governance worker, so it waits for a free nonce, and
+    /// signs again if the worker has taken that first.
+    /// </summary>
+    public static async Task<T> SendAsync<T>(
+        this CommandContext context, Person sender, Func<Task<T>> send, CancellationToken cancellationToken)
+    {
+        if (sender.Did.Method != DidMethod.Key) return await send();
+        for (var attempt = 1; ; attempt++)
         {
-            if ((await context.Client.GetNonceAsync(did, cancellationToken)).Pending == 0) break;
-            await Task.Delay(PollInterval, cancellationToken);
+            var isFree = await context.AwaitFreeNonceAsync(sender.Did, cancellationToken);
+            try
+            {
+                return await send();
+            }
+            catch (VivimException e) when (e.Reason == "NONCE_CONFLICT" && isFree && attempt < MaxAttempts)
+            {
+                // The pool has refused it, so sending again cannot repeat it.
+            }
         }
-
-        return context.Client.AsValidator(key);
     }
 
     /// <summary>Finds whom to pay. It asks before it trusts a profile's name.</summary>
@@ -75,6 +91,17 @@ internal static class TokenAccounts
 
         using var key = context.OpenAccountKey();
         return await context.FindOwnerAsync(Did.OfKey(key.PublicKey), cancellationToken);
+    }
+
+    private static async Task<bool> AwaitFreeNonceAsync(this CommandContext context, Did did, CancellationToken cancellationToken)
+    {
+        for (var poll = 0; poll < MaxPolls; poll++)
+        {
+            if ((await context.Client.GetNonceAsync(did, cancellationToken)).Pending == 0) return true;
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+
+        return false;
     }
 
     private static async Task<Did> FindOwnerAsync(

@@ -47,7 +47,8 @@ internal static class WalletCommands
             var units = context.Arguments.GetValue(amount);
             var paid = context.Arguments.GetValue(fee) ?? governance.MinFee;
             var sender = await context.OpenAccountAsync(key, cancellationToken);
-            var receipt = await sender.TransferAsync(recipient, units, paid, cancellationToken);
+            var receipt = await context.SendAsync(
+                sender, () => sender.TransferAsync(recipient, units, paid, cancellationToken), cancellationToken);
             context.Terminal.Show(
                 new
                 {

@@ -4,29 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
-import {
-  expect,
-  expectAccessible,
-  expectNonExtractable,
-  expectNoOverflow,
-  readCopyable,
-  readStored,
-  test,
-} from "./fixtures.ts";
-import type { TestNode } from "./support/node.ts";
-
-/** Runs the command that the page shows, waits for the dashboard, and returns the browser's code. */
-async function admit(page: Page, node: TestNode, ...options: string[]): Promise<string> {
-  const command = await readCopyable(page, "Command");
-  const code = command.replace("vivim operator admit ", "");
-  await node.cli("operator", "admit", code, ...options);
-  await expect(page.getByText("Admitted until")).toBeVisible();
-  return code;
-}
-
-function findPanel(page: Page, name: string): Locator {
-  return page.getByRole("region", { name, exact: true });
-}
+import { expect, expectAccessible, expectNonExtractable, expectNoOverflow, readStored, test } from "./fixtures.ts";
+import { admit, findPanel } from "./support/operate.ts";
 
 function findInTree(page: Page, worker: string): Locator {
   return page.getByRole("listitem", { name: `local/system/sharding/workers/${worker}/${worker}`, exact: true });

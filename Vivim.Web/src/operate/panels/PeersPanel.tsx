@@ -1,5 +1,11 @@
 import type { ReactNode } from "react";
-import { type KnownPeer, type ListPeersResponse, PeerConnectionState } from "../../gen/vivim/v1/peers_pb.js";
+import {
+  type KnownPeer,
+  type ListPeersResponse,
+  type PeerConnection,
+  PeerConnectionState,
+  TransportType,
+} from "../../gen/vivim/v1/peers_pb.js";
 import { getReason } from "../../node/errors.ts";
 import { Badge } from "../../ui/badge.tsx";
 import { Copyable } from "../../ui/copyable.tsx";
@@ -8,6 +14,14 @@ import { peers } from "../clients.ts";
 import { formatEnum, formatNumber, shortenId } from "../format.ts";
 import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll } from "../queries.ts";
+
+/** A newer node may send a transport that has no name here. */
+const TRANSPORT_NAMES: Partial<Record<TransportType, string>> = {
+  [TransportType.TCP]: "TCP",
+  [TransportType.WEBSOCKET]: "WebSocket",
+  [TransportType.HTTP3]: "HTTP/3",
+  [TransportType.TOR]: "Tor",
+};
 
 /** This node's connections to the nodes of other operators. */
 export function PeersPanel(): ReactNode {
@@ -40,9 +54,9 @@ function PeerList({ list }: { list: ListPeersResponse }): ReactNode {
       {list.peers.length === 0 ? (
         <PanelNote>This node has no peers yet.</PanelNote>
       ) : (
-        <Table label="Peers" columns={["Peer", "State", "Address", "Round trip", "Score", "Note"]}>
+        <Table label="Peers" columns={["Peer", "State", "Transport", "Address", "Round trip", "Score", "Note"]}>
           {list.peers.map((peer) => (
-            <PeerRow key={peer.peerId} peer={peer} />
+            <PeerRows key={peer.peerId} peer={peer} />
           ))}
         </Table>
       )}
@@ -58,29 +72,52 @@ function PeerList({ list }: { list: ListPeersResponse }): ReactNode {
   );
 }
 
-function PeerRow({ peer }: { peer: KnownPeer }): ReactNode {
-  const [connection] = peer.connections;
+/** One row for each connection. The cells about the peer itself span them all. */
+function PeerRows({ peer }: { peer: KnownPeer }): ReactNode {
+  const [oldest, ...others] = peer.connections;
+  const rowSpan = others.length + 1;
   const isConnected = peer.state === PeerConnectionState.CONNECTED;
   return (
-    <tr>
-      <TableCell>
-        <code title={peer.peerId}>{shortenId(peer.peerId)}</code>
+    <>
+      <tr>
+        <TableCell rowSpan={rowSpan}>
+          <code title={peer.peerId}>{shortenId(peer.peerId)}</code>
+        </TableCell>
+        <TableCell rowSpan={rowSpan}>
+          {peer.ban ? (
+            <Badge variant="destructive">banned</Badge>
+          ) : (
+            <Badge variant={isConnected ? "success" : "warning"}>{formatEnum(PeerConnectionState[peer.state])}</Badge>
+          )}
+        </TableCell>
+        <ConnectionCells connection={oldest} wantedAddress={peer.wantedAddresses[0]} />
+        <TableCell rowSpan={rowSpan}>{peer.score}</TableCell>
+        <TableCell rowSpan={rowSpan} className="min-w-40 wrap-anywhere whitespace-normal text-muted-foreground">
+          {!isConnected && (peer.ban?.reason ?? peer.lastError)}
+        </TableCell>
+      </tr>
+      {others.map((connection, index) => (
+        <tr key={index}>
+          <ConnectionCells connection={connection} />
+        </tr>
+      ))}
+    </>
+  );
+}
+
+type ConnectionProps = { connection: PeerConnection | undefined; wantedAddress?: string };
+
+function ConnectionCells({ connection, wantedAddress }: ConnectionProps): ReactNode {
+  return (
+    <>
+      <TableCell>{connection ? (TRANSPORT_NAMES[connection.transport] ?? "unknown") : "–"}</TableCell>
+      {/* An onion address has about 70 characters, and no place to break. */}
+      <TableCell className="min-w-60 wrap-anywhere whitespace-normal">
+        {connection?.address ?? wantedAddress ?? "–"}
       </TableCell>
-      <TableCell>
-        {peer.ban ? (
-          <Badge variant="destructive">banned</Badge>
-        ) : (
-          <Badge variant={isConnected ? "success" : "warning"}>{formatEnum(PeerConnectionState[peer.state])}</Badge>
-        )}
-      </TableCell>
-      <TableCell>{connection?.address ?? peer.wantedAddresses[0] ?? "–"}</TableCell>
       <TableCell>
         {connection?.roundTripUs ? `${formatNumber(Number(connection.roundTripUs) / 1000)} ms` : "–"}
       </TableCell>
-      <TableCell>{peer.score}</TableCell>
-      <TableCell className="min-w-40 whitespace-normal text-muted-foreground">
-        {!isConnected && (peer.ban?.reason ?? peer.lastError)}
-      </TableCell>
-    </tr>
+    </>
   );
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy.sh GATEWAY.dll CLI.dll
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
-# Compose also renders the override for Petabridge.Cmd.
+# Compose also renders the overrides for Petabridge.Cmd and Tor.
 set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
@@ -22,8 +22,12 @@ compose=(docker compose)
 if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
   "${compose[@]}" -f docker-compose.yml -f docker-compose.pbm.yml config --format json | python3 tests/pbm_override.py
   echo "PASS  the pbm override builds the host, and publishes it only on 127.0.0.1"
+  render_tor() { "${compose[@]}" -f docker-compose.yml -f docker-compose.tor.yml config --format json; }
+  VIVIM_PEERS_PRIVACY='' render_tor | python3 tests/tor_override.py prefer-tor
+  VIVIM_PEERS_PRIVACY=tor-only render_tor | python3 tests/tor_override.py tor-only
+  echo "PASS  the Tor override confines Tor, and gives each node its sockets"
 else
-  echo "SKIPPED: the pbm override needs Docker Compose 2 or later"
+  echo "SKIPPED: the overrides need Docker Compose 2 or later"
 fi
 
 read -r http grpc https grpcs < <(python3 -c '

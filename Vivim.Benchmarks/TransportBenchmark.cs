@@ -24,9 +24,19 @@ internal sealed record TransportMemory(
     double HeapAtStartMb,
     double HeapAfterChurnMb);
 
+/// <summary>The figures of <see cref="TransportReport"/> for WebSocket without TLS.</summary>
+internal sealed record WebSocketReport(
+    Compared UploadMbPerSecond,
+    Compared DownloadMbPerSecond,
+    Compared EchoMbPerSecond,
+    Compared CpuSecondsPerGb,
+    Compared PingP50Ms,
+    TransportMemory Memory);
+
 /// <summary>What `-- transport` prints. A MB has a million bytes.</summary>
 /// <param name="CpuSecondsPerGb">Of sender and receiver together, in the uploads and downloads.</param>
 /// <param name="RoundTripsToFirstByte">From the dial to the answer of a ping, with TCP's own round trip.</param>
+/// <param name="Http3">Null without Caddy.</param>
 /// <param name="FarDownloadMbPerSecond">Over a round trip of 60 ms. A window that does not grow allows 4.4.</param>
 internal sealed record TransportReport(
     Compared UploadMbPerSecond,
@@ -38,6 +48,8 @@ internal sealed record TransportReport(
     Compared RoundTripsToFirstByte,
     Compared FarDownloadMbPerSecond,
     TransportMemory Memory,
+    WebSocketReport WebSocket,
+    Http3Report? Http3,
     int Cores);
 
 /// <summary>Measures two processes of our transport and two of js-libp2p, which take turns.</summary>
@@ -46,6 +58,7 @@ internal static class TransportBenchmark
     private const int Mb = 1_000_000, RoundMb = 200, FarMb = 50, Rounds = 5;
     private const int Pings = 1_000, Dials = 15, IdleConnections = 2_000, Waves = 2;
     private const string Node = "tests/interop/node_modules/.bin/node";
+    private const string Tcp = "/ip4/127.0.0.1/tcp/0", WebSocket = "/ip4/127.0.0.1/tcp/0/ws";
 
     /// <summary>So long that the work of both sides adds less than one round trip.</summary>
     private static readonly TimeSpan CountedRoundTrip = TimeSpan.FromMilliseconds(250);
@@ -54,34 +67,39 @@ internal static class TransportBenchmark
 
     public static async Task<TransportReport> Run()
     {
-        if (!File.Exists(Node)) throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
-        var memory = await MeasureMemory();
-        using PeerProcess ourDialer = StartOurs(), ourListener = StartOurs(), jsDialer = StartJs(), jsListener = StartJs();
-        var (ours, js) = (await Pair.Start(ourDialer, ourListener), await Pair.Start(jsDialer, jsListener));
-        await ourDialer.Ask("protect", new { address = $"{ours.Listening}" });
-        await ourListener.Ask("protect", new { address = $"{ours.Dialing}" });
-
-        // The first round only lets both compilers finish.
-        await Interleave(1, pair => pair.Round(RoundMb));
-        var rounds = await Interleave(Rounds, pair => pair.Round(RoundMb));
+        var webSocket = await RunWebSocket();
+        var http3 = await Http3Benchmark.Run();
+        var memory = await MeasureMemory(Tcp);
+        using var rivals = await Rivals.Start(Tcp);
+        var rounds = await rivals.MeasureRounds();
         return new TransportReport(
             Compare(rounds, round => round.Upload),
             Compare(rounds, round => round.Download),
             Compare(rounds, round => round.Echo),
             Compare(rounds, round => round.CpuSecondsPerGb),
             Compare(rounds, round => round.PingMs),
-            Compare(await Interleave(Dials, pair => pair.Once("dial", pair.Listening)), ms => ms),
-            Compare(await Interleave(3, pair => pair.RoundTripsToFirstByte()), count => count),
-            Compare(await Interleave(1, pair => pair.FarDownload()), rate => rate),
+            Compare(await rivals.Interleave(Dials, pair => pair.Once("dial", pair.Listening)), ms => ms),
+            Compare(await rivals.Interleave(3, pair => pair.RoundTripsToFirstByte()), count => count),
+            Compare(await rivals.Interleave(1, pair => pair.FarDownload()), rate => rate),
             memory,
+            webSocket,
+            http3,
             Environment.ProcessorCount);
+    }
 
-        async Task<List<(T Ours, T Js)>> Interleave<T>(int count, Func<Pair, Task<T>> measure)
-        {
-            var results = new List<(T, T)>();
-            while (results.Count < count) results.Add((await measure(ours), await measure(js)));
-            return results;
-        }
+    public static async Task<WebSocketReport> RunWebSocket()
+    {
+        if (!File.Exists(Node)) throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+        var memory = await MeasureMemory(WebSocket);
+        using var rivals = await Rivals.Start(WebSocket);
+        var rounds = await rivals.MeasureRounds();
+        return new WebSocketReport(
+            Compare(rounds, round => round.Upload),
+            Compare(rounds, round => round.Download),
+            Compare(rounds, round => round.Echo),
+            Compare(rounds, round => round.CpuSecondsPerGb),
+            Compare(rounds, round => round.PingMs),
+            memory);
     }
 
     /// <summary>The peer runs with the node's settings for the collector and the thread pool.</summary>
@@ -95,7 +113,8 @@ internal static class TransportBenchmark
 
     private static PeerProcess StartJs() => new(Node, "tests/interop/libp2p.mjs");
 
-    private static async Task<Multiaddr> Listen(PeerProcess peer) => Multiaddr.Parse($"{await peer.Ask("start")}");
+    private static async Task<Multiaddr> Listen(PeerProcess peer, string listen) =>
+        Multiaddr.Parse($"{await peer.Ask("start", new { listen })}");
 
     private static Compared Compare<T>(List<(T Ours, T Js)> rounds, Func<T, double> figure)
     {
@@ -105,10 +124,10 @@ internal static class TransportBenchmark
         double Median(Func<(T Ours, T Js), double> of) => Math.Round(rounds.Select(of).Order().ElementAt(rounds.Count / 2), 3);
     }
 
-    private static async Task<TransportMemory> MeasureMemory()
+    private static async Task<TransportMemory> MeasureMemory(string listen)
     {
         using var listener = StartOurs();
-        var (address, idle) = (await Listen(listener), 0.0);
+        var (address, idle) = (await Listen(listener, listen), 0.0);
         // The start includes the code that serves a connection.
         await Wave(count: 100);
         var (heapAtStart, atStart) = (await Collect(), ResidentMb());
@@ -148,10 +167,41 @@ internal static class TransportBenchmark
 
     private sealed record Figures(double Upload, double Download, double CpuSecondsPerGb, double Echo, double PingMs);
 
+    /// <summary>Two processes of each implementation.</summary>
+    private sealed record Rivals(Pair Ours, Pair Js) : IDisposable
+    {
+        public static async Task<Rivals> Start(string listen)
+        {
+            var ours = await Pair.Start(StartOurs(), StartOurs(), listen);
+            await ours.Dialer.Ask("protect", new { address = $"{ours.Listening}" });
+            await ours.Listener.Ask("protect", new { address = $"{ours.Dialing}" });
+            return new Rivals(ours, await Pair.Start(StartJs(), StartJs(), listen));
+        }
+
+        public async Task<List<(Figures Ours, Figures Js)>> MeasureRounds()
+        {
+            // The first round only lets both compilers finish.
+            await Interleave(1, pair => pair.Round(RoundMb));
+            return await Interleave(Rounds, pair => pair.Round(RoundMb));
+        }
+
+        public async Task<List<(T Ours, T Js)>> Interleave<T>(int count, Func<Pair, Task<T>> measure)
+        {
+            var results = new List<(T, T)>();
+            while (results.Count < count) results.Add((await measure(Ours), await measure(Js)));
+            return results;
+        }
+
+        public void Dispose()
+        {
+            foreach (var process in (PeerProcess[])[Ours.Dialer, Ours.Listener, Js.Dialer, Js.Listener]) process.Dispose();
+        }
+    }
+
     private sealed record Pair(PeerProcess Dialer, Multiaddr Dialing, PeerProcess Listener, Multiaddr Listening)
     {
-        public static async Task<Pair> Start(PeerProcess dialer, PeerProcess listener) =>
-            new(dialer, await Listen(dialer), listener, await Listen(listener));
+        public static async Task<Pair> Start(PeerProcess dialer, PeerProcess listener, string listen) =>
+            new(dialer, await Listen(dialer, listen), listener, await Listen(listener, listen));
 
         public async Task<Figures> Round(int mb)
         {

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Faults.Peers;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Transport;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Scores;
@@ -27,9 +28,13 @@ internal sealed class TransportPeer : IAsyncDisposable
     private readonly SigningKey key = SigningKey.Generate();
     private readonly PeerBook book = new(TimeProvider.System);
 
-    public TransportPeer() => Transport = new Libp2pTransport(key, Lifted, book, TimeProvider.System, NullLogger.Instance);
+    public TransportPeer(TransportSettings? settings = null)
+    {
+        var transports = (settings ?? new()).CreateTransports(onion: null, TimeProvider.System, NullLogger.Instance);
+        Transport = new MultiTransport(key, transports, Lifted, book, TimeProvider.System, NullLogger.Instance);
+    }
 
-    public Libp2pTransport Transport { get; }
+    public MultiTransport Transport { get; }
 
     private IConnection Connection => Transport.Connections[^1];
 
@@ -55,6 +60,23 @@ internal sealed class TransportPeer : IAsyncDisposable
 
     public Task<IConnection> Dial(Multiaddr address) => Transport.Connect(address.Peer!.Value, [address], default);
 
+    public async Task<string> Start(string listen)
+    {
+        // Events wait for their first handler, and would keep ended connections in memory.
+        Transport.OnConnection(_ => Task.CompletedTask);
+        Transport.OnDisconnection(_ => Task.CompletedTask);
+        Transport.Handle(Echo, 4, (stream, cancellation) => stream.CopyToAsync(stream, 64 << 10, cancellation));
+        Transport.Handle(Perf.ProtocolId, 4, Perf.Answer);
+        await Transport.Listen([Multiaddr.Parse(listen)], []);
+        return $"{Transport.Addresses[0].WithPeer(Transport.Self)}";
+    }
+
+    public bool Protect(Multiaddr address)
+    {
+        book.SetWanted(address.Peer!.Value, isWanted: true);
+        return true;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Transport.DisposeAsync();
@@ -79,7 +101,7 @@ internal sealed class TransportPeer : IAsyncDisposable
     {
         return command switch
         {
-            "start" => Start(),
+            "start" => await Start($"{given.GetProperty("listen")}"),
             "protect" => Protect(Address()),
             "connections" => Transport.Connections.Count,
             "collect" => Collect(),
@@ -95,23 +117,6 @@ internal sealed class TransportPeer : IAsyncDisposable
         Multiaddr Address() => Multiaddr.Parse($"{given.GetProperty("address")}");
 
         ulong Number(string name) => given.GetProperty(name).GetUInt64();
-    }
-
-    private string Start()
-    {
-        // Events wait for their first handler, and would keep ended connections in memory.
-        Transport.OnConnection(_ => Task.CompletedTask);
-        Transport.OnDisconnection(_ => Task.CompletedTask);
-        Transport.Handle(Echo, 4, (stream, cancellation) => stream.CopyToAsync(stream, 64 << 10, cancellation));
-        Transport.Handle(Perf.ProtocolId, 4, Perf.Answer);
-        Transport.Listen([Multiaddr.Parse("/ip4/127.0.0.1/tcp/0")], []);
-        return $"{Transport.Addresses[0].WithPeer(Transport.Self)}";
-    }
-
-    private bool Protect(Multiaddr address)
-    {
-        book.SetWanted(address.Peer!.Value, isWanted: true);
-        return true;
     }
 
     private Task<double> TimeStream(string protocol, Func<PeerStream, Task> work) => MillisecondsOf(async () =>

@@ -51,4 +51,12 @@ public sealed class PeerOperator
     /// <summary>Lifts any ban of a peer, and sets its score to 0.</summary>
     public Task<V1.UnbanPeerResponse> UnbanAsync(PeerId peer, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => peers.UnbanPeerAsync(new() { PeerId = peer.Value }, o), cancellationToken);
+
+    /// <summary>Says which transport carries a peer's traffic and why, and how the node ranks the peer's addresses.</summary>
+    public Task<V1.ExplainPeerResponse> ExplainAsync(PeerId peer, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => peers.ExplainPeerAsync(new() { PeerId = peer.Value }, o), cancellationToken);
+
+    /// <summary>Has the node test each transport, which takes up to 25 s. A node without a transport answers too.</summary>
+    public Task<V1.CheckTransportsResponse> CheckTransportsAsync(CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => peers.CheckTransportsAsync(new(), o), cancellationToken);
 }

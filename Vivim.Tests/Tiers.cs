@@ -4,10 +4,10 @@ using Xunit.Sdk;
 namespace Vivim.Tests;
 
 /// <summary>The parts of <c>./test.sh system</c> that have xunit tests.</summary>
-internal enum SystemPart { Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release }
+internal enum SystemPart { Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports }
 
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
-internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods }
+internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor }
 
 /// <summary>
 /// Moves a test from the quick tier to the system tier, because it needs a node or another program.

@@ -2,7 +2,6 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Libp2p;
 using Vivim.Transport.Workers;
 
 namespace Vivim.Transport;
@@ -13,6 +12,7 @@ internal sealed record PeerSettings(
     IReadOnlyList<Multiaddr> Listen,
     IReadOnlyList<Multiaddr> Announce,
     IReadOnlyList<Multiaddr> Connect,
+    TransportSettings Transports,
     ConnectionLimits Limits,
     bool ServesPerf,
     string Network,
@@ -26,10 +26,18 @@ internal sealed record PeerSettings(
             MaxPerAddress = (int)reader.Number("peers.max-per-address", 1, 100_000),
             MaxStreams = (int)reader.Number("peers.max-streams", 32, 4_096),
         };
+        var listen = Addresses(
+            reader,
+            "peers.listen",
+            "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001, alone or followed by /ws, /wss or /http, "
+            + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http",
+            TransportSettings.CanListenOn);
+        var announce = Addresses(reader, "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
         return new PeerSettings(
-            Addresses(reader, "peers.listen", "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001", Libp2pTransport.CanListenOn),
-            Addresses(reader, "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null),
+            listen,
+            announce,
             Addresses(reader, "peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
+            TransportSettings.From(reader, listen, announce),
             reader.Number("peers.high-water", 0, 100_000) is > 0 and var highWater ? limits with { HighWater = (int)highWater } : limits,
             reader.Flag("peers.perf"),
             reader.Text("network") is { Length: > 0 } network ? network : reader.Text("data"),

@@ -9,7 +9,7 @@ namespace Vivim.Transport;
 /// <summary>The transport's figures at /metrics. No label names a peer, because strangers could make any number of them.</summary>
 internal static class TransportMetrics
 {
-    public static void Watch(Meter meter, Libp2pTransport transport, PeerBridge bridge, WantedPeers wanted, PeerBook book)
+    public static void Watch(Meter meter, MultiTransport transport, PeerBridge bridge, WantedPeers wanted, PeerBook book)
     {
         meter.CreateObservableGauge("vivim.peers.connected", () => bridge.Peers.Count, description: "Connected peers of this network");
         meter.CreateObservableGauge(

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Akka.Streams;
 using Microsoft.Extensions.Logging;
@@ -7,6 +6,7 @@ using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Workers;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
 using Vivim.Transport.Libp2p;
@@ -17,7 +17,8 @@ using Vivim.Transport.Workers;
 namespace Vivim.Transport;
 
 /// <summary>
-/// The link to other operators, as a part of a node. It is off unless the node listens or has peers. It offers <see cref="NodePeers"/>.
+/// The link to other operators, as a part of a node. It is off unless the node listens, has peers or uses Tor.
+/// It offers <see cref="NodePeers"/> and <see cref="TransportDoctor"/>.
 /// It must come before the parts that use it, and one of them must offer a <see cref="PeerGreeting"/> by the stage Cluster.
 /// </summary>
 public sealed class TransportPart : INodePart
@@ -39,8 +40,10 @@ public sealed class TransportPart : INodePart
         node.Backup.LeaveOut("the file peers and the folder banned-peers, which you can copy");
         var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
         List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers()];
-        if (settings.Listen.Count == 0 && configured.Count == 0)
+        if (settings.Listen.Count == 0 && configured.Count == 0 && settings.Transports.Tor is { Socks: null, Control: null })
         {
+            var unused = node.OwnAsync(CreateTransports(settings, onion: null, node.Clock, log));
+            node.Offers.Add(new TransportDoctor(unused, running: null, node.Clock));
             node.Offers.Add(new TransportOff());
             yield break;
         }
@@ -48,7 +51,9 @@ public sealed class TransportPart : INodePart
         var (book, bans) = (new PeerBook(node.Clock), new BanFolder(Path.Combine(node.Folder.FullPath, "banned-peers")));
         foreach (var (peer, reason) in bans.Read()) book.Ban(peer, reason);
         var key = node.Own(folder.Key(node.Cluster.IsAlone ? null : node.Cluster.Name));
-        var transport = node.OwnAsync(new Libp2pTransport(key, settings.Limits, book, node.Clock, log));
+        var onion = settings.Transports.Tor.Control is null ? null : DeriveOnionKey(key);
+        var transports = CreateTransports(settings, onion, node.Clock, log);
+        var transport = node.OwnAsync(new MultiTransport(key, transports, settings.Limits, book, node.Clock, log));
         var bridge = new PeerBridge(transport, book, (peer, reason) => Report(node, book, log, peer, reason));
         node.Peers.ConnectOutsiders(bridge);
 
@@ -57,28 +62,53 @@ public sealed class TransportPart : INodePart
         bridge.Start(
             node.Offers.Require<PeerGreeting>(), new BridgeContext(node.Peers, book, node.System.Materializer(), StallLimit, node.Clock));
         if (settings.ServesPerf) transport.Handle(Perf.ProtocolId, maxPerConnection: 4, Perf.Answer);
-        Listen(transport, settings, log);
+        await Listen(transport, settings, onion, log);
         var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
         node.Own(node.Stopping.Register(wanted.Dispose));
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
             wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
         node.Offers.Add(new NodePeers(transport, book, wanted, bans, node.Clock) { Limits = settings.Limits });
+        node.Offers.Add(new TransportDoctor(transports, transport, node.Clock));
         TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
 
         yield return NodeStage.Workers;
         node.WorkerTypes.Add(new WorkerType(settings.Worker, 0, _ => new P2PConnectWorker(wanted, transport, book)));
     }
 
-    private static void Listen(Libp2pTransport transport, PeerSettings settings, ILogger log)
+    private static OnionKey DeriveOnionKey(SigningKey peerKey)
     {
         try
         {
-            transport.Listen(settings.Listen, settings.Announce);
+            return new OnionKey(peerKey);
         }
-        catch (SocketException e)
+        catch (PlatformNotSupportedException e)
         {
-            throw new StartException(
-                $"the node cannot listen for peers on {string.Join(", ", settings.Listen)}: {e.Message}: change vivim.peers.listen");
+            throw new StartException($"{e.Message}: remove vivim.peers.tor.control");
+        }
+    }
+
+    private static TransportSet CreateTransports(PeerSettings settings, OnionKey? onion, TimeProvider clock, ILogger log)
+    {
+        try
+        {
+            return settings.Transports.CreateTransports(onion, clock, log);
+        }
+        catch (IOException e)
+        {
+            throw new StartException(e.Message);
+        }
+    }
+
+    private static async Task Listen(MultiTransport transport, PeerSettings settings, OnionKey? onion, ILogger log)
+    {
+        Multiaddr[] hidden = onion is null ? [] : [onion.Address];
+        try
+        {
+            await transport.Listen([.. settings.Listen, .. hidden], settings.Announce.Count > 0 ? [.. settings.Announce.Union(hidden)] : []);
+        }
+        catch (IOException e)
+        {
+            throw new StartException(e.Message);
         }
 
         var self = transport.Self;

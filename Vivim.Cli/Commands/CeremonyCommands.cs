@@ -60,7 +60,8 @@ internal static class CeremonyCommands
         var name = new Argument<string>("NAME") { Description = "Your name among the operators" };
         var addresses = new Option<string[]>("--address")
         {
-            Description = "Where others reach your node, e.g. /dns4/example.org/tcp/4001. In a cluster, NODE=ADDRESS. May be repeated",
+            Description = "Where others reach your node, e.g. /dns4/example.org/tcp/4001, or onion for its onion service. "
+                + "In a cluster, NODE=ADDRESS. May be repeated",
             HelpName = "ADDRESS",
             Required = true,
         };

@@ -100,6 +100,7 @@ internal static class CommandGroups
             NodeCommands.Build(runner),
             OperatorCommands.Build(runner),
             PeerCommands.Build(runner),
+            NetCommands.Build(runner),
             PoolCommands.Build(runner),
             BackupCommands.Build(runner),
             WorkerCommands.Build(runner),

@@ -7,7 +7,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim peers list|show|connect|disconnect|ban|unban</c>: one node's connections to other operators.</summary>
+/// <summary><c>vivim peers list|show|why|connect|disconnect|ban|unban</c>: one node's connections to other operators.</summary>
 internal static class PeerCommands
 {
     private const int LargestPage = 1_000;
@@ -17,6 +17,7 @@ internal static class PeerCommands
         {
             List(vivim),
             Show(vivim),
+            Why(vivim),
             Connect(vivim),
             Disconnect(vivim),
             Ban(vivim),
@@ -50,6 +51,17 @@ internal static class PeerCommands
         {
             var shown = await operation.ShowAsync(context.Arguments.GetRequiredValue(peer), cancellationToken);
             PeerOutput.Show(context.Terminal, shown.Peer ?? new V1.KnownPeer());
+        });
+    }
+
+    private static Command Why(CommandRunner vivim)
+    {
+        var peer = PeerArgument();
+        var command = new Command("why", "Explain which transport the node has chosen for a peer, and what it falls back to") { peer };
+        return Operate(vivim, command, async (operation, context, cancellationToken) =>
+        {
+            var choice = await operation.ExplainAsync(context.Arguments.GetRequiredValue(peer), cancellationToken);
+            TransportOutput.ShowChoice(context.Terminal, choice);
         });
     }
 

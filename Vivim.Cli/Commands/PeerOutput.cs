@@ -7,6 +7,12 @@ namespace Vivim.Cli.Commands;
 /// <summary>How <c>vivim peers</c> shows peers, as tables and as JSON.</summary>
 internal static class PeerOutput
 {
+    private static readonly string[] PeerColumns =
+        ["peer", "state", "role", "round trip", "received", "sent", "streams", "score", "transport"];
+
+    private static readonly string[] ConnectionColumns =
+        ["connection", "direction", "hello", "age", "round trip", "received", "sent", "streams", "transport"];
+
     /// <param name="last">The last page that was read.</param>
     public static void List(Terminal terminal, V1.ListPeersResponse last, List<V1.KnownPeer> peers)
     {
@@ -29,7 +35,7 @@ internal static class PeerOutput
             page.Line($"            {limits.MaxPerAddress} connections of strangers from one address (peers.max-per-address)");
             page.Line($"            {limits.MaxStreams} streams on one connection (peers.max-streams)");
             if (peers.Count == 0) page.Line($"No peer is connected, wanted or banned. To add one: vivim peers connect ADDRESS");
-            else page.Table(["peer", "state", "role", "round trip", "received", "sent", "streams", "score"], peers.Select(Row));
+            else page.Table(PeerColumns, peers.Select(Row));
         });
         if (hasMore) terminal.Remark($"The node has more peers. To see them, raise --limit.");
     }
@@ -49,28 +55,27 @@ internal static class PeerOutput
             ("ban", peer.Ban is { } ban ? $"{ban.Reason} (until {(ban.HasUntilMs ? UtcTime.Of(ban.UntilMs) : "it is lifted")})" : null),
             ("last error", NullIfEmpty(peer.LastError)),
         ]);
-        if (peer.Connections.Count > 0)
-            page.Table(
-                ["connection", "direction", "hello", "age", "round trip", "received", "sent", "streams"], peer.Connections.Select(Row));
+        if (peer.Connections.Count > 0) page.Table(ConnectionColumns, peer.Connections.Select(Row));
         if (peer.Offences.Count > 0) page.Table(["reason for the score", "times", "points", "last"], peer.Offences.Select(Row));
     });
 
     private static object?[] Row(V1.KnownPeer peer)
     {
         var open = peer.Connections;
-        if (open.Count == 0) return [peer.PeerId, StateOf(peer), RoleOf(peer), "", "", "", "", peer.Score];
+        if (open.Count == 0) return [peer.PeerId, StateOf(peer), RoleOf(peer), "", "", "", "", peer.Score, ""];
         return
         [
             peer.PeerId, StateOf(peer), RoleOf(peer), RoundTripOf(open.LastOrDefault(one => one.HasRoundTripUs)),
             Size(open.Sum(one => (double)one.BytesReceived)), Size(open.Sum(one => (double)one.BytesSent)),
             open.Sum(one => (long)one.Streams), peer.Score,
+            string.Join(", ", open.Select(one => TransportOutput.GetName(one.Transport)).Distinct()),
         ];
     }
 
     private static object?[] Row(V1.PeerConnection one) =>
         [
             one.Address, one.IsInbound ? "inbound" : "outbound", one.IsActive ? "accepted" : "none", Age(one.AgeMs / 1_000),
-            RoundTripOf(one), Size(one.BytesReceived), Size(one.BytesSent), one.Streams,
+            RoundTripOf(one), Size(one.BytesReceived), Size(one.BytesSent), one.Streams, TransportOutput.GetName(one.Transport) ?? "",
         ];
 
     private static object?[] Row(V1.PeerOffence offence) => [offence.Reason, offence.Count, -offence.Points, UtcTime.Of(offence.LastAtMs)];
@@ -119,6 +124,7 @@ internal static class PeerOutput
     private static object View(V1.PeerConnection one) => new
     {
         one.Address,
+        transport = TransportOutput.GetName(one.Transport),
         one.IsInbound,
         one.IsActive,
         one.AgeMs,

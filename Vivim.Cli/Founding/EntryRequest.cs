@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
@@ -7,8 +8,8 @@ namespace Vivim.Cli.Founding;
 
 /// <summary>The arguments of <c>vivim genesis add-validator</c>, checked before any key is made.</summary>
 /// <param name="Validators">Null keeps the number that the folder has.</param>
-/// <param name="Addresses">Each with the name of its node in the cluster, or null for a lone node.</param>
-internal sealed record EntryRequest(string Name, int? Validators, ulong Power, IReadOnlyList<(string? Node, Multiaddr Address)> Addresses)
+/// <param name="Addresses">Each with the name of its node in the cluster, or null for a lone node. A null address is the node's onion service.</param>
+internal sealed record EntryRequest(string Name, int? Validators, ulong Power, IReadOnlyList<(string? Node, Multiaddr? Address)> Addresses)
 {
     private const int MaxNodeNameLength = 64;
 
@@ -28,11 +29,16 @@ internal sealed record EntryRequest(string Name, int? Validators, ulong Power, I
             : throw Wrong("in a cluster, each --address is NODE=ADDRESS; for a lone node, none is");
     }
 
-    private static (string? Node, Multiaddr Address) ParseAddress(string text)
+    private static (string? Node, Multiaddr? Address) ParseAddress(string text)
     {
         var (node, rest) = text.Split('=', 2) is [var before, var after] ? (before, after) : (null, text);
         if (node is not null && (!ChosenName.IsValid(node, MaxNodeNameLength) || node.Contains('.', StringComparison.Ordinal)))
             throw Wrong($"'{node}' is no node's name: use the node's vivim.cluster.name");
+        if (rest == "onion")
+        {
+            return SHA3_256.IsSupported ? (node, null) : throw Wrong("an onion address needs SHA-3, which this system lacks");
+        }
+
         try
         {
             var address = Multiaddr.Parse(rest);

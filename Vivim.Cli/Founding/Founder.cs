@@ -33,7 +33,7 @@ internal sealed class Founder(string folder)
 
         if (request.IsCluster) RequireClusterKeys(request.Validators);
         else PrepareLoneKeys(request.Validators);
-        var addresses = request.Addresses.Select(given => given.Address.WithPeer(PeerOf(given.Node))).ToList();
+        var addresses = request.Addresses.Select(given => CompleteAddress(given.Node, given.Address)).ToList();
         var entry = WithKeys(keys => GenesisEntry.Sign(draft, request.Name, keys, request.Power, addresses));
         CeremonyFolder.Replace(KeptEntry, entry.ToJson());
         return (entry, CeremonyFolder.Replace(file, entry.ToJson()));
@@ -115,10 +115,11 @@ internal sealed class Founder(string folder)
             throw Unusable($"{folder} has {held} validators, not {asked}: give --validators to `vivim node init --keys-only` instead");
     }
 
-    private PeerId PeerOf(string? node)
+    /// <param name="address">Null for the node's onion service.</param>
+    private Multiaddr CompleteAddress(string? node, Multiaddr? address)
     {
         using var key = OperatorFolder.ReadOrCreateKey(Path.Combine(files.Keys, PeerFile.KeyName(node)));
-        return PeerId.Of(key.PublicKey);
+        return (address ?? new OnionKey(key).Address).WithPeer(PeerId.Of(key.PublicKey));
     }
 
     private T WithKeys<T>(Func<IReadOnlyList<SigningKey>, T> use)

@@ -44,6 +44,7 @@ internal static class PeerMessageForms
         var message = new V1.PeerConnection
         {
             Address = view.Address.ToString(),
+            Transport = TransportMapper.Map(view.Transport),
             IsInbound = view.IsInbound,
             IsActive = view.IsActive,
             AgeMs = (ulong)view.Age.TotalMilliseconds,

@@ -87,6 +87,16 @@ internal sealed class PeersService(Offers offers, ILogger<PeersService> log) : V
         return Task.FromResult(new V1.UnbanPeerResponse { WasBanned = wasBanned });
     }
 
+    public override Task<V1.ExplainPeerResponse> ExplainPeer(V1.ExplainPeerRequest request, ServerCallContext context) =>
+        Task.FromResult(TransportMapper.Map(Peers.Explain(ReadPeer(request.PeerId))));
+
+    public override async Task<V1.CheckTransportsResponse> CheckTransports(
+        V1.CheckTransportsRequest request, ServerCallContext context)
+    {
+        var checks = await offers.Require<TransportDoctor>().Check(context.CancellationToken);
+        return new V1.CheckTransportsResponse { Transports = { checks.Select(TransportMapper.Map) } };
+    }
+
     private static PeerId ReadPeer(string text) =>
         PeerId.TryParse(text, out var peer) ? peer : throw ErrorReason.InvalidArgument.Because("a peer id is 12D3…, Qm… or bafz…");
 

@@ -76,6 +76,10 @@ public sealed class SigningKey : IConsensusKey, IDisposable
     /// </summary>
     public byte[] DeriveAgreementKey() => SHA512.HashData(key.Export(KeyBlobFormat.RawPrivateKey))[..SeedSize];
 
+    /// <summary>Derives the seed of another key by HKDF-SHA256. That seed reveals nothing of this key.</summary>
+    internal byte[] DeriveSeed(byte[] purpose) =>
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, key.Export(KeyBlobFormat.RawPrivateKey), SeedSize, salt: [], purpose);
+
     /// <summary>Erases the private key from memory. The key cannot sign afterwards.</summary>
     public void Dispose() => key.Dispose();
 }

@@ -21,7 +21,7 @@ public sealed record Multiaddr
         ("ip4", 4, ValueForm.Ip4), ("tcp", 6, ValueForm.Port), ("ip6", 41, ValueForm.Ip6), ("dns", 53, ValueForm.Name),
         ("dns4", 54, ValueForm.Name), ("dns6", 55, ValueForm.Name), ("udp", 273, ValueForm.Port), ("p2p-circuit", 290, ValueForm.None),
         ("p2p", 421, ValueForm.Peer), ("tls", 448, ValueForm.None), ("quic-v1", 461, ValueForm.None), ("ws", 477, ValueForm.None),
-        ("wss", 478, ValueForm.None),
+        ("wss", 478, ValueForm.None), ("onion3", 445, ValueForm.Onion), ("sni", 449, ValueForm.Name), ("http", 480, ValueForm.None),
     ];
 
     private readonly string text;
@@ -36,6 +36,7 @@ public sealed record Multiaddr
         Port,
         Name,
         Peer,
+        Onion,
     }
 
     /// <summary>The protocols from the outermost on, each with its value. A protocol without a value has an empty one.</summary>
@@ -118,6 +119,7 @@ public sealed record Multiaddr
         ValueForm.Ip6 => new IPAddress(reader.Raw(16)).ToString(),
         ValueForm.Port => $"{reader.U16()}",
         ValueForm.Peer => PeerId.FromBytes(reader.Raw(Varint.Read(ref reader))).Value,
+        ValueForm.Onion => OnionAddress.Read(ref reader),
         _ => HostName(System.Text.Encoding.UTF8.GetString(reader.Raw(Varint.Read(ref reader)))),
     };
 
@@ -170,6 +172,7 @@ public sealed record Multiaddr
             new CanonicalWriter().U16(port).ToArray(),
         ValueForm.Name => Varint.Prefixed(System.Text.Encoding.UTF8.GetBytes(HostName(value))),
         ValueForm.Peer when PeerId.TryParse(value, out var peer) => Varint.Prefixed(peer.ToBytes()),
+        ValueForm.Onion => OnionAddress.Encode(value),
         _ => null,
     };
 }

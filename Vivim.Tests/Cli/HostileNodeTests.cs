@@ -139,6 +139,8 @@ public sealed class HostileNodeTests : IDisposable
         ["peers disconnect"] = [Peer],
         ["peers ban"] = [Peer],
         ["peers unban"] = [Peer],
+        ["peers why"] = [Peer],
+        ["net doctor"] = [],
         ["validators list"] = [],
         ["validators propose"] = ["--validator", Examples.Bob.KeyDid.ToString(), "--power", "1"],
         ["validators approve"] = [Examples.Bob.KeyDid.ToString(), Id],
@@ -242,7 +244,7 @@ public sealed class HostileNodeTests : IDisposable
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
         "keys create", "keys prices", "ai ask", "ai recall", "reputation explain", "reputation rings",
         "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit", "mcp list",
-        "gov params", "gov list", "gov show",
+        "gov params", "gov list", "gov show", "peers why", "net doctor",
     ];
 
     private readonly TemporaryFolder folder = new();

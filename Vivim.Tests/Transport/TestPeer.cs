@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Transport;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Scores;
@@ -18,23 +19,35 @@ internal sealed class TestPeer : IAsyncDisposable
     public static readonly ConnectionLimits Patient = new() { HandshakeLimit = TimeSpan.FromSeconds(60) };
 
     public TestPeer(ConnectionLimits? limits = null, TimeProvider? clock = null)
+        : this(new TransportSettings(), limits ?? Patient, clock ?? TimeProvider.System)
     {
-        clock ??= TimeProvider.System;
+        Assert.True(Transport.Listen([AnyPort], []).IsCompletedSuccessfully);
+        Addresses = Transport.Addresses;
+    }
+
+    /// <summary>Makes a peer that does not listen yet.</summary>
+    public TestPeer(TransportSettings settings, ConnectionLimits limits, TimeProvider clock)
+    {
         Book = new PeerBook(clock);
-        Transport = new Libp2pTransport(Key, limits ?? Patient, Book, clock, NullLogger.Instance);
+        Transports = settings.CreateTransports(settings.Tor.Control is null ? null : new OnionKey(Key), clock, NullLogger.Instance);
+        Transport = new MultiTransport(Key, Transports, limits, Book, clock, NullLogger.Instance);
         Transport.Handle(Echo, maxPerConnection: 2_048, (stream, cancellation) => stream.CopyToAsync(stream, 16 << 10, cancellation));
-        Transport.Listen([AnyPort], []);
     }
 
     public SigningKey Key { get; } = SigningKey.Generate();
 
     public PeerBook Book { get; }
 
-    public Libp2pTransport Transport { get; }
+    public MultiTransport Transport { get; }
 
     public PeerId Id => Transport.Self;
 
-    public Multiaddr Address => Transport.Addresses[0];
+    public TransportSet Transports { get; }
+
+    /// <summary>Where others dial this peer.</summary>
+    public IReadOnlyList<Multiaddr> Addresses { get; set; } = [];
+
+    public Multiaddr Address => Addresses[0];
 
     /// <summary>Writes bytes to a new echo stream, closes its writing, and returns all that comes back.</summary>
     public static async Task<byte[]> EchoOver(IConnection connection, byte[] bytes)

@@ -8,12 +8,14 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Transport.Noise;
 using Vivim.Tests.Transport.Yamux;
+using Vivim.Transport;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Keys;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Messages;
 using Vivim.Transport.Multistream;
 using Vivim.Transport.Noise;
+using Vivim.Transport.Selection;
 using Vivim.Transport.Streams;
 using Vivim.Transport.Yamux;
 using Xunit.Abstractions;
@@ -37,7 +39,7 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
     private static readonly Multiaddr[] Addresses =
     [
         Multiaddr.Parse($"/ip4/192.0.2.1/tcp/4001/p2p/{Peer}/p2p-circuit"), Multiaddr.Parse("/ip6/2001:db8::1/udp/1/quic-v1"),
-        Multiaddr.Parse("/dns4/example.org/tcp/443/tls/ws"),
+        Multiaddr.Parse("/dns4/example.org/tcp/443/tls/ws"), Multiaddr.Parse($"/onion3/{new string('a', 56)}:4001"),
     ];
 
     [Fact]
@@ -175,8 +177,8 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
     {
         if (!Multiaddr.TryFromBytes(bytes, out var address)) return "refused";
         Same(bytes, Multiaddr.Parse($"{address}").ToBytes());
-        DialRace.Rank([address, address.WithoutPeer()]);
-        return $"{address.Parts[0].Protocol} {Libp2pTransport.CanListenOn(address)}";
+        new SelectionCore([new Route(address, null), new Route(address.WithoutPeer(), null)], TransportPreferences.Default).Rank();
+        return $"{address.Parts[0].Protocol} {TransportSettings.CanListenOn(address)}";
     }
 
     private static string ParseAddress(byte[] bytes)

@@ -26,8 +26,14 @@ public enum DialCause
     /// <summary>No transport of this node can dial such an address.</summary>
     Unsupported,
 
-    /// <summary>This node does not dial: the peer is banned, or is the node itself.</summary>
+    /// <summary>This node does not dial: a setting forbids the transport, or the peer is banned or is the node itself.</summary>
     Forbidden,
+
+    /// <summary>The TLS certificate at the address is not trusted, or names another host.</summary>
+    Certificate,
+
+    /// <summary>The Tor daemon or the HTTP/3 proxy of this node has failed.</summary>
+    Proxy,
 }
 
 /// <summary>The outcome of one address of a failed dial.</summary>
@@ -40,7 +46,7 @@ public sealed record DialFailure(Multiaddr Address, DialCause Cause, string Deta
 public sealed class DialException(PeerId peer, IReadOnlyList<DialFailure> failures)
     : IOException($"cannot connect to {peer}: {(failures.Count == 0 ? "it has no address" : string.Join("; ", failures))}")
 {
-    /// <summary>One for each address, in the order in which they were tried.</summary>
+    /// <summary>One for each address, in the order in which they were tried. Those that were not tried come last.</summary>
     public IReadOnlyList<DialFailure> Failures => failures;
 }
 

@@ -1,4 +1,3 @@
-using System.Net;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Connections;
@@ -6,32 +5,21 @@ namespace Vivim.Transport.Connections;
 /// <summary>Tries a peer's addresses with a head start for the better ones, as Happy Eyeballs does (RFC 8305 §5).</summary>
 internal static class DialRace
 {
-    /// <summary>Further addresses are not tried.</summary>
-    private const int MaxAddresses = 16;
-
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>The addresses in the order of trying: loopback, other IP addresses, then names. Equal ranks keep their order.</summary>
-    public static List<Multiaddr> Rank(IEnumerable<Multiaddr> addresses) =>
-    [
-        .. addresses.Distinct()
-            .OrderBy(address => address.Parts[0] is ("ip4" or "ip6", var ip) ? (IPAddress.IsLoopback(IPAddress.Parse(ip)) ? 0 : 1) : 2)
-            .Take(MaxAddresses),
-    ];
 
     /// <summary>Returns the first attempt that succeeds. It cancels the others, and disposes of any that succeed too.</summary>
     /// <param name="attempt">Throws <see cref="AttemptException"/> if it fails.</param>
     /// <exception cref="DialException">All attempts have failed.</exception>
     public static async Task<T> Run<T>(
         PeerId peer,
-        IEnumerable<Multiaddr> addresses,
+        IReadOnlyList<Multiaddr> ranked,
         Func<Multiaddr, CancellationToken, Task<T>> attempt,
         TimeProvider clock,
         CancellationToken cancellation)
         where T : IDisposable
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var (ranked, attempts) = (Rank(addresses), new List<Task<T>>());
+        var attempts = new List<Task<T>>();
         Task<T>? winner;
         while ((winner = attempts.Find(one => one.IsCompletedSuccessfully)) is null)
         {

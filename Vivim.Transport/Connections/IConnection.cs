@@ -19,6 +19,9 @@ public interface IConnection
     /// <summary>The address that this node has dialled, or that the peer has come from.</summary>
     Multiaddr Address { get; }
 
+    /// <summary>What carries the connection's bytes.</summary>
+    TransportType Transport { get; }
+
     /// <summary>Whether the peer has dialled.</summary>
     bool IsInbound { get; }
 

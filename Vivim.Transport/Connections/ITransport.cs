@@ -32,7 +32,10 @@ public interface ITransport : IAsyncDisposable
     /// <summary>The open connections, oldest first. A peer may have several.</summary>
     IReadOnlyList<IConnection> Connections { get; }
 
-    /// <summary>Returns an open connection to the peer, or dials it. Only one dial to a peer is under way at a time.</summary>
+    /// <summary>
+    /// Returns an open connection to the peer, or dials it: the best address first, then the others as fallbacks.
+    /// Only one dial to a peer is under way at a time.
+    /// </summary>
     /// <exception cref="DialException">No address has led to the peer. The exception names the cause for each.</exception>
     Task<IConnection> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation);
 

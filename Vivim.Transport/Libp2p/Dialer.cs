@@ -1,16 +1,14 @@
-using System.Net;
-using System.Net.Sockets;
-using Vivim.Protocol.Encoding;
+using System.Collections.Concurrent;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Streams;
+using Vivim.Transport.Selection;
 
 namespace Vivim.Transport.Libp2p;
 
 /// <summary>Dials peers. Callers that want one peer share one dial, and a failure delays no later dial. Thread-safe.</summary>
 /// <param name="admit">Takes each connection that has won its race.</param>
 internal sealed class Dialer(
-    PeerId self, Upgrader upgrader, ConnectionContext context, Action<Libp2pConnection> admit, CancellationToken stopping)
+    PeerId self, Connector connector, ConnectionContext context, Action<Libp2pConnection> admit, CancellationToken stopping)
 {
     private readonly Lock gate = new();
     private readonly Dictionary<PeerId, (IReadOnlyList<Multiaddr> Addresses, Task<Libp2pConnection> Result)> dials = [];
@@ -52,7 +50,7 @@ internal sealed class Dialer(
     {
         try
         {
-            var connection = await DialRace.Run(peer, addresses, (address, over) => Attempt(peer, address, over), context.Clock, stopping);
+            var connection = await FallBack(peer, context.Routes.Select(peer, addresses));
             admit(connection);
             return connection;
         }
@@ -68,38 +66,56 @@ internal sealed class Dialer(
         }
     }
 
-    private async Task<Libp2pConnection> Attempt(PeerId peer, Multiaddr address, CancellationToken over)
+    /// <summary>Races each group of addresses in turn. A less private group gets no head start on a more private one.</summary>
+    private async Task<Libp2pConnection> FallBack(PeerId peer, SelectionCore selection)
+    {
+        var failures = new List<DialFailure>();
+        foreach (var group in selection.PlanDial())
+        {
+            try
+            {
+                return await RaceGroup(peer, group);
+            }
+            catch (DialException e)
+            {
+                failures.AddRange(e.Failures);
+            }
+        }
+
+        throw new DialException(peer, [.. failures, .. selection.Obstacles]);
+    }
+
+    private async Task<Libp2pConnection> RaceGroup(PeerId peer, List<Multiaddr> group)
+    {
+        var cancelled = new ConcurrentBag<Multiaddr>();
+        var winner = await DialRace.Run(peer, group, Enter, context.Clock, stopping);
+        // These had a head start, and still did not answer first.
+        foreach (var address in group.TakeWhile(one => one.WithoutPeer() != winner.Address).Intersect(cancelled))
+        {
+            context.Routes.NoteFailure(peer, address, $"no answer before {winner.Address} had connected");
+        }
+
+        return winner;
+
+        async Task<Libp2pConnection> Enter(Multiaddr address, CancellationToken over)
+        {
+            try
+            {
+                return await Attempt(peer, address, over);
+            }
+            catch (OperationCanceledException)
+            {
+                cancelled.Add(address);
+                throw;
+            }
+        }
+    }
+
+    private Task<Libp2pConnection> Attempt(PeerId peer, Multiaddr address, CancellationToken over)
     {
         if (peer == self) throw new AttemptException(DialCause.Forbidden, "that is this node's own peer id");
         if (context.Book.StandingOf(peer).Ban is { } ban) throw new AttemptException(DialCause.Forbidden, $"banned here: {ban.Reason}");
         if (address.Peer is { } named && named != peer) throw new AttemptException(DialCause.OtherPeer, "the address names another peer");
-        using var deadline = new Deadline(context.Limits.HandshakeLimit, context.Clock, over);
-        Socket? socket = null;
-        try
-        {
-            socket = await Tcp.Connect(address, deadline.Token);
-            var origin = PlacesCore.OriginOf(socket.RemoteEndPoint is IPEndPoint remote ? remote.Address : IPAddress.None);
-            var secured = await upgrader.Outbound(Tcp.StreamOf(socket), peer, deadline.Token);
-            socket = null;
-            return new Libp2pConnection(secured, address.WithoutPeer(), origin, isInbound: false, context);
-        }
-        catch (OperationCanceledException) when (deadline.HasPassed)
-        {
-            var silent = socket is null ? "no answer" : "connected, but no handshake";
-            throw new AttemptException(DialCause.Timeout, $"timeout: {silent} within {context.Limits.HandshakeLimit.TotalSeconds:0.#} s");
-        }
-        catch (MalformedException e)
-        {
-            throw new AttemptException(DialCause.Handshake, $"what answers there is no valid libp2p peer: {e.Message}");
-        }
-        catch (Exception e) when (e is (IOException or SocketException) and not AttemptException)
-        {
-            throw new AttemptException(
-                DialCause.Handshake, "the other end has hung up in the handshake, perhaps at its limit (peers.max-per-address)");
-        }
-        finally
-        {
-            socket?.Dispose();
-        }
+        return connector.Connect(peer, address, over);
     }
 }

@@ -58,10 +58,15 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
             AgentVersion = own.Agent,
             PublicKey = PeerKey.Of(key.PublicKey).Bytes,
             ListenAddrs = { own.Addresses.Select(address => ByteString.CopyFrom(address.ToBytes())) },
-            ObservedAddr = ByteString.CopyFrom(stream.Connection.Address.ToBytes()),
             Protocols = { own.Protocols },
             SignedPeerRecord = record.Value,
         };
+        // Tor hides where a peer comes from.
+        if (stream.Connection is not { Transport: TransportType.Tor, IsInbound: true })
+        {
+            message.ObservedAddr = ByteString.CopyFrom(stream.Connection.Address.ToBytes());
+        }
+
         await stream.WriteFrame(message.ToByteArray(), cancellation);
     }
 

@@ -9,6 +9,7 @@ using Vivim.Transport.Connections;
 using Vivim.Transport.Multistream;
 using Vivim.Transport.Noise;
 using Vivim.Transport.Scores;
+using Vivim.Transport.Selection;
 using Vivim.Transport.Streams;
 using Vivim.Transport.Yamux;
 
@@ -19,7 +20,12 @@ internal sealed record ProtocolHandler(int MaxPerConnection, Func<PeerStream, Ca
 
 /// <summary>What all connections of a transport share.</summary>
 internal sealed record ConnectionContext(
-    ConcurrentDictionary<string, ProtocolHandler> Handlers, ConnectionLimits Limits, PeerBook Book, TimeProvider Clock, ILogger Log);
+    ConcurrentDictionary<string, ProtocolHandler> Handlers,
+    ConnectionLimits Limits,
+    PeerBook Book,
+    RouteTable Routes,
+    TimeProvider Clock,
+    ILogger Log);
 
 /// <summary>A yamux session over Noise. It hands each inbound stream to the handler of its protocol.</summary>
 internal sealed class Libp2pConnection : IConnection, IDisposable
@@ -37,12 +43,18 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     private readonly NoiseStream secured;
     private readonly long opened;
     private string? closing;
+    private volatile bool hasHeardGoodbye;
     private long penalizedStreams;
 
-    /// <param name="origin">See <see cref="PlacesCore.OriginOf"/>.</param>
-    public Libp2pConnection(Secured handshake, Multiaddr address, string origin, bool isInbound, ConnectionContext context)
+    public Libp2pConnection(Secured handshake, RawConnection raw, bool isInbound, ConnectionContext context)
     {
-        (secured, Peer, Address, Origin, IsInbound, this.context) = (handshake.Stream, handshake.Peer, address, origin, isInbound, context);
+        this.context = context;
+        secured = handshake.Stream;
+        Peer = handshake.Peer;
+        Address = raw.Address;
+        Transport = raw.Transport;
+        Origin = raw.Origin;
+        IsInbound = isInbound;
         opened = context.Clock.GetTimestamp();
         session = new YamuxSession(
             secured, new YamuxCore(isDialer: !isInbound, context.Limits.MaxStreams), NoiseStream.BatchBytes, context.Clock);
@@ -53,6 +65,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
 
     public Multiaddr Address { get; }
 
+    public TransportType Transport { get; }
+
+    /// <summary>See <see cref="PlacesCore.OriginOf"/>.</summary>
     public string Origin { get; }
 
     public bool IsInbound { get; }
@@ -126,7 +141,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     {
         var text = Encoding.UTF8.GetString(await stream.ReadFrame(4 * MaxGoodbyeLength, cancellation));
         var end = new SessionEnd($"the peer said goodbye: {PrintableText.Of(text, MaxGoodbyeLength)}");
-        ((Libp2pConnection)stream.Connection).session.End(end);
+        var connection = (Libp2pConnection)stream.Connection;
+        connection.hasHeardGoodbye = true;
+        connection.session.End(end);
     }
 
     /// <summary>Closes a connection that has never run, such as the loser of a race.</summary>
@@ -136,6 +153,8 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     {
         var end = await session.Ended;
         if (end.IsViolation) context.Book.Penalize(Peer, Penalty.Fatal, $"broke the protocol: {end.Reason}");
+        // Noted before Closed ends, so that the next dial already prefers another route.
+        if (!IsInbound && Volatile.Read(ref closing) is null && !hasHeardGoodbye) context.Routes.NoteBreak(Peer, Address, end.Reason, Age);
         return end.IsViolation ? $"the peer broke the protocol: {end.Reason}" : Volatile.Read(ref closing) ?? end.Reason;
     }
 

@@ -1,49 +1,31 @@
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Peers;
-using Vivim.Transport.Connections;
 using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Libp2p;
 
+/// <summary>One inbound connection between its arrival and the end of its handshake.</summary>
+/// <param name="Origin">See <see cref="Connections.PlacesCore.OriginOf"/>.</param>
+/// <param name="Abort">Closes the connection at once.</param>
+internal sealed record HandshakeSlot(string Origin, Action Abort, Deadline Deadline);
+
 /// <summary>
-/// Accepts TCP connections and runs their handshakes. Nobody is known before its handshake, so no place can be reserved here.
-/// Instead a newcomer displaces the oldest handshake of the address that has the most. A staller can then only displace itself.
+/// Runs the inbound handshakes of all transports. Nobody is known before its handshake, so no slot is kept for anybody.
+/// Instead a newcomer displaces the oldest handshake of the origin that has the most. A staller can then only displace
+/// itself. Thread-safe.
 /// </summary>
 /// <param name="admit">Takes each connection whose handshake has succeeded.</param>
-internal sealed class Listener(Upgrader upgrader, ConnectionContext context, Action<Libp2pConnection> admit)
+internal sealed class Listener(
+    Upgrader upgrader, ConnectionContext context, Action<Libp2pConnection> admit, CancellationToken stopping)
 {
-    private static readonly TimeSpan FailurePause = TimeSpan.FromMilliseconds(100);
-
     private readonly Lock gate = new();
-    private readonly List<(string Origin, Socket Socket)> pending = [];
+    private readonly List<HandshakeSlot> pending = [];
     private readonly Dictionary<string, int> arrivals = new(StringComparer.Ordinal);
     private long failed;
 
     /// <summary>The inbound connections that have not got through their handshake.</summary>
     public long Failed => Interlocked.Read(ref failed);
-
-    /// <summary>Accepts until it is cancelled, then closes the socket.</summary>
-    public async Task Run(Socket listening, CancellationToken stopping)
-    {
-        using var owned = listening;
-        while (!stopping.IsCancellationRequested)
-        {
-            try
-            {
-                var socket = await listening.AcceptAsync(stopping);
-                Begin(socket, stopping);
-            }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
-            {
-                // Most likely the process has run out of file handles, or is stopping.
-                context.Log.LogDebug("a connection cannot be accepted: {Failure}", e.Message);
-                await Task.Delay(FailurePause, context.Clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
 
     /// <summary>To be called every second.</summary>
     public void Tick()
@@ -51,55 +33,72 @@ internal sealed class Listener(Upgrader upgrader, ConnectionContext context, Act
         lock (gate) arrivals.Clear();
     }
 
-    private void Begin(Socket socket, CancellationToken stopping)
+    /// <summary>Starts a connection's timeout, which also covers its TLS and HTTP. Call it as early as possible.</summary>
+    /// <returns>Null if the origin has used up its rate. The caller then closes the connection.</returns>
+    public HandshakeSlot? Reserve(string origin, Action abort)
     {
-        if (socket.RemoteEndPoint is IPEndPoint remote && PlacesCore.OriginOf(remote.Address) is var origin && TakePlace(origin, socket))
-        {
-            _ = Task.Run(() => Handshake(socket, Multiaddr.OfTcp(remote.Address, remote.Port), origin, stopping), CancellationToken.None);
-            return;
-        }
-
-        Interlocked.Increment(ref failed);
-        socket.Dispose();
-    }
-
-    private bool TakePlace(string origin, Socket socket)
-    {
-        Socket? displaced = null;
+        HandshakeSlot slot;
+        HandshakeSlot? displaced = null;
         lock (gate)
         {
-            if ((arrivals[origin] = arrivals.GetValueOrDefault(origin) + 1) > context.Limits.HandshakesPerSecond) return false;
-            pending.Add((origin, socket));
+            arrivals[origin] = arrivals.GetValueOrDefault(origin) + 1;
+            if (arrivals[origin] > context.Limits.HandshakesPerSecond)
+            {
+                Interlocked.Increment(ref failed);
+                return null;
+            }
+
+            slot = new HandshakeSlot(origin, abort, new Deadline(context.Limits.HandshakeLimit, context.Clock, stopping));
+            pending.Add(slot);
+            slot.Deadline.Token.Register(() => Abandon(slot));
             if (pending.Count > context.Limits.MaxHandshakes)
             {
-                var oldest = pending.GroupBy(one => one.Origin).OrderByDescending(crowd => crowd.Count()).First().First();
-                pending.Remove(oldest);
-                displaced = oldest.Socket;
+                displaced = pending.GroupBy(one => one.Origin).OrderByDescending(crowd => crowd.Count()).First().First();
             }
         }
 
-        displaced?.Dispose();
-        return true;
+        if (displaced is not null) Abandon(displaced);
+        return slot;
     }
 
-    private async Task Handshake(Socket socket, Multiaddr address, string origin, CancellationToken stopping)
+    /// <summary>Closes a slot's connection, unless its handshake has ended already.</summary>
+    public void Abandon(HandshakeSlot slot)
+    {
+        if (!Release(slot)) return;
+        Interlocked.Increment(ref failed);
+        slot.Abort();
+    }
+
+    /// <summary>Secures a connection and admits it. After a failure, it disposes of the stream. It never throws.</summary>
+    public async Task Handshake(HandshakeSlot slot, RawConnection raw)
     {
         try
         {
-            using var deadline = new Deadline(context.Limits.HandshakeLimit, context.Clock, stopping);
-            var secured = await upgrader.Inbound(Tcp.StreamOf(socket), deadline.Token);
-            lock (gate) pending.Remove((origin, socket));
-            admit(new Libp2pConnection(secured, address, origin, isInbound: true, context));
+            // The slot's timeout aborts the connection, which ends this wait.
+            var secured = await upgrader.Inbound(raw.Stream, stopping);
+            if (Release(slot)) admit(new Libp2pConnection(secured, raw, isInbound: true, context));
+            else await secured.Stream.DisposeAsync();
         }
         catch (Exception e)
         {
-            lock (gate) pending.Remove((origin, socket));
-            socket.Dispose();
-            Interlocked.Increment(ref failed);
-            var isExpected =
-                e is IOException or SocketException or MalformedException or OperationCanceledException or ObjectDisposedException;
-            context.Log.Log(
-                isExpected ? LogLevel.Debug : LogLevel.Warning, "the handshake of {Address} has failed: {Failure}", address, e.Message);
+            Abandon(slot);
+            await raw.Stream.DisposeAsync();
+            var isExpected = e is IOException or SocketException or MalformedException
+                or OperationCanceledException or ObjectDisposedException;
+            var level = isExpected ? LogLevel.Debug : LogLevel.Warning;
+            context.Log.Log(level, "the handshake of {Address} has failed: {Failure}", raw.Address, e.Message);
         }
+    }
+
+    /// <returns>False if the slot was released before.</returns>
+    private bool Release(HandshakeSlot slot)
+    {
+        lock (gate)
+        {
+            if (!pending.Remove(slot)) return false;
+        }
+
+        slot.Deadline.Dispose();
+        return true;
     }
 }

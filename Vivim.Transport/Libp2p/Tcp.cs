@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
@@ -39,11 +38,11 @@ internal static class Tcp
     public static IEnumerable<Multiaddr> AddressesOf(Socket listener)
     {
         var (bound, port) = listener.LocalEndPoint is IPEndPoint local ? (local.Address, local.Port) : (IPAddress.None, 0);
-        if (!bound.Equals(IPAddress.Any) && !bound.Equals(IPAddress.IPv6Any)) return [Multiaddr.OfTcp(bound, port)];
-        return NetworkInterface.GetAllNetworkInterfaces().SelectMany(device => device.GetIPProperties().UnicastAddresses)
-            .Where(own => own.Address.AddressFamily == bound.AddressFamily && !own.Address.IsIPv6LinkLocal)
-            .Select(own => Multiaddr.OfTcp(own.Address, port));
+        return HostAddress.Expand(bound).Select(own => Multiaddr.OfTcp(own, port));
     }
+
+    /// <summary>The other end of a connected socket.</summary>
+    public static IPEndPoint RemoteOf(Socket socket) => socket.RemoteEndPoint as IPEndPoint ?? new IPEndPoint(IPAddress.None, 0);
 
     /// <summary>Connects to an address. A name is resolved at each dial, because its host may have moved.</summary>
     /// <exception cref="AttemptException">The address is not one of TCP, or the connection has failed.</exception>
@@ -78,6 +77,13 @@ internal static class Tcp
     /// <summary>Tunes a connected socket for low latency. The stream owns the socket.</summary>
     public static NetworkStream StreamOf(Socket socket)
     {
+        if (socket.AddressFamily != AddressFamily.Unix) Tune(socket);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+
+    /// <summary>Keeps small messages from waiting in the kernel.</summary>
+    public static void Tune(Socket socket)
+    {
         socket.NoDelay = true;
         try
         {
@@ -88,7 +94,5 @@ internal static class Tcp
         {
             // Sandboxed kernels lack the option. Votes may then wait longer behind blocks, and nothing else changes.
         }
-
-        return new NetworkStream(socket, ownsSocket: true);
     }
 }

@@ -17,26 +17,34 @@ internal sealed class Upgrader(SigningKey key) : IDisposable
     private readonly NoiseSecurity noise = new(key, [YamuxCore.ProtocolId]);
 
     /// <exception cref="AttemptException">Another peer answers, or the two sides have no protocol in common.</exception>
-    public async Task<Secured> Outbound(Stream raw, PeerId dialled, CancellationToken cancellation)
+    public Task<Secured> Outbound(Stream raw, PeerId dialled, CancellationToken cancellation) =>
+        Outbound(raw, dialled, onProven: null, cancellation);
+
+    /// <inheritdoc cref="Outbound(Stream, PeerId, CancellationToken)"/>
+    /// <param name="onProven">Runs after one round trip, when the peer has proven its id.</param>
+    public async Task<Secured> Outbound(Stream raw, PeerId dialled, Action? onProven, CancellationToken cancellation)
     {
         await raw.WriteAsync(MultistreamCore.Proposal(NoiseSecurity.ProtocolId), cancellation);
-        var secured = await noise.Initiate(raw, ConfirmNoise, RequireDialled, cancellation);
+        var secured = await noise.Initiate(raw, () => ConfirmNoise(raw, cancellation), Check, cancellation);
         if (NamesYamux(secured)) return secured;
         await secured.Stream.WriteAsync(MultistreamCore.Proposal(YamuxCore.ProtocolId), cancellation);
         return await Negotiation.Confirm(secured.Stream, YamuxCore.ProtocolId, cancellation)
             ? secured
             : throw new AttemptException(DialCause.NoCommonMuxer, $"no common muxer: the peer refuses {YamuxCore.ProtocolId}");
 
-        async Task ConfirmNoise()
+        void Check(PeerId peer)
         {
-            if (!await Negotiation.Confirm(raw, NoiseSecurity.ProtocolId, cancellation))
-                throw new AttemptException(DialCause.NoCommonSecurity, $"no common security: the peer refuses {NoiseSecurity.ProtocolId}");
+            RequireDialled(peer, dialled);
+            onProven?.Invoke();
         }
+    }
 
-        void RequireDialled(PeerId peer)
-        {
-            if (peer != dialled) throw new AttemptException(DialCause.OtherPeer, $"another peer answers there: {peer}");
-        }
+    /// <summary>Runs the handshake only until the other end has proven its id.</summary>
+    /// <exception cref="AttemptException">Another peer answers, or it does not speak Noise.</exception>
+    public async Task Probe(Stream raw, PeerId dialled, CancellationToken cancellation)
+    {
+        await raw.WriteAsync(MultistreamCore.Proposal(NoiseSecurity.ProtocolId), cancellation);
+        RequireDialled(await noise.Challenge(raw, () => ConfirmNoise(raw, cancellation), cancellation), dialled);
     }
 
     /// <exception cref="AttemptException">The two sides have no muxer in common.</exception>
@@ -49,6 +57,17 @@ internal sealed class Upgrader(SigningKey key) : IDisposable
     }
 
     public void Dispose() => noise.Dispose();
+
+    private static async Task ConfirmNoise(Stream raw, CancellationToken cancellation)
+    {
+        if (!await Negotiation.Confirm(raw, NoiseSecurity.ProtocolId, cancellation))
+            throw new AttemptException(DialCause.NoCommonSecurity, $"no common security: the peer refuses {NoiseSecurity.ProtocolId}");
+    }
+
+    private static void RequireDialled(PeerId peer, PeerId dialled)
+    {
+        if (peer != dialled) throw new AttemptException(DialCause.OtherPeer, $"another peer answers there: {peer}");
+    }
 
     /// <returns>False if the peer has named no muxer, so that the two sides must negotiate one.</returns>
     private static bool NamesYamux(Secured secured) => secured.Muxers switch

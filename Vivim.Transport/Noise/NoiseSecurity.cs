@@ -50,6 +50,17 @@ internal sealed class NoiseSecurity : IDisposable
         return Finish(stream, core, peer, muxers);
     }
 
+    /// <summary>Runs the initiator's side without its last message. The responder proves its id, and learns none.</summary>
+    /// <inheritdoc cref="Initiate"/>
+    public async Task<PeerId> Challenge(Stream stream, Func<Task> afterFirst, CancellationToken cancellation)
+    {
+        using var ephemeral = Key.Create(KeyAgreementAlgorithm.X25519);
+        using var core = new NoiseCore(isInitiator: true, [], staticKey, ephemeral);
+        await Write(stream, core.Write([]), cancellation);
+        await afterFirst();
+        return Verify(core.Read(await Read(stream, cancellation)), core.RemoteStatic).Peer;
+    }
+
     /// <summary>Runs the responder's side.</summary>
     /// <exception cref="MalformedException">The handshake is not valid.</exception>
     public async Task<Secured> Respond(Stream stream, CancellationToken cancellation)

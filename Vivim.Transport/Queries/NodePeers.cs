@@ -3,14 +3,23 @@ using Vivim.Protocol;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Libp2p;
 using Vivim.Transport.Scores;
+using Vivim.Transport.Selection;
 using Vivim.Transport.Workers;
 
 namespace Vivim.Transport.Queries;
 
 /// <summary>One connection, as it was when it was read.</summary>
 /// <param name="IsActive">Whether the peer's hello has shown a node of this network.</param>
-public sealed record ConnectionView(Multiaddr Address, bool IsInbound, bool IsActive, TimeSpan Age, ConnectionCounts Counts);
+public sealed record ConnectionView(
+    Multiaddr Address, TransportType Transport, bool IsInbound, bool IsActive, TimeSpan Age, ConnectionCounts Counts);
+
+/// <summary>Which transport carries a peer's traffic, and why.</summary>
+/// <param name="Summary">The answer, in one sentence.</param>
+/// <param name="Routes">The peer's addresses, in the order in which a dial would try them now.</param>
+/// <param name="InUse">The addresses of the connections that this node has dialled.</param>
+public sealed record TransportChoice(string Summary, IReadOnlyList<RankedRoute> Routes, IReadOnlyList<Multiaddr> InUse);
 
 /// <summary>All that a node knows of a peer.</summary>
 /// <param name="WantedAt">The addresses at which the node keeps dialling the peer. Empty if the operator has not named the peer.</param>
@@ -35,13 +44,13 @@ public sealed class NodePeers
     private static readonly TimeSpan HelloWait = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
-    private readonly ITransport transport;
+    private readonly MultiTransport transport;
     private readonly PeerBook book;
     private readonly WantedPeers wanted;
     private readonly BanFolder bans;
     private readonly TimeProvider clock;
 
-    internal NodePeers(ITransport transport, PeerBook book, WantedPeers wanted, BanFolder bans, TimeProvider clock) =>
+    internal NodePeers(MultiTransport transport, PeerBook book, WantedPeers wanted, BanFolder bans, TimeProvider clock) =>
         (this.transport, this.book, this.wanted, this.bans, this.clock) = (transport, book, wanted, bans, clock);
 
     /// <inheritdoc cref="ITransport.Self"/>
@@ -67,6 +76,14 @@ public sealed class NodePeers
 
     /// <summary>Any peer. One that the node has never met is disconnected, with the score 0.</summary>
     public PeerView Show(PeerId peer) => ViewOf(peer, [.. transport.Connections.Where(one => one.Peer == peer)], wanted.All);
+
+    /// <summary>Explains the choice of a transport for any peer.</summary>
+    public TransportChoice Explain(PeerId peer)
+    {
+        var dialled = transport.Connections.Where(connection => connection.Peer == peer && !connection.IsInbound);
+        return new TransportChoice(
+            transport.ExplainChoice(peer), transport.RankRoutes(peer), [.. dialled.Select(connection => connection.Address)]);
+    }
 
     /// <summary>
     /// Dials a peer now, whatever the limits and pauses are, and lifts its ban.
@@ -161,7 +178,7 @@ public sealed class NodePeers
         peer,
         open.Count > 0 ? ConnectionState.Connected : transport.StateOf(peer),
         addresses.GetValueOrDefault(peer) ?? [],
-        [.. open.Select(one => new ConnectionView(one.Address, one.IsInbound, one.IsActive, one.Age, one.Counts))],
+        [.. open.Select(one => new ConnectionView(one.Address, one.Transport, one.IsInbound, one.IsActive, one.Age, one.Counts))],
         open.LastOrDefault()?.Description,
         book.StandingOf(peer));
 }

@@ -23,6 +23,8 @@ run_apt() {
   apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" || return
   # Debian starts the package's service, which would take the port of the compose file's Prometheus.
   if [[ " $* " == *" prometheus "* ]]; then systemctl disable --now prometheus 2> /dev/null || true; fi
+  # The tests run daemons of their own. This one would join the public Tor network.
+  if [[ " $* " == *" tor "* ]]; then systemctl disable --now tor 2> /dev/null || true; fi
 }
 
 # install_conda PROGRAM=VERSION...: puts conda-forge's builds on the PATH. Without micromamba, the PATH's own are used.

@@ -2,7 +2,7 @@
 # The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
 
 soak_parts=(
-  actors nodes crashes clusters floods web properties simulator mutants operations readme compose operators
+  actors nodes crashes clusters floods tor web properties simulator mutants operations readme compose operators
   packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
@@ -30,6 +30,11 @@ soak_clusters() {
 }
 
 soak_floods() { run_soak_tests Floods; }
+
+soak_tor() {
+  install_debian tor iproute2 iptables
+  run_soak_tests Tor
+}
 
 soak_properties() {
   local seed=${PROPERTY_SEED:-$RANDOM$RANDOM}

@@ -1,6 +1,7 @@
 // A js-libp2p peer for the tests and the benchmark (docs/internals/interop.md). It ends with its standard input.
 // Each line in is {id, command, arguments}. Each line out is {id, result} or {id, error}. Commands may overlap.
 import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { generateKeyPair } from "@libp2p/crypto/keys";
 import { identify, identifyPush } from "@libp2p/identify";
@@ -9,6 +10,7 @@ import { noise } from "@libp2p/noise";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { tls } from "@libp2p/tls";
+import { webSockets } from "@libp2p/websockets";
 import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p } from "libp2p";
@@ -105,15 +107,16 @@ async function answerPerf(stream) {
 
 const commands = {
   // Replaces the node with a new one.
-  async start({ key = "Ed25519", security = "noise", muxer = "yamux" }) {
+  async start({ key = "Ed25519", security = "noise", muxer = "yamux", listen = "/ip4/127.0.0.1/tcp/0", ...pem }) {
+    const https = pem.certificate && { cert: readFileSync(pem.certificate), key: readFileSync(pem.certificateKey) };
     await node?.stop();
     [connection, identified, held, heldBytesWritten] = [undefined, null, Promise.withResolvers(), 0];
     // A paused stream must be able to hold its largest window.
     const muxers = { yamux: yamux({ ...manyStreams, streamOptions: { maxReadBufferLength: 32 << 20 } }), mplex: mplex() };
     node = await createLibp2p({
       privateKey: await generateKeyPair(key),
-      addresses: { listen: ["/ip4/127.0.0.1/tcp/0"] },
-      transports: [tcp()],
+      addresses: { listen: [listen] },
+      transports: [tcp(), webSockets({ https })],
       connectionEncrypters: [{ noise, tls }[security]()],
       streamMuxers: [muxers[muxer]],
       connectionMonitor: { enabled: false },

@@ -85,6 +85,14 @@ public sealed class SettingsTests : IDisposable
         ["peers.listen"] = "/ip4/0.0.0.0/tcp/4001",
         ["peers.announce"] = "/dns4/example.org/tcp/4001",
         ["peers.connect"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
+        ["peers.transports"] = "websocket, tcp",
+        ["peers.privacy"] = "tor-only",
+        ["peers.trusted-proxies"] = "127.0.0.1, 10.0.0.0/8",
+        ["peers.http3.proxy"] = "127.0.0.1:4004",
+        ["peers.tor.socks"] = "[::1]:9050",
+        ["peers.tor.control"] = "unix:/run/tor/control",
+        ["peers.tor.password-file"] = Secret,
+        ["peers.tor.target"] = "unix:/run/vivim/onion",
         ["database.provider"] = "postgresql",
         ["database.password-file"] = Secret,
         ["database.tls.authority"] = Reference,
@@ -107,6 +115,8 @@ public sealed class SettingsTests : IDisposable
         _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) =>
             $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
+        "peers.privacy" => "peers.tor.socks = \"127.0.0.1:9050\"\n ",
+        "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",
         "ai.proxy.bypass" or "ai.proxy.user" or "ai.proxy.password-file" => "ai.proxy.address = \"http://proxy:3128\"\n ",
         "workers.backup.old-after" => "workers.backup { directory = backups, schedule = \"every 30s\" }\n ",
         "agents.defaults.behavior" or "agents.defaults.interval" => "agents.heir.weight = 1\n ",
@@ -138,6 +148,17 @@ public sealed class SettingsTests : IDisposable
             node.Items.SelectMany(item =>
                 item.Value.IsObject() ? Keys($"{prefix}{item.Key}.", item.Value.GetObject()) : [prefix + item.Key]);
     }
+
+    [Theory]
+    [InlineData("privacy = tor-only", "name Tor's SocksPort")]
+    [InlineData("privacy = prefer-tor, tor.socks = \"127.0.0.1:1\", transports = tcp", "add tor to the transports")]
+    [InlineData("privacy = tor-only, tor.socks = \"127.0.0.1:1\", listen = \"/ip4/127.0.0.1/tcp/1\"", "would reveal the node")]
+    [InlineData("privacy = tor-only, tor.socks = \"127.0.0.1:1\", announce = \"/dns4/a/tcp/1\"", "only onion addresses")]
+    [InlineData("listen = \"/ip4/0.0.0.0/tcp/1/wss\"", "need a certificate")]
+    [InlineData("tls.certificate = peer.crt", "set both or neither")]
+    [InlineData("listen = \"/ip4/127.0.0.1/tcp/1/http\"", "announce the proxy")]
+    public void Settings_of_transports_that_contradict_each_other_are_refused(string peers, string remedy) =>
+        Assert.Contains(remedy, Assert.Throws<SettingsException>(() => Read($"peers {{ {peers} }}")).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Petabridge_Cmd_leaves_loopback_only_on_request_and_a_build_without_it_says_so()
@@ -250,6 +271,12 @@ public sealed class SettingsTests : IDisposable
     [InlineData("cluster.home-of", "0", "numbers of validators from 1 to 100")]
     [InlineData("cluster.tls.key", "nowhere.pem", "a PEM file that can be read")]
     [InlineData("peers.listen", "0.0.0.0:4001", "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001")]
+    [InlineData("peers.transports", "tcp, smoke", "one or more of tcp, websocket, http3, tor")]
+    [InlineData("peers.trusted-proxies", "8080", "IP addresses or networks")]
+    [InlineData("peers.http3.proxy", "4004", "an IP address with a port")]
+    [InlineData("peers.tor.socks", "localhost:9050", "an IP address with a port")]
+    [InlineData("peers.tor.control", "9051", "an IP address with a port")]
+    [InlineData("peers.tor.target", "0.0.0.0:4005", "a loopback address with a port")]
     [InlineData("peers.connect", "/ip4/192.0.2.1/tcp/4001", "addresses that end in /p2p/ID")]
     [InlineData("database.provider", "mysql", "sqlite, postgresql")]
     [InlineData("operators", "alice", "did:keys (Ed25519), separated by commas, or nothing")]

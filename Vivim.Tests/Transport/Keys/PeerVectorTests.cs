@@ -83,6 +83,7 @@ public sealed class PeerVectorTests
         [
             "/ip4/192.0.2.1", "/ip6/2001:db8::1", "/tcp/1", "/udp/65535", "/dns/a.example", "/dns4/a.example", "/dns6/a.example",
             $"/p2p/{SomePeer}", "/p2p-circuit", "/tls", "/quic-v1", "/ws", "/wss",
+            "/http", "/sni/a.example", "/onion3/vww6ybal4bd7szmgncyruucpgfkqahzddi37ktceo3ah7ngmcopnpyyd:1234",
         ];
         Assert.All(samples, sample =>
         {
@@ -92,6 +93,26 @@ public sealed class PeerVectorTests
             var size = row[1] == "V" ? Varint.Read(ref reader) : int.Parse(row[1]) / 8;
             Assert.Equal((size, sample), (reader.Remaining, $"{address}"));
         });
+    }
+
+    [Fact]
+    public void An_onion_address_is_read_as_Tor_prints_it_and_needs_its_whole_name_and_a_port()
+    {
+        const string Name = "vww6ybal4bd7szmgncyruucpgfkqahzddi37ktceo3ah7ngmcopnpyyd";
+
+        Assert.Equal($"/onion3/{Name}:80", $"{Multiaddr.Parse($"/onion3/{Name.ToUpperInvariant()}.onion:80")}");
+        Assert.All(
+            [Name, $"{Name}:0", $"{Name}:65536", $"{Name[1..]}:80", $"{Name[1..]}1:80"],
+            value => Assert.Throws<FormatException>(() => Multiaddr.Parse($"/onion3/{value}")));
+    }
+
+    /// <summary>Other operators have the address in their files, so no release may derive another one.</summary>
+    [Fact]
+    public void The_onion_address_of_a_peer_key_never_changes()
+    {
+        using var key = new SigningKey(new byte[SigningKey.SeedSize]);
+
+        Assert.Equal("/onion3/bkloaqhyxlnd63l2d3yiti3ywgednjerx5pflfkdzkuxwxykioyiy2yd:4001", $"{new OnionKey(key).Address}");
     }
 
     [Fact]

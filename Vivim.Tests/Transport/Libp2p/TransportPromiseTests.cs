@@ -36,8 +36,9 @@ public sealed class TransportPromiseTests : LoopbackTests
         (Multiaddr Address, DialCause Cause)[] expected =
         [
             (Tcp.AddressesOf(closed).Single(), DialCause.Refused), (NewPeer().Address, DialCause.OtherPeer),
-            (Multiaddr.Parse("/ip4/127.0.0.1/udp/1/quic-v1"), DialCause.Unsupported), (web.Address, DialCause.Handshake),
+            (web.Address, DialCause.Handshake),
             (tls.Address, DialCause.NoCommonSecurity), (mplex.Address, DialCause.NoCommonMuxer), (silent.Address, DialCause.Timeout),
+            (Multiaddr.Parse("/ip4/127.0.0.1/udp/1/quic-v1"), DialCause.Unsupported),
         ];
         var dial = node.Transport.Connect(PeerId.Of(key.PublicKey), [.. expected.Select(one => one.Address)], default);
 

@@ -39,7 +39,7 @@ public sealed class WantedPeersTests : LoopbackTests
     {
         var (node, peer, lure) = (NewPeer(), NewPeer(), Multiaddr.Parse("/ip4/127.0.0.1/tcp/1"));
         var configured = peer.Address;
-        peer.Transport.Listen([TestPeer.AnyPort], announced: [lure]);
+        await peer.Transport.Listen([TestPeer.AnyPort], announced: [lure]);
         WantedBy(node).Want(peer.Id, [configured]);
         await Until(() => node.Transport.Connections is [{ Description.Addresses: [var told] }] && told == lure);
 

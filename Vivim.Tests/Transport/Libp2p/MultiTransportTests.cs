@@ -5,7 +5,7 @@ using Vivim.Transport.Libp2p;
 namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Two transports over loopback.</summary>
-public sealed class Libp2pTransportTests : IAsyncLifetime, IAsyncDisposable
+public sealed class MultiTransportTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly TestPeer dialer = new(), listener = new();
 

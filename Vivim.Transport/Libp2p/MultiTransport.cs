@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
@@ -8,6 +7,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Messages;
 using Vivim.Transport.Scores;
+using Vivim.Transport.Selection;
 using Vivim.Transport.Yamux;
 
 namespace Vivim.Transport.Libp2p;
@@ -16,8 +16,12 @@ namespace Vivim.Transport.Libp2p;
 /// <param name="FailedHandshakes">Inbound connections that ended before they had proven a peer id.</param>
 public sealed record TransportTotals(long BytesReceived, long BytesSent, long FailedDials, long FailedHandshakes);
 
-/// <summary>libp2p over TCP: multistream-select, Noise and yamux, with identify and ping (docs/spec/transport.md).</summary>
-public sealed class Libp2pTransport : ITransport
+/// <summary>
+/// libp2p over any number of transports: multistream-select, Noise and yamux, with identify and ping
+/// (docs/spec/transport.md). The transports share one identity, one set of limits and one queue of messages, so a message
+/// that one transport has failed to deliver goes out on the next under the same id.
+/// </summary>
+public sealed class MultiTransport : ITransport
 {
     private const int QueuedEvents = 4_096;
     private const int QueuedMessages = 256;
@@ -25,10 +29,12 @@ public sealed class Libp2pTransport : ITransport
     private readonly Lock gate = new();
     private readonly CancellationTokenSource stop = new();
     private readonly OrderedDictionary<Libp2pConnection, Task> connections = [];
-    private readonly List<Task> listening = [];
     private readonly CancellationToken stopping;
     private readonly ConnectionContext context;
     private readonly Upgrader upgrader;
+    private readonly TransportSet transports;
+    private readonly RouteTable routes;
+    private readonly Connector connector;
     private readonly Dialer dialer;
     private readonly Listener listener;
     private readonly Identify identify;
@@ -37,20 +43,26 @@ public sealed class Libp2pTransport : ITransport
     private readonly Subscribers<IConnection> opened;
     private readonly Subscribers<Disconnection> ended;
     private readonly Task ticking;
+    private readonly Task monitoring;
     private (long Received, long Sent) bytesOfEnded;
     private volatile int busyStrangers;
 
     /// <summary>Makes a transport that can dial. It accepts connections after <see cref="Listen"/>.</summary>
     /// <param name="key">The node's identity. The caller disposes of it after the transport.</param>
     /// <param name="book">Says which peers are protected or banned. The transport reports faults to it.</param>
-    public Libp2pTransport(SigningKey key, ConnectionLimits limits, PeerBook book, TimeProvider clock, ILogger log)
+    /// <param name="transports">This object disposes of them.</param>
+    internal MultiTransport(
+        SigningKey key, TransportSet transports, ConnectionLimits limits, PeerBook book, TimeProvider clock, ILogger log)
     {
+        this.transports = transports;
         (Self, stopping) = (PeerId.Of(key.PublicKey), stop.Token);
-        context = new ConnectionContext(new(StringComparer.Ordinal), limits, book, clock, log);
+        routes = new RouteTable(transports.Resolve, transports.Preferences, clock);
+        context = new ConnectionContext(new(StringComparer.Ordinal), limits, book, routes, clock, log);
         (messages, opened, ended) = (new(QueuedMessages, log), new(QueuedEvents, log), new(QueuedEvents, log));
         upgrader = new Upgrader(key);
-        dialer = new Dialer(Self, upgrader, context, Admit, stopping);
-        listener = new Listener(upgrader, context, Admit);
+        connector = new Connector(transports, upgrader, context);
+        dialer = new Dialer(Self, connector, context, Admit, stopping);
+        listener = new Listener(upgrader, context, Admit, stopping);
         identify = new Identify(key, Describe, clock);
         messenger = new Messenger(this, messages, clock);
         Handle(Identify.ProtocolId, 4, identify.Tell);
@@ -60,11 +72,15 @@ public sealed class Libp2pTransport : ITransport
         Handle(Libp2pConnection.GoodbyeProtocol, 1, Libp2pConnection.HearGoodbye);
         book.OnBan((peer, ban) => _ = Disconnect(peer, $"banned: {ban.Reason}"));
         ticking = Task.Run(Tick, CancellationToken.None);
+        monitoring = new RouteMonitor(connector, dialer, context).Run(Open, stopping);
     }
 
     public PeerId Self { get; }
 
     public IReadOnlyList<Multiaddr> Addresses { get; private set; } = [];
+
+    /// <summary>The listeners' own addresses, whatever the node announces.</summary>
+    public IReadOnlyList<Multiaddr> BoundAddresses { get; private set; } = [];
 
     public IReadOnlyList<IConnection> Connections => Open();
 
@@ -85,27 +101,49 @@ public sealed class Libp2pTransport : ITransport
         }
     }
 
-    /// <summary>Whether <see cref="Listen"/> takes this address: an IP address with a TCP port. Port 0 picks a free one.</summary>
-    public static bool CanListenOn(Multiaddr address) => Tcp.EndPointOf(address) is not null;
-
     /// <summary>Accepts connections from now on. Call it once, before the first dial.</summary>
+    /// <param name="addresses">Port 0 picks a free one.</param>
     /// <param name="announced">What to tell peers instead of the listeners' own addresses, such as a router's. May be empty.</param>
-    /// <exception cref="SocketException">A port cannot be bound.</exception>
-    public void Listen(IEnumerable<Multiaddr> addresses, IReadOnlyList<Multiaddr> announced)
+    /// <exception cref="IOException">The node cannot listen on an address. The message names it and the cause.</exception>
+    public async Task Listen(IEnumerable<Multiaddr> addresses, IReadOnlyList<Multiaddr> announced)
     {
-        var bound = new List<Multiaddr>();
+        Addresses = announced;
         foreach (var address in addresses)
         {
-            var endPoint = Tcp.EndPointOf(address) ?? throw new ArgumentException($"cannot listen on {address}", nameof(addresses));
-            var socket = Tcp.Listen(endPoint);
-            bound.AddRange(Tcp.AddressesOf(socket));
-            Addresses = announced.Count > 0 ? announced : [.. bound];
-            listening.Add(listener.Run(socket, stopping));
+            BoundAddresses = [.. BoundAddresses, .. await ListenOn(address)];
+            if (announced.Count == 0) Addresses = BoundAddresses;
         }
     }
 
-    public async Task<IConnection> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation) =>
-        Newest(peer) ?? await dialer.Dial(peer, addresses, cancellation);
+    public async Task<IConnection> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation)
+    {
+        if (addresses.Count > 0) routes.SetAddresses(peer, addresses);
+        if (Newest(peer) is { } open) return open;
+        return await dialer.Dial(peer, addresses, cancellation);
+    }
+
+    /// <summary>The addresses at which a peer was last wanted, in the order in which a dial would try them now.</summary>
+    public IReadOnlyList<RankedRoute> RankRoutes(PeerId peer) => routes.Select(peer).Rank();
+
+    /// <summary>Says in one sentence which transport carries a peer's traffic, and why.</summary>
+    public string ExplainChoice(PeerId peer)
+    {
+        if (Newest(peer) is not { } connection)
+        {
+            return $"not connected: {context.Book.StandingOf(peer).LastError ?? "no dial of this peer has ended yet"}";
+        }
+
+        var reason = connection.IsInbound
+            ? "the peer has dialled, and has chosen it"
+            : routes.Select(peer).Explain(connection.Address);
+        return $"connected over {connection.Transport.ToName()}, because {reason}";
+    }
+
+    /// <summary>Checks that a peer answers at an address, without connecting. The peer may be this node itself.</summary>
+    /// <returns>The round trip of the handshake.</returns>
+    /// <exception cref="IOException">The address has not led to the peer. The message says why.</exception>
+    public Task<TimeSpan> Probe(PeerId peer, Multiaddr address, CancellationToken cancellation) =>
+        connector.Probe(peer, address, cancellation);
 
     public Task Disconnect(PeerId peer, string reason) =>
         Task.WhenAll(Open().Where(connection => connection.Peer == peer).Select(connection => connection.Close(reason)));
@@ -146,15 +184,29 @@ public sealed class Libp2pTransport : ITransport
     {
         if (stopping.IsCancellationRequested) return;
         await stop.CancelAsync();
-        await Task.WhenAll([ticking, .. listening]);
+        await Task.WhenAll(ticking, monitoring);
         KeyValuePair<Libp2pConnection, Task>[] all;
         lock (gate) all = [.. connections];
         await Task.WhenAll(all.SelectMany(one => (Task[])[one.Key.Close("the node stops"), one.Value]));
+        await transports.DisposeAsync();
         messages.Complete();
         opened.Complete();
         ended.Complete();
         upgrader.Dispose();
         stop.Dispose();
+    }
+
+    private async Task<IReadOnlyList<Multiaddr>> ListenOn(Multiaddr address)
+    {
+        try
+        {
+            var transport = transports.All.FirstOrDefault(one => one.CanListenOn(address));
+            return await (transport ?? throw new IOException("no transport listens on such an address")).Listen(address, listener);
+        }
+        catch (IOException e)
+        {
+            throw new IOException($"the node cannot listen for peers on {address}: {e.Message}", e);
+        }
     }
 
     private PeerDescription Describe() =>

@@ -1,0 +1,15 @@
+using Vivim.Faults.Processes;
+
+namespace Vivim.Tests;
+
+/// <summary>A theory that runs a program. It is skipped if the program is not installed.</summary>
+internal sealed class ProgramTheoryAttribute : TheoryAttribute
+{
+    public ProgramTheoryAttribute(string program)
+    {
+        Program = program;
+        Skip = SystemProgram.Find(program) is null ? $"it needs the program {program}" : null!;
+    }
+
+    public string Program { get; }
+}

@@ -124,7 +124,7 @@ internal sealed class WebSocketTransport(PeerTls tls, IReadOnlyList<IPNetwork> t
         }
         catch (WebSocketException e)
         {
-            var detail = socket.HttpStatusCode == 0
+            var detail = socket.HttpStatusCode == default
                 ? "the other end has hung up, or speaks no WebSocket"
                 : $"the server there answers {(int)socket.HttpStatusCode}, and opens no WebSocket";
             socket.Dispose();

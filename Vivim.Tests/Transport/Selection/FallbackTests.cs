@@ -49,6 +49,31 @@ public sealed class FallbackTests
     }
 
     [Fact]
+    public async Task A_node_leaves_the_preferred_transport_when_it_has_measured_another_as_much_faster()
+    {
+        await using var lab = new TransportLab();
+        var node = await lab.Start();
+        var peer = await lab.Start(Link.Ws);
+        using var far = Tcp.Listen(new IPEndPoint(IPAddress.Loopback, 0));
+        var tcp = Tcp.AddressesOf(far).Single();
+        var dial = node.Transport.Connect(peer.Id, [tcp, peer.Address], default);
+        using var accepted = await far.AcceptAsync();
+        using var upgrader = new Upgrader(peer.Key);
+        await accepted.ReceiveAsync(new byte[1], SocketFlags.Peek);
+        lab.ClockOf(node).Advance(TimeSpan.FromMilliseconds(200));
+        await upgrader.Inbound(Tcp.StreamOf(accepted), default);
+        Assert.Equal(TransportType.Tcp, (await dial).Transport);
+
+        // One step, so that no time passes during the probe.
+        lab.ClockOf(node).Advance(RouteMonitor.Interval);
+        await Eventually.Async(() => Task.FromResult(node.Transport.Connections is [{ Transport: TransportType.WebSocket }]));
+
+        Assert.Equal(
+            $"connected over websocket, because tcp at {tcp} is slow (a round trip of 200.0 ms, against 0.0 ms)",
+            node.Transport.ExplainChoice(peer.Id));
+    }
+
+    [Fact]
     public async Task A_transport_that_the_setting_leaves_out_is_not_dialled()
     {
         await using var lab = new TransportLab();

@@ -1,4 +1,4 @@
-# Adds a Tor daemon to docker-compose.yml. Each node dials other operators through it, and has an onion service.
+# Adds a Tor daemon to docker-compose.yml. Each node dials onion addresses through it, and has an onion service.
 #   docker compose -f docker-compose.yml -f docker-compose.tor.yml up -d --build --wait
 # VIVIM_PEERS_PRIVACY sets peers.privacy. The default, prefer-tor, falls back to direct connections; tor-only never does.
 

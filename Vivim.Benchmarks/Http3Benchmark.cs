@@ -55,11 +55,15 @@ internal static class Http3Benchmark
         await using var listener = new TransportPeer();
         await using var dialer = new TransportPeer(new TransportSettings { Http3Proxy = near.Proxy });
         await listener.Start($"/ip4/127.0.0.1/tcp/{farOurs.NodePort}/http");
-        var address = Multiaddr.Parse($"/ip4/127.0.0.1/udp/{farOurs.PeerPort}/quic-v1/http").WithPeer(listener.Transport.Self);
+        var address = Multiaddr.Parse($"/ip4/127.0.0.1/udp/{farOurs.PeerPort}/quic-v1/http")
+            .WithPeer(listener.Transport.Self);
         dialer.Protect(address);
         listener.Protect(address.WithPeer(dialer.Transport.Self));
         var connection = await dialer.Dial(address);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri($"http://{near.Proxy}") };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
+        {
+            BaseAddress = new Uri($"http://{near.Proxy}"),
+        };
         http.DefaultRequestHeaders.Host = $"127.0.0.1:{farBare.PeerPort}";
 
         return new Http3Report(
@@ -80,7 +84,8 @@ internal static class Http3Benchmark
         return new AgainstBare(Median(one => one.Vivim), Median(one => one.Bare), Median(one => one.Ratio));
 
         // The first round only lets the compiler finish.
-        double Median(Func<AgainstBare, double> figure) => Math.Round(rounds.Skip(1).Select(figure).Order().ElementAt(Rounds / 2), 2);
+        double Median(Func<AgainstBare, double> figure) =>
+            Math.Round(rounds.Skip(1).Select(figure).Order().ElementAt(Rounds / 2), 2);
     }
 
     private static async Task<double> MeasureRate(Func<Task> move)
@@ -146,7 +151,8 @@ internal static class Http3Benchmark
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using var certificate = request.CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         var certificateFile = Path.Combine(folder, "certificate.pem");
         var keyFile = Path.Combine(folder, "key.pem");
         File.WriteAllText(certificateFile, certificate.ExportCertificatePem());

@@ -10,6 +10,9 @@ namespace Vivim.Client;
 /// </summary>
 public sealed class PeerOperator
 {
+    /// <summary>A dial through Tor may take a minute before the node falls back to another address.</summary>
+    private static readonly TimeSpan TorDialTime = TimeSpan.FromSeconds(70);
+
     private readonly TokenCalls calls;
     private readonly V1.Peers.PeersClient peers;
 
@@ -36,7 +39,8 @@ public sealed class PeerOperator
         PeerId peer, IEnumerable<Multiaddr> addresses, CancellationToken cancellationToken = default)
     {
         var request = new V1.ConnectPeerRequest { PeerId = peer.Value, Addresses = { addresses.Select(address => address.ToString()) } };
-        return calls.CallAsync(o => peers.ConnectPeerAsync(request, o), cancellationToken);
+        return calls.CallAsync(
+            o => peers.ConnectPeerAsync(request, o.Deadline is { } usual ? o.WithDeadline(usual + TorDialTime) : o), cancellationToken);
     }
 
     /// <summary>Closes a peer's connections, and stops dialling it until the node restarts. The peer may still dial the node.</summary>

@@ -58,7 +58,7 @@ internal sealed record TransportSettings
     /// <exception cref="IOException">A file of <c>peers.tls</c> cannot be used.</exception>
     public TransportSet CreateTransports(OnionKey? onion, TimeProvider clock, ILogger log)
     {
-        var tls = new PeerTls(Tls, log);
+        var tls = new PeerTls(Tls, clock, log);
         IStreamTransport[] transports =
         [
             new TcpTransport(clock, log),
@@ -97,7 +97,8 @@ internal sealed record TransportSettings
 
         return IPNetwork.TryParse(text, out var network)
             ? network
-            : throw reader.Wrong("peers.trusted-proxies", text, "IP addresses or networks, such as 127.0.0.1 or 10.0.0.0/8");
+            : throw reader.Wrong(
+                "peers.trusted-proxies", text, "IP addresses or networks, such as 127.0.0.1 or 10.0.0.0/8");
     }
 
     private static IPEndPoint? ReadProxy(SettingsReader reader)
@@ -116,7 +117,8 @@ internal sealed record TransportSettings
         if (text.Length == 0) return null;
         return TorSockets.Parse(text) is { } endPoint and not IPEndPoint { Port: 0 }
             ? endPoint
-            : throw reader.Wrong(key, text, "an IP address with a port, such as 127.0.0.1:9050, or unix: and a socket's path");
+            : throw reader.Wrong(
+                key, text, "an IP address with a port, such as 127.0.0.1:9050, or unix: and a socket's path");
     }
 
     /// <summary>Whoever else could reach the target would learn which machine has the onion service.</summary>
@@ -134,19 +136,25 @@ internal sealed record TransportSettings
                 Key, text, "a loopback address with a port, or unix: and a path without spaces, quotes and commas");
     }
 
-    private void ValidatePrivacy(SettingsReader reader, IReadOnlyList<Multiaddr> listen, IReadOnlyList<Multiaddr> announce)
+    private void ValidatePrivacy(
+        SettingsReader reader, IReadOnlyList<Multiaddr> listen, IReadOnlyList<Multiaddr> announce)
     {
         if (Preferences.Privacy == Privacy.Any) return;
         Require("peers.tor.socks", Tor.Socks is not null, "the node cannot dial through Tor; name Tor's SocksPort");
         Require("peers.transports", Preferences.Order.Contains(TransportType.Tor), "add tor to the transports");
         if (Preferences.Privacy != Privacy.TorOnly) return;
-        Require("peers.listen", listen.Count == 0, "a listener would reveal the node; peers.tor.control gives it an onion service");
+        Require(
+            "peers.listen",
+            listen.Count == 0,
+            "a listener would reveal the node; peers.tor.control gives it an onion service");
         Require("peers.announce", announce.All(TorTransport.IsOnion), "the node may announce only onion addresses");
 
-        void Require(string key, bool holds, string otherwise) => reader.RequireTogether("peers.privacy", key, holds, otherwise);
+        void Require(string key, bool holds, string otherwise) =>
+            reader.RequireTogether("peers.privacy", key, holds, otherwise);
     }
 
-    private void ValidateListeners(SettingsReader reader, IReadOnlyList<Multiaddr> listen, IReadOnlyList<Multiaddr> announce)
+    private void ValidateListeners(
+        SettingsReader reader, IReadOnlyList<Multiaddr> listen, IReadOnlyList<Multiaddr> announce)
     {
         reader.RequireTogether(
             "peers.tls.certificate",
@@ -156,7 +164,8 @@ internal sealed record TransportSettings
         reader.RequireTogether(
             "peers.listen",
             "peers.tls.certificate",
-            Tls.Certificate.Length > 0 || !listen.Any(one => WebSocketTransport.IsSecure(one) || Http3Transport.IsQuic(one)),
+            Tls.Certificate.Length > 0
+                || !listen.Any(one => WebSocketTransport.IsSecure(one) || Http3Transport.IsQuic(one)),
             "wss and HTTP/3 need a certificate and its key");
         reader.RequireTogether(
             "peers.listen",

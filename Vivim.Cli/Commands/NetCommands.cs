@@ -12,14 +12,17 @@ internal static class NetCommands
 
     private static Command Doctor(CommandRunner vivim)
     {
-        var command = new Command("doctor", "Test each transport, and say what to install or open. Exits with 1 if one is failing");
+        var command = new Command(
+            "doctor", "Test each transport, and say what to install or open. Exits with 1 if one is failing");
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();
             using var client = context.ConnectAsOperator();
             var checks = (await client.OperatePeers(key).CheckTransportsAsync(cancellationToken)).Transports;
             TransportOutput.ShowChecks(context.Terminal, checks);
-            return checks.Any(check => check.Health == V1.TransportHealth.Failing) ? ExitCodes.Failure : ExitCodes.Success;
+            return checks.Any(check => check.Health == V1.TransportHealth.Failing)
+                ? ExitCodes.Failure
+                : ExitCodes.Success;
         });
     }
 }

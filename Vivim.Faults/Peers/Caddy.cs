@@ -50,7 +50,8 @@ internal sealed class Caddy : IAsyncDisposable
         var caddy = new Caddy(caddyfile, tls, host);
         try
         {
-            await Wait.UntilAsync(() => Task.FromResult(caddy.IsServing()), TimeSpan.FromMinutes(1), "Caddy serves", default);
+            await Wait.UntilAsync(
+                () => Task.FromResult(caddy.IsServing()), TimeSpan.FromMinutes(1), "Caddy serves", default);
             return caddy;
         }
         catch

@@ -8,14 +8,7 @@ namespace Vivim.Gateway.Peers;
 /// <summary>Converts routes and checks of transports to the messages of peers.proto.</summary>
 internal static class TransportMapper
 {
-    public static V1.TransportType Map(TransportType? type) => type switch
-    {
-        TransportType.Tcp => V1.TransportType.Tcp,
-        TransportType.WebSocket => V1.TransportType.Websocket,
-        TransportType.Http3 => V1.TransportType.Http3,
-        TransportType.Tor => V1.TransportType.Tor,
-        _ => V1.TransportType.Unspecified,
-    };
+    public static V1.TransportType Map(TransportType? type) => (V1.TransportType?)type ?? V1.TransportType.Unspecified;
 
     public static V1.ExplainPeerResponse Map(TransportChoice choice) => new()
     {
@@ -26,14 +19,7 @@ internal static class TransportMapper
     public static V1.TransportCheck Map(TransportCheck check) => new()
     {
         Transport = Map(check.Transport),
-        Health = check.Health switch
-        {
-            TransportHealth.Works => V1.TransportHealth.Works,
-            TransportHealth.DialsOnly => V1.TransportHealth.DialsOnly,
-            TransportHealth.ListensOnly => V1.TransportHealth.ListensOnly,
-            TransportHealth.Off => V1.TransportHealth.Off,
-            _ => V1.TransportHealth.Failing,
-        },
+        Health = (V1.TransportHealth)check.Health,
         Addresses = { check.Addresses.Select(address => address.ToString()) },
         Detail = check.Detail,
     };
@@ -44,14 +30,7 @@ internal static class TransportMapper
         {
             Address = route.Address.ToString(),
             Transport = Map(route.Transport),
-            State = route.State switch
-            {
-                RouteState.Reachable => V1.RouteState.Reachable,
-                RouteState.Untried => V1.RouteState.Untried,
-                RouteState.Slow => V1.RouteState.Slow,
-                RouteState.Failed => V1.RouteState.Failed,
-                _ => V1.RouteState.Unusable,
-            },
+            State = (V1.RouteState)route.State,
             IsInUse = isInUse,
             Reason = route.Reason,
         };

@@ -24,7 +24,11 @@ internal static class OnionAddress
     {
         if (value.ToLowerInvariant().Split(':') is not [var host, var digits]) return null;
         var name = host.EndsWith(".onion", StringComparison.Ordinal) ? host[..^".onion".Length] : host;
-        if (name.Length != NameLength || !name.All(letter => letter is (>= 'a' and <= 'z') or (>= '2' and <= '7'))) return null;
+        if (name.Length != NameLength || !name.All(letter => letter is (>= 'a' and <= 'z') or (>= '2' and <= '7')))
+        {
+            return null;
+        }
+
         return ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
             ? new CanonicalWriter().Raw(Base32.FileCoin.Decode(name)).U16(port).ToArray()
             : null;

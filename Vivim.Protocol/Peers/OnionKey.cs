@@ -22,7 +22,11 @@ public sealed class OnionKey
     public OnionKey(SigningKey peerKey)
     {
         ArgumentNullException.ThrowIfNull(peerKey);
-        if (!SHA3_256.IsSupported) throw new PlatformNotSupportedException("an onion address needs SHA-3, which this system lacks");
+        if (!SHA3_256.IsSupported)
+        {
+            throw new PlatformNotSupportedException("an onion address needs SHA-3, which this system lacks");
+        }
+
         seed = peerKey.DeriveSeed("vivim/onion-key/1"u8.ToArray());
         using var key = new SigningKey(seed);
         // Tor's rend-spec, "Encoding onion addresses".

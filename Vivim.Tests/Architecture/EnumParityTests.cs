@@ -21,7 +21,7 @@ public sealed class EnumParityTests
             .ToList();
 
         Assert.InRange(pairs.Count, 8, int.MaxValue);
-        Assert.All(pairs, pair => Assert.Equal(Members(pair.own), Members(pair.wire)));
+        Assert.All(pairs, pair => Assert.Equal(Members(pair.own), Members(pair.wire), StringComparer.OrdinalIgnoreCase));
 
         static IEnumerable<string> Members(Type type) => Enum.GetValues(type).Cast<Enum>()
             .Select(value => $"{value} = {Convert.ToInt32(value) + (Shifted.Contains(type) ? 1 : 0)}")

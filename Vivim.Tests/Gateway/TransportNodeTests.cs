@@ -9,6 +9,7 @@ using Vivim.Tests.Transport.Tor;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>Real nodes of different operators over WebSocket and Tor, looked at with the command line.</summary>
+[SoakTest(SoakPart.Tor)]
 public sealed class TransportNodeTests : IDisposable
 {
     private readonly NodeFiles ann = new();
@@ -53,8 +54,19 @@ public sealed class TransportNodeTests : IDisposable
         Assert.Matches("tor +failing +the Tor daemon does not answer", bobChecks.Output);
     }
 
+    [Fact]
+    public async Task A_node_without_peers_still_says_how_to_set_up_each_transport()
+    {
+        await using var node = await NodeProcess.StartAsync(ann);
+
+        var checks = (await Json(node, ann, "net", "doctor")).GetProperty("transports").EnumerateArray().ToList();
+
+        Assert.Equal(["tcp", "websocket", "http3", "tor"], checks.Select(check => check.GetProperty("transport").GetString()));
+        Assert.All(checks, check => Assert.Equal("off", check.GetProperty("health").GetString()));
+        Assert.EndsWith("add /ip4/0.0.0.0/tcp/4002/ws to peers.listen", checks[1].GetProperty("detail").GetString());
+    }
+
     [TorInNamespaceFact]
-    [SoakTest(SoakPart.Tor)]
     public async Task A_tor_only_node_without_a_network_follows_the_chain_also_after_Tor_restarts()
     {
         await using var network = await TorNetwork.Start();
@@ -78,11 +90,14 @@ public sealed class TransportNodeTests : IDisposable
         await bobTor.Start(TorNetwork.Bootstrapped);
         await BobLearnsOfANewPerson();
 
-        var seenByAnn = (await Json(annNode, ann, "peers", "list")).GetProperty("peers")[0].GetProperty("peerId").GetString()!;
+        var seenByAnn = (await Json(annNode, ann, "peers", "list")).GetProperty("peers")[0].GetProperty("peerId")
+            .GetString()!;
         var shown = await Json(annNode, ann, "peers", "show", seenByAnn);
         Assert.Equal("tor", shown.GetProperty("connections")[0].GetProperty("transport").GetString());
-        Assert.StartsWith("/onion3/", Assert.Single(shown.GetProperty("description").GetProperty("addresses").EnumerateArray()).GetString());
-        await Eventually.Async(async () => (await Run(annNode, ann, "net", "doctor")).Output.Contains("tor        works"));
+        var announced = shown.GetProperty("description").GetProperty("addresses").EnumerateArray();
+        Assert.StartsWith("/onion3/", Assert.Single(announced).GetString());
+        await Eventually.Async(
+            async () => (await Run(annNode, ann, "net", "doctor")).Output.Contains("tor        works"));
         var counters = await File.ReadAllLinesAsync($"/proc/{bobNode.Id}/net/snmp");
         Assert.Equal(0, Count(counters, "Ip", "OutNoRoutes"));
         Assert.Equal(0, Count(counters, "Udp", "OutDatagrams"));
@@ -90,11 +105,13 @@ public sealed class TransportNodeTests : IDisposable
         async Task BobLearnsOfANewPerson()
         {
             var person = await annNode.RegisterPersonAsync();
-            string[] show = ["nsenter", "--net", "--target", $"{bobNode.Id}", .. BuiltProgram.Cli(), "id", "show", $"{person.Did}"];
+            string[] show =
+                ["nsenter", "--net", "--target", $"{bobNode.Id}", .. BuiltProgram.Cli(), "id", "show", $"{person.Did}"];
             await Eventually.ValueAsync(
                 () => Record.ExceptionAsync(() => SystemProgram.RunAsync(show)),
                 failure => failure is null,
-                failure => $"{failure?.Message}\n{string.Join('\n', bobNode.Output)}\n{string.Join('\n', annNode.Output)}",
+                failure =>
+                    $"{failure?.Message}\n{string.Join('\n', bobNode.Output)}\n{string.Join('\n', annNode.Output)}",
                 TimeSpan.FromMinutes(5));
         }
     }
@@ -110,8 +127,10 @@ public sealed class TransportNodeTests : IDisposable
         return int.Parse(lines[1][Array.IndexOf(lines[0], name)]);
     }
 
-    private static Task<(int ExitCode, string Output, string Error)> Run(NodeProcess node, NodeFiles files, params string[] command) =>
-        new CommandLine(files.PathOf("keys")).RunAsync(node, [.. command, "--key", Path.Combine(files.Data, "keys", "operator.key")]);
+    private static Task<(int ExitCode, string Output, string Error)> Run(
+        NodeProcess node, NodeFiles files, params string[] command) =>
+        new CommandLine(files.PathOf("keys")).RunAsync(
+            node, [.. command, "--key", Path.Combine(files.Data, "keys", "operator.key")]);
 
     private static async Task<JsonElement> Json(NodeProcess node, NodeFiles files, params string[] command)
     {
@@ -134,7 +153,8 @@ public sealed class TransportNodeTests : IDisposable
         await Genesis("check", "--install", bob.Data);
 
         Task Genesis(params string[] arguments) =>
-            new CommandLine(ann.PathOf("keys")).DoAsync(null, ["genesis", .. arguments, "--ceremony", ann.PathOf("ceremony")]);
+            new CommandLine(ann.PathOf("keys")).DoAsync(
+                null, ["genesis", .. arguments, "--ceremony", ann.PathOf("ceremony")]);
     }
 
     private sealed class TorInNamespaceFactAttribute : FactAttribute

@@ -10,7 +10,9 @@ using Vivim.Transport.Workers;
 
 namespace Vivim.Tests.Transport;
 
-/// <summary>A sender reaches its peer through a router in a network namespace, whose iptables then drop one transport.</summary>
+/// <summary>
+/// A sender reaches its peer through a router in a network namespace, whose iptables then drop one transport.
+/// </summary>
 [SystemTest(SystemPart.Transports)]
 public sealed class FirewallTests
 {
@@ -27,10 +29,10 @@ public sealed class FirewallTests
     {
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);
         var router = network.AddressOf(1).Host;
-        await Run(network, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward");
-        await Run(network, "iptables", "-t", "nat", "-A", "PREROUTING", "-d", router, "-j", "DNAT", "--to", network.HostAddress);
-        await Run(network, "iptables", "-t", "nat", "-A", "POSTROUTING", "-j", "MASQUERADE");
-        await using var lab = new TransportLab { Host = network.HostAddress, CertifiedHost = router };
+        await SystemProgram.RunAsync(network.At(1, ["sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]));
+        await AddRule(network, $"-t nat -A PREROUTING -d {router} -j DNAT --to {network.HostAddress}");
+        await AddRule(network, "-t nat -A POSTROUTING -j MASQUERADE");
+        await using var lab = new ProgramLab { Host = network.HostAddress, CertifiedHost = router };
         var sender = await lab.Start(first);
         var receiver = await lab.Start(first, Link.Wss);
         var routed = receiver.Addresses.Select(one => Multiaddr.Parse($"{one}".Replace(lab.Host, router))).ToList();
@@ -48,7 +50,7 @@ public sealed class FirewallTests
         var sending = sender.Transport.Send(new TransportMessage(receiver.Id, "crossing", payload), default);
         await Until(() => inbound.Counts.BytesReceived - before > payload.Length);
         var blocked = HostAddress.Parse(routed[0])!;
-        await Run(network, "iptables", "-A", "FORWARD", "-p", blocked.Network, "-m", "multiport", "--ports", $"{blocked.Port}", "-j", "DROP");
+        await AddRule(network, $"-A FORWARD -p {blocked.Network} -m multiport --ports {blocked.Port} -j DROP");
         // The receiver now takes the message, and its acknowledgement is dropped.
         release.SetResult();
         await Until(() => topics.Contains("crossing"));
@@ -69,7 +71,8 @@ public sealed class FirewallTests
 
     private static Task Until(Func<bool> condition) => Eventually.Async(() => Task.FromResult(condition()));
 
-    private static Task Run(NamespaceNetwork network, params string[] command) => SystemProgram.RunAsync(network.At(1, command));
+    private static Task AddRule(NamespaceNetwork network, string rule) =>
+        SystemProgram.RunAsync(network.At(1, ["iptables", .. rule.Split(' ')]));
 
     /// <summary>While its queue is full, a receiver holds a further message without acknowledging it.</summary>
     private static async Task<(ConcurrentQueue<string> Topics, TaskCompletionSource Release)> FillTheQueue(

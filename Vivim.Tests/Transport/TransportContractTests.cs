@@ -13,11 +13,12 @@ using Vivim.Transport.Yamux;
 namespace Vivim.Tests.Transport;
 
 /// <summary>What <see cref="ITransport"/> promises, over every transport.</summary>
+[SoakTest(SoakPart.Tor)]
 public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly TransportLab lab = new();
+    private readonly ProgramLab lab = new();
     private TestPeer dialer = null!;
     private TestPeer listener = null!;
 
@@ -52,7 +53,6 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
-    [SoakTest(SoakPart.Tor)]
     [LinkData(Link.Tor)]
     public async Task Tor_keeps_the_contract(Link link)
     {
@@ -174,7 +174,11 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
         await using var owned = stream;
         // With a window this large, only the transport's own buffers stop the writer.
         await using var flood = await accepted.OpenStream("/flood", default);
-        foreach (var id in (uint[])[2, 4]) await stream.WriteAsync(YamuxFrame.Of(FrameType.WindowUpdate, FrameFlags.Ack, id, 1 << 30));
+        foreach (var id in (uint[])[2, 4])
+        {
+            await stream.WriteAsync(YamuxFrame.Of(FrameType.WindowUpdate, FrameFlags.Ack, id, 1 << 30));
+        }
+
         var writing = Task.Run(async () =>
         {
             var piece = new byte[64 << 10];

@@ -3,7 +3,7 @@ namespace Vivim.Transport.Connections;
 /// <summary>What carries a connection's bytes. Noise and yamux run over each.</summary>
 public enum TransportType
 {
-    Tcp,
+    Tcp = 1,
     WebSocket,
     Http3,
     Tor,
@@ -18,7 +18,9 @@ public enum Privacy
     /// <summary>A peer's other addresses are dialled only after its onion addresses have failed.</summary>
     PreferTor,
 
-    /// <summary>Every dial goes through Tor, also one of a TCP address. Nothing falls back to another transport.</summary>
+    /// <summary>
+    /// Every dial goes through Tor, also one of a TCP address. Nothing falls back to another transport.
+    /// </summary>
     TorOnly,
 }
 

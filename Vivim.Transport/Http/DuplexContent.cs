@@ -8,7 +8,9 @@ internal sealed class DuplexContent : HttpContent
     private readonly TaskCompletionSource<Stream> opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The body's stream, once the request's headers have left. It is valid until this object is disposed of.</summary>
+    /// <summary>
+    /// The body's stream, once the request's headers have left. It is valid until this object is disposed of.
+    /// </summary>
     public Task<Stream> Opened => opened.Task;
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

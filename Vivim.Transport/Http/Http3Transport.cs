@@ -26,6 +26,7 @@ internal sealed class Http3Transport(PeerTls tls, IPEndPoint? dialProxy, IReadOn
     private const string QuicSuffix = "/quic-v1/http";
     private const string NoQuic = "this machine has no libmsquic 2: install it";
 
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
     private static readonly IPNetwork[] Loopback = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")];
 
     private readonly List<PeerHttpServer> servers = [];
@@ -100,9 +101,9 @@ internal sealed class Http3Transport(PeerTls tls, IPEndPoint? dialProxy, IReadOn
     public async Task<string?> Diagnose(CancellationToken cancellation)
     {
         if (dialProxy is null) return null;
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            using var socket = new Socket(dialProxy.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(dialProxy, cancellation);
             return null;
         }
@@ -122,35 +123,50 @@ internal sealed class Http3Transport(PeerTls tls, IPEndPoint? dialProxy, IReadOn
         var request = context.Request;
         if (request.Path != Path || !HttpMethods.IsPost(request.Method))
         {
-            return PeerHttpServer.Refuse(context, StatusCodes.Status404NotFound, $"this is a VIVIM peer; it answers POST {Path}");
+            return PeerHttpServer.Refuse(
+                context, StatusCodes.Status404NotFound, $"this is a VIVIM peer; it answers POST {Path}");
         }
 
         if (!HttpProtocol.IsHttp3(request.Protocol))
         {
             if (!server.IsFromProxy(context))
             {
-                return PeerHttpServer.Refuse(context, StatusCodes.Status403Forbidden, "you are not in peers.trusted-proxies");
+                return PeerHttpServer.Refuse(
+                    context, StatusCodes.Status403Forbidden, "you are not in peers.trusted-proxies");
             }
 
             if (!Via.EndsInHttp3(request.Headers.Via))
             {
-                return PeerHttpServer.Refuse(context, StatusCodes.Status505HttpVersionNotsupported, "only HTTP/3 is served");
+                return PeerHttpServer.Refuse(
+                    context, StatusCodes.Status505HttpVersionNotsupported, "only HTTP/3 is served");
             }
         }
 
-        return server.Serve(context, Type, async () =>
+        return Serve(server, context);
+    }
+
+    private async Task Serve(PeerHttpServer server, HttpContext context)
+    {
+        await server.Serve(context, Type, async () =>
         {
             context.Response.ContentType = "application/octet-stream";
             await context.Response.Body.FlushAsync(context.RequestAborted);
-            return new BodyStream(request.Body, context.Response.Body, context.Abort);
+            return new BodyStream(context.Request.Body, context.Response.Body, onClose: null);
         });
+
+        // An abort at once would drop the last bytes. Without any, a peer that never reads would keep the request.
+        var completing = context.Response.CompleteAsync();
+        await Task.Delay(Linger, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        context.Abort();
+        await completing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private HttpRequestMessage CreateRequest(HostAddress target, out DuplexContent body)
     {
         body = new DuplexContent();
         var url = dialProxy is null ? $"https://{target.Authority}{Path}" : $"http://{dialProxy}{Path}";
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || !Uri.TryCreate($"https://{target.Authority}", UriKind.Absolute, out _))
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri)
+            || !Uri.TryCreate($"https://{target.Authority}", UriKind.Absolute, out _))
         {
             throw new AttemptException(DialCause.Unreachable, "unreachable: that is no valid host name");
         }
@@ -176,7 +192,8 @@ internal sealed class Http3Transport(PeerTls tls, IPEndPoint? dialProxy, IReadOn
         {
             throw new AttemptException(
                 DialCause.Unreachable,
-                $"unreachable: the proxy answers {status}; UDP is blocked, or it distrusts the certificate there (see its log)");
+                $"unreachable: the proxy answers {status}; UDP is blocked, "
+                + "or it distrusts the certificate there (see its log)");
         }
 
         if (!hasCrossedHttp3)
@@ -203,5 +220,6 @@ internal sealed class Http3Transport(PeerTls tls, IPEndPoint? dialProxy, IReadOn
                 : $"the proxy at {dialProxy} has failed (peers.http3.proxy); it must speak h2c: {detail}");
     }
 
-    private string DescribeDeadProxy() => $"the proxy at {dialProxy} does not answer: start caddy, or change peers.http3.proxy";
+    private string DescribeDeadProxy() =>
+        $"the proxy at {dialProxy} does not answer: start caddy, or change peers.http3.proxy";
 }

@@ -21,7 +21,8 @@ namespace Vivim.Transport.Http;
 /// <param name="Address">An IP address and a port.</param>
 /// <param name="Tls">Null for plain HTTP.</param>
 /// <param name="Proxies">The reverse proxies whose X-Forwarded-For names the peer's address.</param>
-internal sealed record HttpEndpoint(HostAddress Address, HttpProtocols Protocols, PeerTls? Tls, IReadOnlyList<IPNetwork> Proxies);
+internal sealed record HttpEndpoint(
+    HostAddress Address, HttpProtocols Protocols, PeerTls? Tls, IReadOnlyList<IPNetwork> Proxies);
 
 /// <summary>
 /// A Kestrel for one of the listeners for peers. It is apart from the API's, whose limits and routes are for clients.
@@ -32,7 +33,9 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     private const int StreamWindowBytes = 1 << 20;
     private const int MaxStreams = 100;
 
-    /// <summary>A QUIC connection takes no handshake slot before its request, so their number has a limit of its own.</summary>
+    /// <summary>
+    /// A QUIC connection takes no handshake slot before its request, so their number has a limit of its own.
+    /// </summary>
     private const int MaxQuicConnections = 4_096;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
@@ -57,9 +60,11 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     /// <exception cref="IOException">The port cannot be bound.</exception>
     public async Task Start(Action<IApplicationBuilder> configure)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        var builder = WebApplication.CreateEmptyBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(Configure);
+        builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = Bind);
         if (endpoint.Protocols == HttpProtocols.Http3) builder.WebHost.UseQuic();
         application = builder.Build();
         configure(application);
@@ -80,8 +85,10 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     /// <param name="open">Answers the request, and returns the stream that follows.</param>
     public async Task Serve(HttpContext context, TransportType transport, Func<Task<OwnedStream>> open)
     {
+        using var abort = new ScopedAbort(context.Abort);
         var client = FindClient(context);
-        var slot = context.Features.Get<HandshakeSlot>() ?? listener.Reserve(PlacesCore.OriginOf(client.Address), context.Abort);
+        var slot = context.Features.Get<HandshakeSlot>()
+            ?? listener.Reserve(PlacesCore.OriginOf(client.Address), abort.Invoke);
         if (slot is null)
         {
             await Refuse(context, StatusCodes.Status429TooManyRequests, "too many connections from your address");
@@ -109,10 +116,15 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
         await application.DisposeAsync();
     }
 
+    /// <summary>Kestrel's own socket for :: would take IPv4 too, so a second listener on 0.0.0.0 could not bind.</summary>
+    private static Socket Bind(EndPoint local) => Tcp.Listen((IPEndPoint)local);
+
     private bool IsProxy(IPAddress? address) =>
         address is not null && endpoint.Proxies.Any(proxy => proxy.Contains(address));
 
-    /// <summary>Only the last entry of X-Forwarded-For is the proxy's own. The client may have written the others.</summary>
+    /// <summary>
+    /// Only the last entry of X-Forwarded-For is the proxy's own. The client may have written the others.
+    /// </summary>
     private IPEndPoint FindClient(HttpContext context)
     {
         var forwarded = context.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim();
@@ -136,7 +148,8 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
         limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         limits.Http2.InitialConnectionWindowSize = MaxStreams * StreamWindowBytes;
         if (endpoint.Protocols == HttpProtocols.Http3) limits.MaxConcurrentConnections = MaxQuicConnections;
-        kestrel.Listen(endpoint.Address.EndPoint ?? throw new IOException("its host is no IP address"), ConfigureListener);
+        kestrel.Listen(
+            endpoint.Address.EndPoint ?? throw new IOException("its host is no IP address"), ConfigureListener);
     }
 
     private void ConfigureListener(ListenOptions listen)
@@ -152,7 +165,9 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
         });
     }
 
-    /// <summary>A direct connection takes its slot before TLS and HTTP. A proxy's requests take theirs one by one.</summary>
+    /// <summary>
+    /// A direct connection takes its slot before TLS and HTTP. A proxy's requests take theirs one by one.
+    /// </summary>
     private async Task Limit(ConnectionContext connection, ConnectionDelegate next)
     {
         if (connection.Features.Get<IConnectionSocketFeature>() is { } feature) Tcp.Tune(feature.Socket);
@@ -163,7 +178,8 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
             return;
         }
 
-        if (listener.Reserve(PlacesCore.OriginOf(remote), connection.Abort) is not { } slot) return;
+        using var abort = new ScopedAbort(connection.Abort);
+        if (listener.Reserve(PlacesCore.OriginOf(remote), abort.Invoke) is not { } slot) return;
         try
         {
             connection.Features.Set(slot);
@@ -172,6 +188,26 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
         finally
         {
             listener.Abandon(slot);
+        }
+    }
+
+    /// <summary>A timeout may fire just as a request ends. Kestrel then reuses its context, which must be left alone.</summary>
+    private sealed class ScopedAbort(Action abort) : IDisposable
+    {
+        private readonly Lock gate = new();
+        private bool hasEnded;
+
+        public void Invoke()
+        {
+            lock (gate)
+            {
+                if (!hasEnded) abort();
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (gate) hasEnded = true;
         }
     }
 

@@ -22,17 +22,22 @@ internal sealed class PeerTls
 {
     private const int MaxPemBytes = 1 << 20;
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
+
     private readonly Lock gate = new();
     private readonly TlsFiles files;
+    private readonly TimeProvider clock;
     private readonly ILogger log;
     private readonly X509Certificate2Collection authorities;
     private SslStreamCertificateContext? served;
     private (DateTime Certificate, DateTime Key) writeTimes;
+    private long? failedAt;
 
     /// <exception cref="IOException">A file cannot be used. The message names it and its setting.</exception>
-    public PeerTls(TlsFiles files, ILogger log)
+    public PeerTls(TlsFiles files, TimeProvider clock, ILogger log)
     {
         this.files = files;
+        this.clock = clock;
         this.log = log;
         authorities = files.Authority.Length > 0 ? Read("authority", files.Authority, ReadCertificates) : [];
         if (files.Certificate.Length == 0) return;
@@ -56,14 +61,18 @@ internal sealed class PeerTls
     {
         lock (gate)
         {
-            if (served is null || GetWriteTimes() == writeTimes) return served;
+            // A renewal may fix a file's owner or mode last, which changes no write time.
+            var isRetryDue = failedAt is { } at && clock.GetElapsedTime(at) >= RetryPause;
+            if (served is null || (GetWriteTimes() == writeTimes && !isRetryDue)) return served;
             writeTimes = GetWriteTimes();
             try
             {
                 served = LoadCertificate();
+                failedAt = null;
             }
             catch (IOException e)
             {
+                failedAt = clock.GetTimestamp();
                 log.LogWarning("{Failure}; the node keeps serving its previous certificate", e.Message);
             }
 
@@ -72,8 +81,8 @@ internal sealed class PeerTls
     }
 
     /// <summary>
-    /// Makes the handler of one dial. It trusts the system's authorities and those of the setting, goes nowhere but to the
-    /// address, and does not tell the peer this node's trace ids.
+    /// Makes the handler of one dial. It trusts the system's authorities and those of the setting, goes nowhere but to
+    /// the address, and does not tell the peer this node's trace ids.
     /// </summary>
     public SocketsHttpHandler CreateHandler() => new()
     {
@@ -98,7 +107,8 @@ internal sealed class PeerTls
         {
             return read(file);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or CryptographicException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or InvalidDataException or CryptographicException)
         {
             throw new IOException($"{Path.GetFullPath(file)} (vivim.peers.tls.{setting}) cannot be used: {e.Message}", e);
         }

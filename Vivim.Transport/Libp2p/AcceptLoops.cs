@@ -23,7 +23,8 @@ internal sealed class AcceptLoops(TimeProvider clock, ILogger log) : IAsyncDispo
         stop.Dispose();
     }
 
-    private async Task Run(Socket listening, Listener listener, Func<Socket, RawConnection> wrap, CancellationToken stopping)
+    private async Task Run(
+        Socket listening, Listener listener, Func<Socket, RawConnection> wrap, CancellationToken stopping)
     {
         using var owned = listening;
         while (!stopping.IsCancellationRequested)
@@ -37,12 +38,15 @@ internal sealed class AcceptLoops(TimeProvider clock, ILogger log) : IAsyncDispo
                 if (slot is null) socket.Dispose();
                 else _ = Task.Run(() => listener.Handshake(slot, raw), CancellationToken.None);
             }
-            catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+            catch (Exception e)
             {
-                log.LogDebug("a connection cannot be accepted: {Failure}", e.Message);
-                if (socket is not null) socket.Dispose();
-                // Most likely the process has run out of file handles, or is stopping.
-                else await Task.Delay(FailurePause, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var isExpected = e is SocketException or IOException or OperationCanceledException;
+                var level = isExpected ? LogLevel.Debug : LogLevel.Warning;
+                log.Log(level, "a connection cannot be accepted: {Failure}", e.Message);
+                socket?.Dispose();
+                // Without a socket, the process has most likely run out of file handles, or is stopping.
+                var pause = socket is null ? Task.Delay(FailurePause, clock, stopping) : Task.CompletedTask;
+                await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -39,16 +39,19 @@ internal sealed class Connector(TransportSet transports, Upgrader upgrader, Conn
         },
         cancellation);
 
-    private static AttemptException? Explain(Exception failure) => failure switch
+    private static AttemptException Explain(Exception failure) => failure switch
     {
         AttemptException known => known,
         MalformedException => new(DialCause.Handshake, $"what answers there is no valid libp2p peer: {failure.Message}"),
         IOException or SocketException => new(
             DialCause.Handshake, "the other end has hung up in the handshake, perhaps at its limit (peers.max-per-address)"),
-        _ => null,
+        // Such as an IPv6 address on a machine without IPv6.
+        _ => new(DialCause.Unreachable, $"unreachable: {failure.Message}"),
     };
 
-    /// <param name="handshake">Calls its second argument once the peer has proven its id. It owns the stream if it succeeds.</param>
+    /// <param name="handshake">
+    /// Calls its second argument once the peer has proven its id. It owns the stream if it succeeds.
+    /// </param>
     private async Task<T> Attempt<T>(
         PeerId peer,
         Multiaddr address,
@@ -73,7 +76,6 @@ internal sealed class Connector(TransportSet transports, Upgrader upgrader, Conn
             var failure = deadline.HasPassed && e is OperationCanceledException
                 ? new AttemptException(DialCause.Timeout, $"timeout: {silence} within {timeout.TotalSeconds:0.#} s")
                 : Explain(e);
-            if (failure is null) throw;
             context.Routes.NoteFailure(peer, address, failure.Message);
             throw failure;
         }

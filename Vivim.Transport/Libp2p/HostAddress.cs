@@ -21,7 +21,11 @@ internal sealed record HostAddress(string HostProtocol, string Host, string Netw
     public static HostAddress? Parse(Multiaddr address)
     {
         var parts = address.WithoutPeer().Parts;
-        if (parts is not [("ip4" or "ip6" or "dns" or "dns4" or "dns6", _) host, ("tcp" or "udp", _) port, ..]) return null;
+        if (parts is not [("ip4" or "ip6" or "dns" or "dns4" or "dns6", _) host, ("tcp" or "udp", _) port, ..])
+        {
+            return null;
+        }
+
         var rest = parts.Skip(2).Select(part => $"/{part.Protocol}/{part.Value}".TrimEnd('/'));
         return new HostAddress(host.Protocol, host.Value, port.Protocol, int.Parse(port.Value), string.Concat(rest));
     }

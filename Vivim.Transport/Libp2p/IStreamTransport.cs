@@ -4,7 +4,9 @@ using Vivim.Transport.Connections;
 namespace Vivim.Transport.Libp2p;
 
 /// <summary>A byte stream to somebody who has proven nothing yet.</summary>
-/// <param name="Stream">Its reads and writes fail with <see cref="IOException"/>. Disposing closes the connection.</param>
+/// <param name="Stream">
+/// Its reads and writes fail with <see cref="IOException"/>. Disposing closes the connection.
+/// </param>
 /// <param name="Address">The address that this node has dialled, or that the other end has come from.</param>
 /// <param name="Origin">See <see cref="PlacesCore.OriginOf"/>.</param>
 internal sealed record RawConnection(Stream Stream, TransportType Transport, Multiaddr Address, string Origin);

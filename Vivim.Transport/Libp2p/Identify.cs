@@ -27,9 +27,8 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PushPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The addresses do not change while the process runs, so one record serves all peers.</summary>
-    private readonly Lazy<ByteString> record = new(() =>
-        ByteString.CopyFrom(PeerRecord.Seal(key, (ulong)clock.GetUtcNow().ToUnixTimeMilliseconds(), describe().Addresses)));
+    private readonly Lock gate = new();
+    private (IReadOnlyList<Multiaddr> Addresses, ulong Sequence, ByteString Envelope)? record;
 
     /// <summary>Reads a peer's description. A push may leave out what has not changed.</summary>
     /// <exception cref="MalformedException">The message, its key or its record is not this peer's.</exception>
@@ -59,7 +58,7 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
             PublicKey = PeerKey.Of(key.PublicKey).Bytes,
             ListenAddrs = { own.Addresses.Select(address => ByteString.CopyFrom(address.ToBytes())) },
             Protocols = { own.Protocols },
-            SignedPeerRecord = record.Value,
+            SignedPeerRecord = GetRecord(own.Addresses),
         };
         // Tor hides where a peer comes from.
         if (stream.Connection is not { Transport: TransportType.Tor, IsInbound: true })
@@ -88,5 +87,18 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
             merged.AddRange(await stream.ReadBody(length, deadline.Token));
         var connection = (Libp2pConnection)stream.Connection;
         connection.Description = Read(connection.Peer, [.. merged], connection.Description);
+    }
+
+    /// <summary>One record serves all peers. The addresses change only while the node's listeners start.</summary>
+    private ByteString GetRecord(IReadOnlyList<Multiaddr> addresses)
+    {
+        lock (gate)
+        {
+            if (record is { } known && known.Addresses.SequenceEqual(addresses)) return known.Envelope;
+            var sequence = Math.Max((ulong)clock.GetUtcNow().ToUnixTimeMilliseconds(), record?.Sequence + 1 ?? 0);
+            var envelope = ByteString.CopyFrom(PeerRecord.Seal(key, sequence, addresses));
+            record = (addresses, sequence, envelope);
+            return envelope;
+        }
     }
 }

@@ -81,7 +81,8 @@ internal sealed class Listener(
         }
         catch (Exception e)
         {
-            Abandon(slot);
+            // No abort, which would drop what has been written.
+            if (Release(slot)) Interlocked.Increment(ref failed);
             await raw.Stream.DisposeAsync();
             var isExpected = e is IOException or SocketException or MalformedException
                 or OperationCanceledException or ObjectDisposedException;

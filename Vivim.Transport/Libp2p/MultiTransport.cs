@@ -145,8 +145,12 @@ public sealed class MultiTransport : ITransport
     public Task<TimeSpan> Probe(PeerId peer, Multiaddr address, CancellationToken cancellation) =>
         connector.Probe(peer, address, cancellation);
 
-    public Task Disconnect(PeerId peer, string reason) =>
-        Task.WhenAll(Open().Where(connection => connection.Peer == peer).Select(connection => connection.Close(reason)));
+    public Task Disconnect(PeerId peer, string reason)
+    {
+        // Without addresses, a move to another route that is under way does not bring the peer back.
+        routes.Forget(peer);
+        return Task.WhenAll(Open().Where(connection => connection.Peer == peer).Select(connection => connection.Close(reason)));
+    }
 
     public ConnectionState StateOf(PeerId peer) =>
         dialer.IsDialing(peer) is var isDialing && Newest(peer) is not null ? ConnectionState.Connected

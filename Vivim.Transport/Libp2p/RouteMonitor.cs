@@ -14,37 +14,55 @@ internal sealed class RouteMonitor(Connector connector, Dialer dialer, Connectio
 
     private static readonly TimeSpan HelloPoll = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The time that the lanes of a replaced connection get to send what waits in them.</summary>
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Runs until it is cancelled. It never fails.</summary>
     /// <param name="listOpen">Lists the open connections, oldest first.</param>
     public async Task Run(Func<IEnumerable<IConnection>> listOpen, CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Interval, context.Clock);
-        try
+        await using var end = stopping.Register(timer.Dispose);
+        // Each peer has a review of its own, so that a silent address delays no other peer.
+        var reviews = new Dictionary<PeerId, Task>();
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            while (await timer.WaitForNextTickAsync(stopping))
+            reviews = reviews.Where(review => !review.Value.IsCompleted).ToDictionary();
+            foreach (var connection in listOpen().Where(one => !one.IsInbound).Reverse())
             {
-                var dialled = listOpen().Where(connection => !connection.IsInbound).Reverse();
-                await Task.WhenAll(dialled.DistinctBy(one => one.Peer).Select(one => Review(one, stopping)));
+                if (!reviews.ContainsKey(connection.Peer)) reviews[connection.Peer] = TryReview(connection, stopping);
             }
         }
-        catch (OperationCanceledException)
+
+        await Task.WhenAll(reviews.Values);
+    }
+
+    private async Task TryReview(IConnection current, CancellationToken stopping)
+    {
+        try
         {
-            // The node stops.
+            await Review(current, stopping);
+        }
+        catch (Exception e)
+        {
+            var level = e is DialException or OperationCanceledException ? LogLevel.Debug : LogLevel.Warning;
+            context.Log.Log(level, "the connection stays at {Address}: {Failure}", current.Address, e.Message);
         }
     }
 
     private async Task Review(IConnection current, CancellationToken stopping)
     {
         var peer = current.Peer;
-        await Task.WhenAll(context.Routes.ListDue(peer).Select(address => Measure(peer, address, stopping)));
-        if (current.Closed.IsCompleted || context.Routes.Select(peer).FindBetter(current.Address) is not { } better) return;
-        try
-        {
-            await HandOver(current, await dialer.Dial(peer, [better], stopping), stopping);
-        }
-        catch (DialException e)
-        {
-            context.Log.LogDebug("the connection stays at {Address}: {Failure}", current.Address, e.Message);
-        }
+        var due = context.Routes.ListDue(peer, current.Address);
+        await Task.WhenAll(due.Select(address => Measure(peer, address, stopping)));
+        // The first dial often falls into a node's start, and seems slow for that reason alone.
+        if (context.Routes.Select(peer).IsSlow(current.Address)) await Measure(peer, current.Address, stopping);
+        var better = context.Routes.Select(peer).FindBetter(current.Address);
+        if (better is null || current.Closed.IsCompleted) return;
+
+        var next = await dialer.Dial(peer, [better], stopping);
+        if (context.Routes.Contains(peer, next.Address)) await HandOver(current, next, stopping);
+        else await next.Close("the peer is no longer wanted at this address");
     }
 
     private async Task Measure(PeerId peer, Multiaddr address, CancellationToken stopping)
@@ -70,7 +88,8 @@ internal sealed class RouteMonitor(Connector connector, Dialer dialer, Connectio
         if (next.IsOpen && (next.IsActive || !old.IsActive))
         {
             context.Log.LogInformation("the peer {Peer} is now reached at {Address}", next.Peer, next.Address);
-            await old.Close($"a connection over {next.Transport.ToName()} replaces this one");
+            if (old.IsActive) await Task.Delay(DrainTime, context.Clock, stopping);
+            if (next.IsOpen) await old.Close($"a connection over {next.Transport.ToName()} replaces this one");
             return;
         }
 

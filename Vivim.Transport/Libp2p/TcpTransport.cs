@@ -26,7 +26,8 @@ internal sealed class TcpTransport(TimeProvider clock, ILogger log) : IStreamTra
     {
         try
         {
-            var socket = Tcp.Listen(Tcp.EndPointOf(address) ?? throw new IOException("it is no IP address with a TCP port"));
+            var socket = Tcp.Listen(
+                Tcp.EndPointOf(address) ?? throw new IOException("it is no IP address with a TCP port"));
             loops.Start(socket, listener, Wrap);
             return Task.FromResult<IReadOnlyList<Multiaddr>>([.. Tcp.AddressesOf(socket)]);
         }

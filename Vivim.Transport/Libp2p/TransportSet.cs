@@ -17,18 +17,23 @@ internal sealed class TransportSet(IReadOnlyList<IStreamTransport> transports, T
     {
         if (Find(address) is not { } transport)
         {
-            var unknown = new DialFailure(address, DialCause.Unsupported, "no transport of this node dials such an address");
-            return new Route(address, null, unknown);
+            return Unusable(null, DialCause.Unsupported, "no transport of this node dials such an address");
         }
 
-        if (preferences.Forbid(transport.Type) is { } rule)
+        // Such a name must never reach a resolver (RFC 7686).
+        var host = HostAddress.Parse(address)?.Host.TrimEnd('.') ?? "";
+        if (transport.Type != TransportType.Tor && host.EndsWith(".onion", StringComparison.OrdinalIgnoreCase))
         {
-            return new Route(address, transport.Type, new DialFailure(address, DialCause.Forbidden, rule));
+            return Unusable(null, DialCause.Unsupported, "write an onion address as /onion3/NAME:PORT");
         }
 
+        if (preferences.Forbid(transport.Type) is { } rule) return Unusable(transport.Type, DialCause.Forbidden, rule);
         return transport.DialObstacle is { } obstacle
-            ? new Route(address, transport.Type, new DialFailure(address, DialCause.Unsupported, obstacle))
+            ? Unusable(transport.Type, DialCause.Unsupported, obstacle)
             : new Route(address, transport.Type);
+
+        Route Unusable(TransportType? type, DialCause cause, string detail) =>
+            new(address, type, new DialFailure(address, cause, detail));
     }
 
     /// <summary>Returns the transport that may dial an address.</summary>

@@ -10,7 +10,7 @@ namespace Vivim.Transport.Queries;
 public enum TransportHealth
 {
     /// <summary>The node has dialled each of its own addresses, and has answered there.</summary>
-    Works,
+    Works = 1,
 
     /// <summary>The node has no address on this transport, and nothing keeps it from dialling.</summary>
     DialsOnly,
@@ -63,7 +63,9 @@ public sealed class TransportDoctor
             }
             catch (OperationCanceledException) when (deadline.HasPassed)
             {
-                var hint = transport.Type == TransportType.Tor ? "a new onion service may need a minute" : SuggestFirewall(own);
+                var hint = transport.Type == TransportType.Tor
+                    ? "a new onion service may need a minute"
+                    : SuggestFirewall(own);
                 var detail = $"no answer within {Timeout.TotalSeconds:0} s; {hint}";
                 return new TransportCheck(transport.Type, TransportHealth.Failing, own, detail);
             }
@@ -116,7 +118,11 @@ public sealed class TransportDoctor
         IStreamTransport transport, List<Multiaddr> own, CancellationToken cancellation)
     {
         var rule = transports.Preferences.Forbid(transport.Type);
-        if (rule is null && await transport.Diagnose(cancellation) is { } problem) return (TransportHealth.Failing, problem);
+        if (rule is null && await transport.Diagnose(cancellation) is { } problem)
+        {
+            return (TransportHealth.Failing, problem);
+        }
+
         if ((rule ?? transport.DialObstacle) is { } obstacle)
         {
             return own.Count == 0
@@ -127,8 +133,13 @@ public sealed class TransportDoctor
         if (running is null) return (TransportHealth.Off, $"the node has no peers; {SuggestListener(transport.Type)}");
         if (own.Count == 0) return (TransportHealth.DialsOnly, SuggestListener(transport.Type));
         var failures = await Task.WhenAll(own.Select(address => DialSelf(running, address, cancellation)));
-        return failures.Any(failure => failure is not null)
-            ? (TransportHealth.Failing, $"{string.Join("; ", failures.OfType<string>())}; {SuggestFirewall(own)}")
-            : (TransportHealth.Works, $"the node has reached itself; {SuggestFirewall(own)}");
+        if (failures.All(failure => failure is null))
+        {
+            return (TransportHealth.Works, $"the node has reached itself; {SuggestFirewall(own)}");
+        }
+
+        var isAnnounced = own.Except(running.BoundAddresses).Any();
+        var caveat = isAnnounced ? "; some routers keep a node from its own public address, so also try from outside" : "";
+        return (TransportHealth.Failing, $"{string.Join("; ", failures.OfType<string>())}; {SuggestFirewall(own)}{caveat}");
     }
 }

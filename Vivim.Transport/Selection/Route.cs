@@ -8,7 +8,7 @@ namespace Vivim.Transport.Selection;
 /// <param name="Obstacle">Why this node does not dial the address, or null if it does.</param>
 internal sealed record Route(Multiaddr Address, TransportType? Transport, DialFailure? Obstacle = null)
 {
-    /// <summary>The round trip of the last handshake, or null if that has failed or there was none.</summary>
+    /// <summary>The shortest round trip of the last handshakes. Null if the last has failed, or there was none.</summary>
     public TimeSpan? RoundTrip { get; init; }
 
     /// <summary>Why the last attempt has failed or the last connection has broken, or null.</summary>
@@ -19,7 +19,7 @@ internal sealed record Route(Multiaddr Address, TransportType? Transport, DialFa
 public enum RouteState
 {
     /// <summary>The last handshake has succeeded, and no other route is much faster.</summary>
-    Reachable,
+    Reachable = 1,
 
     /// <summary>Not measured yet. It ranks as a reachable route does.</summary>
     Untried,
@@ -36,7 +36,7 @@ public enum RouteState
 
 /// <summary>One of a peer's addresses as selection has ranked it.</summary>
 /// <param name="Transport">Null if no transport knows such an address.</param>
-/// <param name="RoundTrip">Of the last handshake, or null.</param>
+/// <param name="RoundTrip">The shortest of the last handshakes, or null.</param>
 /// <param name="Reason">Why the route has this state, for the operator.</param>
 public sealed record RankedRoute(
     Multiaddr Address, TransportType? Transport, RouteState State, TimeSpan? RoundTrip, string Reason);

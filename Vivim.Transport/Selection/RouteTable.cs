@@ -38,6 +38,12 @@ internal sealed class RouteTable(Func<Multiaddr, Route> resolve, TransportPrefer
         }
     }
 
+    /// <summary>Drops a peer's addresses and their measurements.</summary>
+    public void Forget(PeerId peer)
+    {
+        lock (gate) peers.Remove(peer);
+    }
+
     /// <summary>The selection among a peer's addresses, by what is known now.</summary>
     public SelectionCore Select(PeerId peer)
     {
@@ -55,27 +61,32 @@ internal sealed class RouteTable(Func<Multiaddr, Route> resolve, TransportPrefer
         }
     }
 
-    /// <summary>The addresses whose measurement is missing or old. None, if there is nothing to choose from.</summary>
-    public List<Multiaddr> ListDue(PeerId peer)
+    /// <summary>The rivals of an address whose measurement is missing or old. None, if there is no choice.</summary>
+    public List<Multiaddr> ListDue(PeerId peer, Multiaddr inUse)
     {
         lock (gate)
         {
-            var usable = GetEntries(peer).FindAll(entry => entry.Route.Obstacle is null);
-            if (usable.Count < 2) return [];
-            return [.. usable.Where(entry => entry.DueAt <= Now).Select(entry => entry.Route.Address)];
+            var rivals = Select(peer).ListRivals(inUse);
+            return rivals.Count < 2 ? [] : rivals.FindAll(address => Find(peer, address)?.DueAt <= Now);
         }
+    }
+
+    /// <summary>Whether a peer is still wanted at an address.</summary>
+    public bool Contains(PeerId peer, Multiaddr address)
+    {
+        lock (gate) return Find(peer, address) is not null;
     }
 
     /// <summary>Notes a handshake that has proven the peer.</summary>
     public void NoteSuccess(PeerId peer, Multiaddr address, TimeSpan roundTrip)
     {
-        lock (gate) Find(peer, address)?.Update(roundTrip, failure: null, Now + RemeasureWorking);
+        lock (gate) Find(peer, address)?.Succeed(roundTrip, Now + RemeasureWorking);
     }
 
     /// <summary>Notes an attempt that has not led to the peer.</summary>
     public void NoteFailure(PeerId peer, Multiaddr address, string failure)
     {
-        lock (gate) Find(peer, address)?.Update(roundTrip: null, failure, Now + RemeasureFailed);
+        lock (gate) Find(peer, address)?.Fail(failure, Now + RemeasureFailed);
     }
 
     /// <summary>
@@ -90,7 +101,7 @@ internal sealed class RouteTable(Func<Multiaddr, Route> resolve, TransportPrefer
             if (age >= StableAge) entry.Breaks = 0;
             var pause = RemeasureFailed * (1 << Math.Min(entry.Breaks, MaxDoublings));
             entry.Breaks++;
-            entry.Update(roundTrip: null, $"its connection broke: {reason}", Now + pause);
+            entry.Fail($"its connection broke: {reason}", Now + pause);
         }
     }
 
@@ -101,6 +112,11 @@ internal sealed class RouteTable(Func<Multiaddr, Route> resolve, TransportPrefer
 
     private sealed class Entry(Route route)
     {
+        /// <summary>A busy moment only ever lengthens a handshake, so the shortest of a few is nearest to the path's.</summary>
+        private const int MaxSamples = 3;
+
+        private readonly Queue<TimeSpan> samples = new();
+
         public Route Route { get; private set; } = route;
 
         /// <summary>When to measure the route again.</summary>
@@ -108,9 +124,17 @@ internal sealed class RouteTable(Func<Multiaddr, Route> resolve, TransportPrefer
 
         public int Breaks { get; set; }
 
-        public void Update(TimeSpan? roundTrip, string? failure, TimeSpan dueAt)
+        public void Succeed(TimeSpan roundTrip, TimeSpan dueAt)
         {
-            Route = Route with { RoundTrip = roundTrip, Failure = failure };
+            samples.Enqueue(roundTrip);
+            if (samples.Count > MaxSamples) samples.Dequeue();
+            Route = Route with { RoundTrip = samples.Min(), Failure = null };
+            DueAt = dueAt;
+        }
+
+        public void Fail(string failure, TimeSpan dueAt)
+        {
+            Route = Route with { RoundTrip = null, Failure = failure };
             DueAt = dueAt;
         }
     }

@@ -27,6 +27,21 @@ internal sealed class SelectionCore(IReadOnlyList<Route> routes, TransportPrefer
             .Select(tier => tier.ToList()),
     ];
 
+    /// <summary>
+    /// The routes that compete with a live connection's, that one included. A less private route does not, so it is never
+    /// probed: that would reveal what the connection hides.
+    /// </summary>
+    public List<Multiaddr> ListRivals(Multiaddr inUse)
+    {
+        if (routes.FirstOrDefault(route => route.Address == inUse) is not { } current) return [];
+        var rivals = routes.Where(route => route.Obstacle is null && GetTier(route) <= GetTier(current));
+        return [.. rivals.Select(route => route.Address)];
+    }
+
+    /// <summary>Whether another route has been measured as much faster than this one.</summary>
+    public bool IsSlow(Multiaddr address) =>
+        routes.Any(route => route.Address == address && GetState(route) == RouteState.Slow);
+
     /// <summary>Returns a measured route that is worth leaving a live connection for, or null.</summary>
     public Multiaddr? FindBetter(Multiaddr inUse)
     {

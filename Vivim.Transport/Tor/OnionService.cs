@@ -4,7 +4,9 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Tor;
 
-/// <summary>Keeps a node's onion service published. Tor forgets the service when it restarts, so this adds it again.</summary>
+/// <summary>
+/// Keeps a node's onion service published. Tor forgets the service when it restarts, so this adds it again.
+/// </summary>
 internal sealed class OnionService(OnionKey key, EndPoint control, string password, TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
@@ -24,16 +26,20 @@ internal sealed class OnionService(OnionKey key, EndPoint control, string passwo
             {
                 await Publish(target, stopping);
             }
-            catch (IOException e)
-            {
-                // A daemon that stays away would fill the log with one sentence.
-                if (problem != e.Message) log.LogWarning("the onion service is down: {Failure}; the node keeps trying", e.Message);
-                problem = e.Message;
-                await Task.Delay(PollInterval, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-            catch (OperationCanceledException)
+            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
             {
                 return;
+            }
+            catch (Exception e)
+            {
+                // A daemon that stays away would fill the log with one sentence.
+                if (problem != e.Message)
+                {
+                    log.LogWarning("the onion service is down: {Failure}; the node keeps trying", e.Message);
+                }
+
+                problem = e.Message;
+                await Task.Delay(PollInterval, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -5,7 +5,9 @@ using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Tor;
 
-/// <summary>The client's side of SOCKS5 (RFC 1928, RFC 1929). The host always goes as a name, so Tor resolves it.</summary>
+/// <summary>
+/// The client's side of SOCKS5 (RFC 1928, RFC 1929). The host always goes as a name, so Tor resolves it.
+/// </summary>
 internal static class Socks5
 {
     private const byte Version = 5;
@@ -17,7 +19,9 @@ internal static class Socks5
     private const byte NameType = 3;
     private const byte Ip6Type = 4;
 
-    /// <summary>Agrees on a method, and logs in. Tor accepts any login, and never lets two logins share a circuit.</summary>
+    /// <summary>
+    /// Agrees on a method, and logs in. Tor accepts any login, and never lets two logins share a circuit.
+    /// </summary>
     /// <exception cref="AttemptException">The other end is no SOCKS5 proxy.</exception>
     public static async Task Greet(Stream proxy, string isolation, CancellationToken cancellation)
     {
@@ -33,7 +37,8 @@ internal static class Socks5
     /// <exception cref="AttemptException">The proxy has not reached the host.</exception>
     public static async Task Connect(Stream proxy, string host, int port, CancellationToken cancellation)
     {
-        var request = new CanonicalWriter().Raw([Version, ConnectCommand, 0, NameType]).Raw(Prefix(host)).U16((ushort)port);
+        var request = new CanonicalWriter().Raw([Version, ConnectCommand, 0, NameType]).Raw(Prefix(host))
+            .U16((ushort)port);
         await proxy.WriteAsync(request.ToArray(), cancellation);
         if (await Read(proxy, 4, cancellation) is not [Version, var reply, _, var addressType]) throw NoSocks();
         if (reply != 0) throw Explain(reply, isOnion: host.EndsWith(".onion", StringComparison.Ordinal));
@@ -61,17 +66,20 @@ internal static class Socks5
         }
     }
 
-    private static AttemptException NoSocks() => new(DialCause.Proxy, "what answers at peers.tor.socks is no SOCKS5 proxy");
+    private static AttemptException NoSocks() =>
+        new(DialCause.Proxy, "what answers at peers.tor.socks is no SOCKS5 proxy");
 
     /// <summary>The codes from 0xF0 come only from a SocksPort with ExtendedErrors.</summary>
     private static AttemptException Explain(byte reply, bool isOnion) => reply switch
     {
         2 => new(DialCause.Unreachable, "unreachable: no exit of Tor allows that port"),
-        4 or 0xF0 when isOnion => new(DialCause.Unreachable, "unreachable: the onion service is offline, or not published yet"),
+        4 or 0xF0 when isOnion =>
+            new(DialCause.Unreachable, "unreachable: the onion service is offline, or not published yet"),
         4 => new(DialCause.Unreachable, "unreachable: Tor's exit cannot resolve or reach the host"),
         5 => new(DialCause.Refused, "connection refused, through Tor"),
         6 or 0xF7 => new(DialCause.Timeout, "timeout: Tor has built no circuit in time"),
-        1 or 0xF6 when isOnion => new(DialCause.Unreachable, "unreachable: Tor has failed, or the onion address is mistyped"),
+        1 or 0xF6 when isOnion =>
+            new(DialCause.Unreachable, "unreachable: Tor has failed, or the onion address is mistyped"),
         _ => new(DialCause.Unreachable, $"unreachable: Tor answers with the SOCKS code {reply}"),
     };
 }

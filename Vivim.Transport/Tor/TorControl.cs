@@ -9,8 +9,8 @@ using Vivim.Transport.Streams;
 namespace Vivim.Transport.Tor;
 
 /// <summary>
-/// A connection to Tor's control port (spec.torproject.org/control-spec). It asks for no events, so each reply answers the
-/// last command. Every method throws <see cref="IOException"/> with a sentence for the operator.
+/// A connection to Tor's control port (spec.torproject.org/control-spec). It asks for no events, so each reply answers
+/// the last command. Every method throws <see cref="IOException"/> with a sentence for the operator.
 /// </summary>
 internal sealed partial class TorControl(Stream stream, TimeProvider clock) : IAsyncDisposable
 {
@@ -44,8 +44,12 @@ internal sealed partial class TorControl(Stream stream, TimeProvider clock) : IA
     public async Task AddOnion(OnionKey key, EndPoint? target, CancellationToken cancellation)
     {
         var secret = Convert.ToBase64String(key.ExportExpanded());
-        var reply = await Ask($"ADD_ONION ED25519-V3:{secret} Port={OnionKey.Port},{TorSockets.Format(target)}", cancellation);
-        if (FindValue(reply, "ServiceID") != key.ServiceId) throw new IOException("Tor has published another onion address");
+        var reply = await Ask(
+            $"ADD_ONION ED25519-V3:{secret} Port={OnionKey.Port},{TorSockets.Format(target)}", cancellation);
+        if (FindValue(reply, "ServiceID") != key.ServiceId)
+        {
+            throw new IOException("Tor has published another onion address");
+        }
     }
 
     /// <summary>Whether Tor has reached its network.</summary>
@@ -72,7 +76,8 @@ internal sealed partial class TorControl(Stream stream, TimeProvider clock) : IA
             var cookie = RegularFile.Read(file, CookieBytes);
             return cookie.Length == CookieBytes ? cookie : throw new IOException($"it has not {CookieBytes} bytes");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
         {
             throw new IOException(
                 $"Tor's cookie {PrintableText.Of(file, 200)} cannot be read ({PrintableText.Of(e.Message, 200)}): "
@@ -89,17 +94,23 @@ internal sealed partial class TorControl(Stream stream, TimeProvider clock) : IA
 
     private async Task Authenticate(string password, CancellationToken cancellation)
     {
-        var offer = await Ask("PROTOCOLINFO 1", cancellation);
-        var methods = FindValue(offer, "METHODS").Split(',');
-        byte[] proof;
-        if (methods.Contains("NULL")) proof = [];
-        else if (methods.Contains("HASHEDPASSWORD") && password.Length > 0) proof = Encoding.UTF8.GetBytes(password);
-        else if (methods.Contains("SAFECOOKIE")) proof = await AnswerChallenge(FindValue(offer, "COOKIEFILE"), cancellation);
-        else throw new IOException("Tor asks for its control password: set peers.tor.password-file");
+        var proof = await Prove(await Ask("PROTOCOLINFO 1", cancellation), password, cancellation);
         await Ask($"AUTHENTICATE {Convert.ToHexString(proof)}".TrimEnd(), cancellation);
     }
 
-    /// <summary>The other end names the file, so it must prove that it knows the content before it gets anything.</summary>
+    private async Task<byte[]> Prove(string offer, string password, CancellationToken cancellation)
+    {
+        var methods = FindValue(offer, "METHODS").Split(',');
+        if (methods.Contains("NULL")) return [];
+        if (methods.Contains("HASHEDPASSWORD") && password.Length > 0) return Encoding.UTF8.GetBytes(password);
+        return methods.Contains("SAFECOOKIE")
+            ? await AnswerChallenge(FindValue(offer, "COOKIEFILE"), cancellation)
+            : throw new IOException("Tor asks for its control password: set peers.tor.password-file");
+    }
+
+    /// <summary>
+    /// The other end names the file, so it must prove that it knows the content before it gets anything.
+    /// </summary>
     private async Task<byte[]> AnswerChallenge(string cookieFile, CancellationToken cancellation)
     {
         var cookie = ReadCookie(cookieFile);
@@ -109,9 +120,11 @@ internal sealed partial class TorControl(Stream stream, TimeProvider clock) : IA
         var expected = HMACSHA256.HashData("Tor safe cookie authentication server-to-controller hash"u8, message);
         return CryptographicOperations.FixedTimeEquals(expected, FindHash("SERVERHASH"))
             ? HMACSHA256.HashData("Tor safe cookie authentication controller-to-server hash"u8, message)
-            : throw new IOException($"{PrintableText.Of(cookieFile, 200)} is not the cookie of the Tor at peers.tor.control");
+            : throw new IOException(
+                $"{PrintableText.Of(cookieFile, 200)} is not the cookie of the Tor at peers.tor.control");
 
-        byte[] FindHash(string key) => FindValue(challenge, key) is { Length: 2 * CookieBytes } hex && hex.All(char.IsAsciiHexDigit)
+        byte[] FindHash(string key) =>
+            FindValue(challenge, key) is { Length: 2 * CookieBytes } hex && hex.All(char.IsAsciiHexDigit)
             ? Convert.FromHexString(hex)
             : throw new IOException(NoTor);
     }

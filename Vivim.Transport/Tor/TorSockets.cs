@@ -21,7 +21,9 @@ internal static class TorSockets
         if (!text.StartsWith(UnixPrefix, StringComparison.Ordinal))
         {
             // IPEndPoint also reads "9050" as an IPv4 address.
-            return text.Contains(':', StringComparison.Ordinal) && IPEndPoint.TryParse(text, out var endPoint) ? endPoint : null;
+            return text.Contains(':', StringComparison.Ordinal) && IPEndPoint.TryParse(text, out var endPoint)
+                ? endPoint
+                : null;
         }
 
         try
@@ -35,21 +37,23 @@ internal static class TorSockets
     }
 
     /// <summary>The inverse of <see cref="Parse"/>.</summary>
-    public static string Format(EndPoint? endPoint) => endPoint is UnixDomainSocketEndPoint ? $"{UnixPrefix}{endPoint}" : $"{endPoint}";
+    public static string Format(EndPoint? endPoint) =>
+        endPoint is UnixDomainSocketEndPoint ? $"{UnixPrefix}{endPoint}" : $"{endPoint}";
 
     /// <param name="setting">The setting that names the end point.</param>
     /// <exception cref="AttemptException">Tor does not answer.</exception>
     public static async Task<Stream> Connect(EndPoint endPoint, string setting, CancellationToken cancellation)
     {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        Socket? socket = null;
         try
         {
+            socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
             await socket.ConnectAsync(endPoint, cancellation);
             return Tcp.StreamOf(socket);
         }
         catch (Exception e)
         {
-            socket.Dispose();
+            socket?.Dispose();
             if (e is not SocketException failure) throw;
             var problem = failure.SocketErrorCode == SocketError.AccessDenied
                 ? $"this user may not open Tor's socket {Format(endPoint)}: add it to Tor's group"
@@ -61,9 +65,10 @@ internal static class TorSockets
     /// <exception cref="IOException">The end point cannot be bound.</exception>
     public static Socket Listen(EndPoint endPoint)
     {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        Socket? socket = null;
         try
         {
+            socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
             var path = endPoint is UnixDomainSocketEndPoint ? $"{endPoint}" : null;
             if (path is not null && IsAbandoned(endPoint, path)) File.Delete(path);
             socket.Bind(endPoint);
@@ -73,7 +78,7 @@ internal static class TorSockets
         }
         catch (Exception e) when (e is SocketException or UnauthorizedAccessException or IOException)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new IOException($"{Format(endPoint)} cannot be bound: {e.Message}: change vivim.peers.tor.target", e);
         }
     }

@@ -4,8 +4,8 @@ using Vivim.Transport.Http;
 namespace Vivim.Transport.WebSockets;
 
 /// <summary>
-/// A WebSocket's binary messages as one stream of bytes (libp2p/specs, websockets). Message boundaries mean nothing, so no
-/// message is ever buffered whole. Cancelling a read or a write closes the stream.
+/// A WebSocket's binary messages as one stream of bytes (libp2p/specs, websockets). Message boundaries mean nothing,
+/// so no message is ever buffered whole. Cancelling a read or a write closes the stream.
 /// </summary>
 /// <param name="abort">Closes the connection under the WebSocket.</param>
 internal sealed class WebSocketByteStream(WebSocket socket, FramingMeter meter, Action abort) : OwnedStream
@@ -55,7 +55,8 @@ internal sealed class WebSocketByteStream(WebSocket socket, FramingMeter meter, 
         try
         {
             await Task.Yield();
-            await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None).WaitAsync(CloseTimeout);
+            var closing = socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);
+            await closing.WaitAsync(CloseTimeout);
         }
         finally
         {
@@ -64,7 +65,9 @@ internal sealed class WebSocketByteStream(WebSocket socket, FramingMeter meter, 
         }
     }
 
-    /// <summary>The WebSocket's own cancellation would abort it without a close frame, which browsers report as an error.</summary>
+    /// <summary>
+    /// The WebSocket's own cancellation would abort it without a close frame, which browsers report as an error.
+    /// </summary>
     private CancellationTokenRegistration CloseOn(CancellationToken cancellation) =>
         cancellation.UnsafeRegister(static stream => (stream as Stream)?.Dispose(), this);
 

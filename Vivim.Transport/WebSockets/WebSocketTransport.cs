@@ -99,7 +99,8 @@ internal sealed class WebSocketTransport(PeerTls tls, IReadOnlyList<IPNetwork> t
         {
             var socket = await context.WebSockets.AcceptWebSocketAsync();
             var meter = context.Features.GetRequiredFeature<MeteredUpgrade>().Meter;
-            return new WebSocketByteStream(socket, meter ?? throw new IOException("the upgrade has failed"), context.Abort);
+            return new WebSocketByteStream(
+                socket, meter ?? throw new IOException("the upgrade has failed"), context.Abort);
         });
     }
 
@@ -120,7 +121,8 @@ internal sealed class WebSocketTransport(PeerTls tls, IReadOnlyList<IPNetwork> t
         try
         {
             await socket.ConnectAsync(url, client, cancellation);
-            return new WebSocketByteStream(socket, meter ?? throw new IOException("the upgrade has failed"), connection.Dispose);
+            return new WebSocketByteStream(
+                socket, meter ?? throw new IOException("the upgrade has failed"), connection.Dispose);
         }
         catch (WebSocketException e)
         {

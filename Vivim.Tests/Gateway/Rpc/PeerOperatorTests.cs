@@ -78,6 +78,7 @@ public sealed class PeerOperatorTests : IAsyncLifetime, IDisposable
         var shown = await Shows(friend.Id, "accepted", " ms ", TestPeer.Echo);
         Assert.Matches($@"{friend.Address} +│ outbound", shown);
         Assert.Matches(@"agent +vivim/", shown);
+        Assert.Equal("tcp", connected.GetProperty("connections")[0].GetProperty("transport").GetString());
         Assert.Matches($@"{friend.Id} │ connected +│ wanted +│ [\d.]+ ms +│ [\d.]+ (Ki)?B", await Text("peers", "list"));
         await Measures("vivim_peers_connected{} 1", "vivim_peers_missing{} 0", "vivim_peers_received_bytes_total{} ");
     }

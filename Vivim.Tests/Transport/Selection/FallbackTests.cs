@@ -24,7 +24,8 @@ public sealed class FallbackTests
             $"connected over websocket, because tcp at {tcp} has failed (connection refused)", node.Transport.ExplainChoice(peer.Id));
 
         await peer.Transport.Listen([tcp], []);
-        await lab.AdvanceUntil(node, RouteMonitor.Interval, () => node.Transport.Connections is [{ Transport: TransportType.Tcp }]);
+        await lab.AdvanceUntil(
+            node, RouteMonitor.Interval, () => node.Transport.Connections is [{ Transport: TransportType.Tcp }]);
         Assert.Equal("a connection over tcp replaces this one", await fallback.Closed);
         Assert.StartsWith("connected over tcp, because it comes first", node.Transport.ExplainChoice(peer.Id), StringComparison.Ordinal);
         Assert.Equal([1], await TestPeer.EchoOver(node.Transport.Connections[0], [1]));
@@ -48,40 +49,62 @@ public sealed class FallbackTests
         Assert.Equal("connected over websocket, because the peer has dialled, and has chosen it", peer.Transport.ExplainChoice(node.Id));
     }
 
-    [Fact]
-    public async Task A_node_leaves_the_preferred_transport_when_it_has_measured_another_as_much_faster()
+    [Theory]
+    [InlineData(200, TransportType.WebSocket, "is slow (a round trip of 200.0 ms, against 0.0 ms)")]
+    [InlineData(10, TransportType.Tcp, "no other address has been much faster")]
+    public async Task A_node_leaves_a_slow_transport_only_if_a_second_measurement_confirms_it(
+        int secondMs, TransportType chosen, string reason)
     {
         await using var lab = new TransportLab();
         var node = await lab.Start();
         var peer = await lab.Start(Link.Ws);
         using var far = Tcp.Listen(new IPEndPoint(IPAddress.Loopback, 0));
-        var tcp = Tcp.AddressesOf(far).Single();
-        var dial = node.Transport.Connect(peer.Id, [tcp, peer.Address], default);
-        using var accepted = await far.AcceptAsync();
         using var upgrader = new Upgrader(peer.Key);
-        await accepted.ReceiveAsync(new byte[1], SocketFlags.Peek);
-        lab.ClockOf(node).Advance(TimeSpan.FromMilliseconds(200));
-        await upgrader.Inbound(Tcp.StreamOf(accepted), default);
+        var dial = node.Transport.Connect(peer.Id, [Tcp.AddressesOf(far).Single(), peer.Address], default);
+        await using var first = await AcceptAfter(200);
+        await upgrader.Inbound(first, default);
         Assert.Equal(TransportType.Tcp, (await dial).Transport);
 
-        // One step, so that no time passes during the probe.
+        // One step, so that no time passes during the probe of the WebSocket.
         lab.ClockOf(node).Advance(RouteMonitor.Interval);
-        await Eventually.Async(() => Task.FromResult(node.Transport.Connections is [{ Transport: TransportType.WebSocket }]));
+        await using var second = await AcceptAfter(secondMs);
+        await Assert.ThrowsAnyAsync<IOException>(() => upgrader.Inbound(second, default));
 
-        Assert.Equal(
-            $"connected over websocket, because tcp at {tcp} is slow (a round trip of 200.0 ms, against 0.0 ms)",
-            node.Transport.ExplainChoice(peer.Id));
+        await Eventually.Async(() => Task.FromResult(node.Transport.Connections[^1].Transport == chosen));
+        Assert.EndsWith(reason, node.Transport.ExplainChoice(peer.Id), StringComparison.Ordinal);
+
+        async Task<Stream> AcceptAfter(int milliseconds)
+        {
+            var socket = await far.AcceptAsync();
+            await socket.ReceiveAsync(new byte[1], SocketFlags.Peek);
+            lab.ClockOf(node).Advance(TimeSpan.FromMilliseconds(milliseconds));
+            return Tcp.StreamOf(socket);
+        }
+    }
+
+    [Theory]
+    [InlineData("/dns4/hidden.onion/tcp/4001")]
+    [InlineData("/dns/hidden.ONION./tcp/80/ws")]
+    public async Task A_name_that_ends_in_onion_is_not_resolved(string address)
+    {
+        await using var lab = new TransportLab();
+
+        var route = (await lab.Start()).Transports.Resolve(Multiaddr.Parse(address));
+
+        Assert.Equal("write an onion address as /onion3/NAME:PORT", route.Obstacle?.Detail);
     }
 
     [Fact]
     public async Task A_transport_that_the_setting_leaves_out_is_not_dialled()
     {
         await using var lab = new TransportLab();
-        var node = await lab.Start(settings => settings with { Preferences = new([TransportType.WebSocket], Privacy.Any) });
+        var node = await lab.Start(
+            settings => settings with { Preferences = new([TransportType.WebSocket], Privacy.Any) });
         using var port = Tcp.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         var peer = await lab.Start();
 
-        var failure = await Assert.ThrowsAsync<DialException>(() => node.Transport.Connect(peer.Id, [.. Tcp.AddressesOf(port)], default));
+        var failure = await Assert.ThrowsAsync<DialException>(
+            () => node.Transport.Connect(peer.Id, [.. Tcp.AddressesOf(port)], default));
 
         Assert.EndsWith("peers.transports does not list tcp", failure.Message, StringComparison.Ordinal);
         Assert.False(port.Poll(0, SelectMode.SelectRead));
@@ -102,7 +125,7 @@ public sealed class FallbackTests
         {
             table.NoteBreak(peer, flaky, "reset", TimeSpan.FromMinutes(lastedMinutes));
             var minutes = 0;
-            for (; !table.ListDue(peer).Contains(flaky); minutes++) time.Advance(TimeSpan.FromMinutes(1));
+            for (; !table.ListDue(peer, flaky).Contains(flaky); minutes++) time.Advance(TimeSpan.FromMinutes(1));
             return minutes;
         }
     }

@@ -26,7 +26,8 @@ public sealed class SelectionCoreTests
     public void A_failed_route_comes_after_a_slow_one_and_an_unusable_one_is_never_dialled()
     {
         var lacking = Onion with { Obstacle = new DialFailure(Onion.Address, DialCause.Unsupported, "no Tor") };
-        var selection = Select(Tcp with { Failure = "connection refused" }, Measured(Http3, 300), Measured(Ws, 40), lacking);
+        var selection = Select(
+            Tcp with { Failure = "connection refused" }, Measured(Http3, 300), Measured(Ws, 40), lacking);
 
         Assert.Equal(AddressesOf(Ws, Http3, Tcp), selection.PlanDial().Single());
         Assert.Equal(
@@ -64,6 +65,8 @@ public sealed class SelectionCoreTests
         Assert.Equal([AddressesOf(Onion), AddressesOf(Tcp, Ws)], selection.PlanDial());
         Assert.Equal(Onion.Address, selection.FindBetter(Tcp.Address));
         Assert.Null(selection.FindBetter(Onion.Address));
+        Assert.Equal(AddressesOf(Onion), selection.ListRivals(Onion.Address));
+        Assert.Equal(AddressesOf(Tcp, Ws, Onion), selection.ListRivals(Ws.Address));
         Assert.Equal("peers.privacy = prefer-tor puts it first", selection.Explain(Onion.Address));
     }
 
@@ -88,7 +91,8 @@ public sealed class SelectionCoreTests
 
     private static SelectionCore Select(params Route[] routes) => new(routes, TransportPreferences.Default);
 
-    private static Route Measured(Route route, int milliseconds) => route with { RoundTrip = TimeSpan.FromMilliseconds(milliseconds) };
+    private static Route Measured(Route route, int milliseconds) =>
+        route with { RoundTrip = TimeSpan.FromMilliseconds(milliseconds) };
 
     private static List<Multiaddr> AddressesOf(params Route[] routes) => [.. routes.Select(route => route.Address)];
 }

@@ -5,7 +5,9 @@ using Vivim.Transport.Tor;
 
 namespace Vivim.Tests.Transport.Tor;
 
-/// <summary>A Tor client whose SocksPort and ControlPort are Unix sockets, so it also serves another network namespace.</summary>
+/// <summary>
+/// A Tor client whose SocksPort and ControlPort are Unix sockets, so it also serves another network namespace.
+/// </summary>
 /// <param name="torrc">Further lines. They must keep Tor off the public network.</param>
 internal sealed class TorDaemon(params string[] torrc) : IAsyncDisposable
 {
@@ -19,14 +21,19 @@ internal sealed class TorDaemon(params string[] torrc) : IAsyncDisposable
     public string ControlPath => folder.PathOf("control");
 
     public TorSettings Settings => new(
-        new UnixDomainSocketEndPoint(SocksPath), new UnixDomainSocketEndPoint(ControlPath), "", new IPEndPoint(IPAddress.Loopback, 0));
+        new UnixDomainSocketEndPoint(SocksPath),
+        new UnixDomainSocketEndPoint(ControlPath),
+        Password: "",
+        new IPEndPoint(IPAddress.Loopback, 0));
 
     public string PathOf(string name) => folder.PathOf(name);
 
     /// <summary>Returns when Tor has logged this text.</summary>
     public async Task Start(string ready = "Opened Control listener")
     {
-        string[] lines = [$"DataDirectory {folder.PathOf("dätä")}", $"SocksPort unix:{SocksPath}", $"ControlPort unix:{ControlPath}"];
+        // Tor escapes such a name when it tells where its cookie is.
+        string[] lines =
+            [$"DataDirectory {folder.PathOf("dätä")}", $"SocksPort unix:{SocksPath}", $"ControlPort unix:{ControlPath}"];
         await File.WriteAllLinesAsync(folder.PathOf("torrc"), [.. lines, "Log notice stdout", .. torrc]);
         File.Delete(folder.PathOf("log"));
         var started = LoggedProcess.Start(

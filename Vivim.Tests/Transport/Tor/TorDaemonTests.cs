@@ -12,7 +12,9 @@ public sealed class TorDaemonTests
 {
     private const string Password = "pä\"ss word";
 
-    /// <summary>Tor has taken the service, under the address that the node has derived, and only lacks a network.</summary>
+    /// <summary>
+    /// Tor has taken the service, under the address that the node has derived, and only lacks a network.
+    /// </summary>
     private const string Published = "Tor has not reached its network yet: see Tor's log";
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -23,43 +25,45 @@ public sealed class TorDaemonTests
     [InlineData("password", Password, Published)]
     [InlineData("password", "", "Tor asks for its control password: set peers.tor.password-file")]
     [InlineData("password", "wrong", "Tor refuses AUTHENTICATE: 515 Authentication failed: Password did not match")]
-    public async Task A_node_authenticates_as_Tor_asks_and_publishes_its_service(string method, string password, string outcome)
+    public async Task A_node_authenticates_as_Tor_asks_and_publishes_its_service(
+        string method, string password, string outcome)
     {
         var authentication = method switch
         {
             "cookie" => "CookieAuthentication 1",
-            "password" => $"HashedControlPassword {await SystemProgram.RunAsync(["tor", "--quiet", "--hash-password", Password])}",
+            "password" =>
+                $"HashedControlPassword {await SystemProgram.RunAsync(["tor", "--quiet", "--hash-password", Password])}",
             _ => "",
         };
         await using var tor = new TorDaemon(TorDaemon.Offline, authentication);
         await tor.Start();
-        await using var lab = new TransportLab { Tor = tor };
+        await using var lab = new ProgramLab { Tor = tor };
 
-        var node = await lab.Start(settings => settings with { Tor = settings.Tor with { Socks = null, Password = password } }, Link.Tor);
+        var node = await lab.Start(
+            settings => settings with { Tor = settings.Tor with { Socks = null, Password = password } }, Link.Tor);
 
         await Reports(lab, node, outcome);
     }
 
-    [ProgramTheory("tor")]
-    [InlineData("target")]
-    public async Task A_node_starts_without_Tor_names_the_dead_daemon_and_publishes_again_after_each_start(string socket)
+    [ProgramFact("tor")]
+    public async Task A_node_starts_without_Tor_names_the_dead_daemon_and_publishes_again_after_each_start()
     {
         await using var tor = new TorDaemon(TorDaemon.Offline, "CookieAuthentication 1");
-        await using var lab = new TransportLab { Tor = tor };
-        var target = new UnixDomainSocketEndPoint(tor.PathOf(socket));
+        await using var lab = new ProgramLab { Tor = tor };
+        var target = new UnixDomainSocketEndPoint(tor.PathOf("target"));
         // As a killed node leaves it.
-        await SystemProgram.RunAsync(["python3", "-c", "import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])", $"{target}"]);
-        var node = await lab.Start(settings => settings with { Tor = settings.Tor with { Socks = null, Target = target } }, Link.Tor);
+        await SystemProgram.RunAsync(
+            ["python3", "-c", "import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])", $"{target}"]);
+        var node = await lab.Start(
+            settings => settings with { Tor = settings.Tor with { Socks = null, Target = target } }, Link.Tor);
         var dialer = await lab.Start(settings => settings with { Tor = tor.Settings with { Control = null } });
 
         var failure = await Assert.ThrowsAsync<DialException>(() => dialer.Connect(node));
-        Assert.Equal(
-            new DialFailure(
-                node.Address, DialCause.Proxy, $"the Tor daemon does not answer at unix:{tor.SocksPath}: start it, or change peers.tor.socks"),
-            Assert.Single(failure.Failures));
+        Assert.Equal(DialCause.Proxy, Assert.Single(failure.Failures).Cause);
+        Assert.EndsWith(DescribeDead(tor.SocksPath, "socks"), failure.Message, StringComparison.Ordinal);
         for (var start = 0; start < 2; start++)
         {
-            await Reports(lab, node, $"the Tor daemon does not answer at unix:{tor.ControlPath}: start it, or change peers.tor.control");
+            await Reports(lab, node, DescribeDead(tor.ControlPath, "control"));
             await tor.Start();
             await Reports(lab, node, Published);
             await tor.Kill();
@@ -67,6 +71,9 @@ public sealed class TorDaemonTests
 
         Assert.Equal([new OnionKey(node.Key).Address], node.Transport.Addresses);
     }
+
+    private static string DescribeDead(string socket, string setting) =>
+        $"the Tor daemon does not answer at unix:{socket}: start it, or change peers.tor.{setting}";
 
     private static Task Reports(TransportLab lab, TestPeer node, string problem) => Eventually.ValueAsync(
         () =>

@@ -2,7 +2,9 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Tests.Transport.Tor;
 
-/// <summary>A private Tor network on loopback, of three authorities and a relay. The shared material has its script.</summary>
+/// <summary>
+/// A private Tor network on loopback, of three authorities and a relay. The shared material has its script.
+/// </summary>
 internal sealed class TorNetwork : IAsyncDisposable
 {
     public const string Bootstrapped = "Bootstrapped 100%";
@@ -33,7 +35,8 @@ internal sealed class TorNetwork : IAsyncDisposable
     public async Task<TorDaemon> AddClient()
     {
         var authorities = await File.ReadAllLinesAsync(Path.Combine(Root, "dirauths"));
-        var client = new TorDaemon(["TestingTorNetwork 1", "CookieAuthentication 1", "Schedulers Vanilla", .. authorities]);
+        var client = new TorDaemon(
+            ["TestingTorNetwork 1", "CookieAuthentication 1", "Schedulers Vanilla", .. authorities]);
         clients.Add(client);
         await client.Start(Bootstrapped);
         return client;
@@ -46,5 +49,6 @@ internal sealed class TorNetwork : IAsyncDisposable
         folder.Dispose();
     }
 
-    private static string[] Script(string command) => ["bash", SharedMaterial.PathOf("tools/net/tor-testnet.sh"), command];
+    private static string[] Script(string command) =>
+        ["bash", SharedMaterial.PathOf("tools/net/tor-testnet.sh"), command];
 }

@@ -41,14 +41,16 @@ public sealed class TorOnlyTests
         Assert.Equal($"{onion.ServiceId}.onion:4001", await Refuse(socks));
         var failures = (await Assert.ThrowsAsync<DialException>(() => dial)).Failures;
         Assert.Equal("unreachable: the onion service is offline, or not published yet", failures[2].Detail);
-        Assert.Equal(["peers.privacy = tor-only forbids it", "peers.privacy = tor-only forbids it"], failures.Skip(3).Select(one => one.Detail));
+        Assert.Equal("peers.privacy = tor-only forbids it", failures[3].Detail);
+        Assert.Equal("peers.privacy = tor-only forbids it", failures[4].Detail);
         Assert.False(direct.Poll(0, SelectMode.SelectRead));
     }
 
     [SeededProperty(cases: 300)]
     public async Task Any_answer_of_a_proxy_ends_in_a_stream_or_in_a_named_cause(byte[] answer, bool beginsWell)
     {
-        await using var proxy = new ScriptedStream(beginsWell ? [5, 0, 5, 0, 0, .. answer.Select(one => (byte)(one % 6))] : answer);
+        await using var proxy = new ScriptedStream(
+            beginsWell ? [5, 0, 5, 0, 0, .. answer.Select(one => (byte)(one % 6))] : answer);
 
         var failure = await Record.ExceptionAsync(async () =>
         {
@@ -75,7 +77,8 @@ public sealed class TorOnlyTests
             await stream.WriteAsync(answer.Length > 0 ? Encoding.ASCII.GetBytes(answer) : new byte[16 << 10]);
         }
 
-        Assert.Contains(cause, (await Assert.ThrowsAnyAsync<IOException>(() => opening)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            cause, (await Assert.ThrowsAnyAsync<IOException>(() => opening)).Message, StringComparison.Ordinal);
     }
 
     /// <summary>Answers one SOCKS5 request with "host unreachable".</summary>

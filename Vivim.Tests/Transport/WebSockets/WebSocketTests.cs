@@ -26,7 +26,8 @@ public sealed class WebSocketTests : IAsyncLifetime, IAsyncDisposable
     [InlineData(0x82, "the peer has sent more WebSocket framing than data")]
     [InlineData(0x81, "the peer has sent a WebSocket text message, and only binary ones are allowed")]
     [InlineData(0x83, "the peer has broken the WebSocket protocol")]
-    public async Task A_flood_of_pings_or_empty_messages_and_a_frame_of_another_kind_end_with_their_cause(byte opcode, string cause)
+    public async Task A_flood_of_pings_or_empty_messages_and_a_frame_of_another_kind_end_with_their_cause(
+        byte opcode, string cause)
     {
         var node = await lab.Start(Link.Ws);
         await using var wire = await Upgrade(node);
@@ -72,16 +73,19 @@ public sealed class WebSocketTests : IAsyncLifetime, IAsyncDisposable
         var node = await lab.Start();
         var plain = await lab.Start(Link.Tcp, Link.Ws);
 
-        Assert.EndsWith("names another host", await Refusal(lab.Pki.Issue("elsewhere", TimeSpan.FromDays(1), "example.org")));
+        Assert.EndsWith(
+            "names another host", await Refusal(lab.Pki.Issue("elsewhere", TimeSpan.FromDays(1), "example.org")));
         Assert.Contains("has expired", await Refusal(lab.Pki.Issue("old", TimeSpan.FromDays(-1))));
-        Assert.EndsWith("add its authority to peers.tls.authority", await Refusal(other.Issue("foreign", TimeSpan.FromDays(1))));
+        Assert.EndsWith(
+            "add its authority to peers.tls.authority", await Refusal(other.Issue("foreign", TimeSpan.FromDays(1))));
         Assert.EndsWith("speaks no WebSocket", await Failure(plain, $"{plain.Addresses[0]}/ws"));
         Assert.Contains("TLS has failed", await Failure(plain, $"{plain.Addresses[1]}s"));
         Assert.EndsWith("no valid host name", await Failure(plain, "/dns4/../tcp/1/ws"));
 
         async Task<string> Refusal((string Certificate, string Key) files)
         {
-            var peer = await lab.Start(settings => settings with { Tls = new TlsFiles(files.Certificate, files.Key) }, Link.Wss);
+            var peer = await lab.Start(
+                settings => settings with { Tls = new TlsFiles(files.Certificate, files.Key) }, Link.Wss);
             return await Failure(peer, $"{peer.Address}");
         }
 
@@ -110,6 +114,17 @@ public sealed class WebSocketTests : IAsyncLifetime, IAsyncDisposable
             File.CreateSymbolicLink(file, by);
             File.SetLastWriteTimeUtc(by, DateTime.UtcNow.AddHours(1));
         }
+    }
+
+    [Fact]
+    public async Task A_listener_on_a_taken_port_names_the_address_and_the_setting()
+    {
+        var first = await lab.Start(Link.Ws);
+        var second = await lab.Start();
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => second.Transport.Listen([first.Address], []));
+
+        Assert.Matches($"^the node cannot listen for peers on {first.Address}: .*: change vivim.peers.listen$", failure.Message);
     }
 
     private static async Task<Stream> ConnectTcp(TestPeer node) =>

@@ -102,9 +102,10 @@ public sealed class TransportPart : INodePart
     private static async Task Listen(MultiTransport transport, PeerSettings settings, OnionKey? onion, ILogger log)
     {
         Multiaddr[] hidden = onion is null ? [] : [onion.Address];
+        Multiaddr[] announced = settings.Announce.Count > 0 ? [.. settings.Announce.Union(hidden)] : [];
         try
         {
-            await transport.Listen([.. settings.Listen, .. hidden], settings.Announce.Count > 0 ? [.. settings.Announce.Union(hidden)] : []);
+            await transport.Listen([.. settings.Listen, .. hidden], announced);
         }
         catch (IOException e)
         {

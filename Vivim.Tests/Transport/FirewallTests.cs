@@ -19,7 +19,8 @@ public sealed class FirewallTests
     /// <summary>The receiver's queue, and the one message that its handler holds.</summary>
     private const int MessagesThatFit = 257;
 
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+    /// <summary>Small, so that the sender's timeouts stay far away on a busy machine.</summary>
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
 
     [NamespaceTheory]
     [LinkData(Link.Tcp)]

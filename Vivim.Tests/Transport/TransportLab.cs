@@ -23,9 +23,10 @@ public enum Link
 /// </summary>
 internal class TransportLab : IAsyncDisposable
 {
-    /// <summary>No tick renews the rates, so they must last for a whole test.</summary>
+    /// <summary>No tick renews the rates, so they must last for a whole test. No handshake ends by a moved clock.</summary>
     private static readonly ConnectionLimits Roomy = new()
     {
+        HandshakeLimit = TimeSpan.FromHours(1),
         MaxPerAddress = 1_000,
         HighWater = 1_000,
         StrangerBytesPerSecond = 1L << 40,

@@ -24,8 +24,7 @@ public sealed class FallbackTests
             $"connected over websocket, because tcp at {tcp} has failed (connection refused)", node.Transport.ExplainChoice(peer.Id));
 
         await peer.Transport.Listen([tcp], []);
-        await lab.AdvanceUntil(
-            node, RouteMonitor.Interval, () => node.Transport.Connections is [{ Transport: TransportType.Tcp }]);
+        lab.ClockOf(node).Advance(TimeSpan.FromMinutes(1));
         Assert.Equal("a connection over tcp replaces this one", await fallback.Closed);
         Assert.StartsWith("connected over tcp, because it comes first", node.Transport.ExplainChoice(peer.Id), StringComparison.Ordinal);
         Assert.Equal([1], await TestPeer.EchoOver(node.Transport.Connections[0], [1]));

@@ -50,7 +50,7 @@ public sealed class WebSocketTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(HttpStatusCode.UpgradeRequired, response.StatusCode);
         Assert.Contains("libp2p over WebSocket", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
-        await lab.AdvanceUntil(node, TimeSpan.FromSeconds(5), () => node.Transport.Totals.FailedHandshakes == 2);
+        await lab.AdvanceUntil(node, TimeSpan.FromHours(1), () => node.Transport.Totals.FailedHandshakes == 2);
         Assert.True(await Record.ExceptionAsync(() => silent.ReadExactlyAsync(new byte[1]).AsTask()) is IOException);
     }
 

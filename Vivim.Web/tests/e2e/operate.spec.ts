@@ -87,9 +87,11 @@ test("seven tabs share one stream, and another tab takes over when its holder cl
 });
 
 test("a call to a model shows against its key's budget @soak", async ({ page, node }) => {
+  // Costs are grouped by model, and the chat's tests call the default one on the same node.
+  const model = "gpt-4o";
   const completion = {
     id: "1",
-    model: "gpt-4o-mini",
+    model,
     created: 1,
     choices: [{ index: 0, message: { role: "assistant", content: "Hello" }, finish_reason: "stop" }],
     usage: { prompt_tokens: 20, completion_tokens: 10, total_tokens: 30 },
@@ -103,12 +105,12 @@ test("a call to a model shows against its key's budget @soak", async ({ page, no
   await writeFile(join(node.folder, "secret"), "not-a-real-secret", { mode: 0o600 });
   const address = ["--address", `http://127.0.0.1:${port}/v1`, "--allow-private-address"];
   await node.cli("keys", "add", "openai", "--from-file", "secret", "--budget", "5usd/day", ...address);
-  const answer = await node.cli("ai", "ask", "say hello");
+  const answer = await node.cli("ai", "ask", "say hello", "--model", model);
   const cost = /by the key openai, (0\.0*[1-9]\d*) usd/.exec(answer)?.[1];
 
   await page.goto("/operate/ai");
   await admit(page, node);
   await expect(page.getByRole("listitem", { name: "openai" })).toContainText(`$${cost} of $5.00`);
-  await expect(page.getByRole("row", { name: "Total" })).toContainText(`$${cost}`);
+  await expect(page.getByRole("row", { name: `${model} $` })).toContainText(`$${cost}`);
   await expectAccessible(page);
 });

@@ -29,15 +29,16 @@ test("following by name fills the home feed, where new posts wait behind a butto
 
 test("a mention chosen by keyboard becomes a link and a notification @soak", async ({ join }) => {
   const [writer, reader] = await Promise.all([join("Quinn Writer"), join("Quinn Reader")]);
+  const suggestions = writer.getByRole("listbox", { name: "People to mention" }).getByRole("option");
   await findButton(writer, "New post").click();
   await writer.keyboard.type("Lunch, @qui");
-  await expect(writer.getByRole("option")).toHaveText([/Quinn/, /Quinn/]);
+  await expect(suggestions).toHaveText([/Quinn/, /Quinn/]);
   await writer.keyboard.press("ArrowDown");
-  await expect(writer.getByRole("option").last()).toHaveAttribute("aria-selected", "true");
+  await expect(suggestions.last()).toHaveAttribute("aria-selected", "true");
   await writer.keyboard.press("Escape");
   await expect(writer.getByRole("listbox")).toBeHidden();
   await writer.getByLabel("Post text").fill("Lunch, @read");
-  await expect(writer.getByRole("option")).toHaveText([/Quinn Reader/]);
+  await expect(suggestions).toHaveText([/Quinn Reader/]);
   await writer.keyboard.press("Enter");
   await writer.keyboard.type("at noon?");
   await expect(writer.getByLabel("Post text")).toHaveValue("Lunch, @Quinn Reader at noon?");

@@ -15,6 +15,7 @@ COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
 COPY Vivim.Governance/Vivim.Governance.csproj Vivim.Governance/
+COPY Vivim.Trust/Vivim.Trust.csproj Vivim.Trust/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Chats/Vivim.Chats.csproj Vivim.Chats/
 COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/

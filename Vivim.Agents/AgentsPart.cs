@@ -28,6 +28,7 @@ using Vivim.Agents.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
+using Vivim.Trust.Queries;
 
 namespace Vivim.Agents;
 
@@ -74,7 +75,8 @@ public sealed class AgentsPart : INodePart
         RestoredKeys.Import(node, stores.Database, log);
 
         yield return NodeStage.Entities;
-        node.Offers.Add(new ReputationQueries(node.Offers.Require<IChain>(), ReputationSettings.From(node.Settings), node.Stopping));
+        node.Offers.Add(new ReputationQueries(
+            node.Offers.Require<IChain>(), node.Offers.Require<ScoreQueries>(), ReputationSettings.From(node.Settings), node.Stopping));
         await ClusterSharding.Get(node.System).StartAsync(
             KeyActor.Region,
             name => Props.Create(() => new KeyActor(name, stores, witness, settings.WriteOffAfter, clock)),

@@ -34,6 +34,7 @@ using Vivim.Chain.Queries;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
+using Vivim.Trust.Queries;
 
 namespace Vivim.Agents;
 
@@ -184,7 +185,10 @@ public sealed class AutonomyPart : INodePart
             node.Cluster.NodeName,
             chain.Genesis.ChainId,
             new AgentRegistry(
-                settings.Agents.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name)))),
+                settings.Agents.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name))))
+            {
+                GetScore = offers.Require<ScoreQueries>().GetLatest,
+            },
             store,
             keys,
             node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),

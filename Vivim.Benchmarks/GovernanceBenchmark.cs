@@ -16,10 +16,14 @@ internal static class GovernanceBenchmark
     private const int Rounds = 21;
     private const int WarmUpRounds = 5;
 
-    public static object Run()
+    /// <param name="graphFile">Null leaves out the scores.</param>
+    public static object Run(string? graphFile)
     {
+        // First, so that the process' peak memory is theirs.
+        var scores = graphFile is null ? null : ScoreBenchmark.Run(graphFile);
         var rates = MeasureRates();
-        return new { rates, closing = new[] { MeasureClosing(Validators / 10), MeasureClosing(Validators) } };
+        object[] closing = [MeasureClosing(Validators / 10), MeasureClosing(Validators)];
+        return new { rates, closing, epochs = StakeBenchmark.Run(), scores };
     }
 
     /// <summary>Each round has one block of each kind, so that a noisy machine affects all alike.</summary>

@@ -25,7 +25,8 @@ internal sealed class GovernanceChain : IDisposable
     private readonly SqliteStateStore values;
     private readonly NodeLedger ledger;
 
-    public GovernanceChain(int validators)
+    /// <param name="epochHeights">Null for authority. Otherwise stake elects, and each epoch pays rewards.</param>
+    public GovernanceChain(int validators, ulong? epochHeights = null)
     {
         Validators = [.. Enumerable.Range(0, validators).Select(_ => SigningKey.Generate())];
         var dids = Validators.Select(key => $"{Did.OfKey(key.PublicKey)}").ToList();
@@ -35,10 +36,13 @@ internal sealed class GovernanceChain : IDisposable
             Time = 1_700_000_000_000,
             RulesVersion = 3,
             Validators = [.. dids.Select((did, index) => new GenesisValidator(did, index == 0 ? 1_000UL : 1))],
-            Parameters = new ChainParameters { QuotaActions = 1_000_000 },
+            VotingPower = epochHeights is null ? GenesisFile.ProofOfAuthority : GenesisFile.ProofOfStake,
+            Parameters = new ChainParameters { QuotaActions = 1_000_000, MaxRegistrations = 1_000_000 },
             Tokens = new TokenAllocation
             {
                 Accounts = [.. dids.Select(did => new AllocatedAccount(did, 1_000_000 * TokenAmount.UnitsPerViv))],
+                Treasury = 10_000_000 * TokenAmount.UnitsPerViv,
+                Parameters = new() { EpochHeights = epochHeights ?? 600, IssuancePpb = 10_000, MinParticipationPpm = 0 },
             },
         };
         blocks = new SqliteChainStore(Path.Combine(folder.FullName, "chain.db"));
@@ -47,6 +51,8 @@ internal sealed class GovernanceChain : IDisposable
     }
 
     public IReadOnlyList<SigningKey> Validators { get; }
+
+    public ulong Height => ledger.Tip.Height;
 
     /// <summary>Signs with the sender's next nonce.</summary>
     /// <param name="sender">Null for the key's own did:key.</param>

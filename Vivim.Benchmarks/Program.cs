@@ -47,7 +47,8 @@ object? report = args switch
     ["transport"] => await TransportBenchmark.Run(),
     ["transport", "websocket"] => await TransportBenchmark.RunWebSocket(),
     ["transport", "http3"] => await Http3Benchmark.Run() ?? throw new FileNotFoundException("put Caddy 2.11 on the PATH"),
-    ["governance"] => GovernanceBenchmark.Run(),
+    ["governance"] => GovernanceBenchmark.Run(graphFile: null),
+    ["governance", var graph] => GovernanceBenchmark.Run(graph),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
     ["cluster-state-sync", var graph, .. { Length: <= 1 } keep] =>
@@ -62,7 +63,7 @@ if (report is null)
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "agents|chat|mcp|messages|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
-        + "governance|ai PORTKEY-FILE|content|transport [websocket|http3]|"
+        + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

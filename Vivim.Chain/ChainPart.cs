@@ -16,8 +16,8 @@ using Vivim.Storage.Postgres;
 namespace Vivim.Chain;
 
 /// <summary>
-/// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>
-/// and <see cref="IValidatorKeys"/>.
+/// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>,
+/// <see cref="IValidatorKeys"/> and <see cref="IEvidenceRelay"/>.
 /// </summary>
 public sealed class ChainPart : INodePart
 {
@@ -66,7 +66,8 @@ public sealed class ChainPart : INodePart
         actors.StateSync.Tell(new BeginStateSync());
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
-        node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
+        var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
+        node.Offers.Add<IEvidenceRelay>(new EvidenceRelay(node.System, keys.All));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 

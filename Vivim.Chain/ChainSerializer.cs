@@ -215,6 +215,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
             Height = build.Height,
             Round = build.Round,
             TimeMs = build.TimeMs,
+            ParentCertificate = ByteString.CopyFrom(build.ParentCertificate?.ToBytes() ?? []),
         };
         foreach (var evidence in build.Evidence)
         {
@@ -227,7 +228,10 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     }
 
     private static BuildBlock Read(V1.BuildBlock message) =>
-        new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)]);
+        new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)])
+        {
+            ParentCertificate = message.ParentCertificate.IsEmpty ? null : CommitCertificate.FromBytes(message.ParentCertificate.Span),
+        };
 
     private static Evidence ReadEvidence(ByteString bytes)
     {

@@ -211,7 +211,7 @@ public sealed partial class Person
         "KEYS_CHANGED" => "the identity's keys changed earlier in the same block; see: vivim id history",
         "UNDO_TOO_LATE" => "the undo window closed just before this block",
         "TOO_MANY_DEVICES" => $"an identity has at most {Device.MaxCount} devices; remove one first",
-        "NO_CONSENT" => "the new key has agreed to sign for another identity or chain; make the request again",
+        "NO_CONSENT" => "the other key has agreed for another identity or chain, or not at all; make the request again",
         "DEVICE_UNKNOWN" => "that key is not one of your devices; see: vivim device list",
         "POST_UNKNOWN" => "the chain has no such post; check its id",
         "POST_DELETED" => "that post is deleted",
@@ -242,10 +242,11 @@ public sealed partial class Person
         "PARAMETERS_CONFLICT" =>
             "that value does not fit the other parameters or a scheduled change: blockIntervalMs is at most "
             + "emptyBlockIntervalMs, expeditedVotingMs at most votingMs, vetoPpm at most thresholdPpm, "
-            + "and minDeposit at most the tokens outside the treasury",
+            + "powerUnit at most minSelfStake, and minDeposit at most the tokens outside the treasury",
         "TREASURY_LIMIT" => "that is more than the treasury may spend in 30 days; see: vivim gov params",
         "UPGRADE_IMPOSSIBLE" => "only the next rules-version can be activated; see: vivim status",
         "SCHEDULE_IMPOSSIBLE" => "the height is more than 1,000 epochs ahead, or 64 changes are scheduled already",
-        _ => $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",
+        _ => WhyStakeFailed(receipt.Code) ?? WhyClaimFailed(receipt.Code)
+            ?? $"transaction {receipt.TransactionId} is in block {receipt.Height}, but failed with {receipt.Code}",
     };
 }

@@ -17,6 +17,7 @@ using Vivim.Governance;
 using Vivim.Messaging;
 using Vivim.Social;
 using Vivim.Transport;
+using Vivim.Trust;
 
 namespace Vivim.Gateway;
 
@@ -31,6 +32,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new TransportPart(), app => app.MapGrpcService<PeersService>()),
         new(new ChainPart(), ChainServices.Map),
         new(new GovernancePart(), app => app.MapGrpcService<GovernanceService>()),
+        new(new TrustPart(), MapTrust),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
@@ -38,6 +40,12 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];
+
+    private static void MapTrust(IEndpointRouteBuilder app)
+    {
+        app.MapGrpcService<StakeService>();
+        app.MapGrpcService<TrustService>();
+    }
 
     private static void MapAutonomy(IEndpointRouteBuilder app)
     {

@@ -12,8 +12,8 @@ using Vivim.Governance.Workers;
 namespace Vivim.Governance;
 
 /// <summary>
-/// Tokens and proposals, as a part of a node (docs/guides/governance.md). Their rules and their data are the ledger's.
-/// This part offers <see cref="GovernanceQueries"/>, and adds the worker that carries proposals out.
+/// Tokens, stake and proposals, as a part of a node (docs/guides/governance.md). Their rules and their data are the ledger's.
+/// This part offers <see cref="GovernanceQueries"/> and <see cref="StakeQueries"/>, and adds the worker that carries proposals out.
 /// </summary>
 public sealed class GovernancePart : INodePart
 {
@@ -33,6 +33,7 @@ public sealed class GovernancePart : INodePart
         yield return NodeStage.Entities;
         var chain = offers.Require<IChain>();
         offers.Add(new GovernanceQueries(chain));
+        offers.Add(new StakeQueries(chain));
 
         yield return NodeStage.Workers;
         var rules = new ClusterRules(
@@ -45,7 +46,7 @@ public sealed class GovernancePart : INodePart
             new Offered<NodeWorkers>(offers),
             new Offered<IEmergencyStop>(offers),
             node.Loggers.CreateLogger<OrderRunner>());
-        var sender = new ValidatorSender(chain, offers.Require<IValidatorKeys>());
+        var sender = new ValidatorSender(GovernanceWorker.TypeName, chain, offers.Require<IValidatorKeys>());
         node.WorkerTypes.Add(
             new WorkerType(
                 settings.Worker, Partitions: 1, _ => new GovernanceWorker(chain, sender, rules, orders, node.Clock))

@@ -30,9 +30,10 @@ public sealed class NodeLedger
     private readonly long historyBudget;
     private readonly uint newestRules;
     private readonly JudgedBlocks judged = new();
+    private readonly ValidatorSet genesisValidators;
 
-    /// <summary>All changes of the validators since the genesis, since every proof has them.</summary>
-    private readonly List<ValidatorSetChange> setChanges;
+    /// <summary>The changes of the validators that lead to the last header, and those that lead to the next.</summary>
+    private IReadOnlyList<ValidatorSetChange> headPath = [], nextPath = [];
     private LedgerState state;
     private BlockHeader? head;
 
@@ -70,7 +71,8 @@ public sealed class NodeLedger
             ? null
             : chain.Read(newest) ?? throw new LedgerMismatchException($"the chain database lacks its last block {newest}");
         head = last is null ? null : Block.FromBytes(last.Block).Header;
-        setChanges = [.. chain.SetChangesBelow(long.MaxValue)];
+        genesisValidators = genesis.ValidatorSet;
+        ReadPaths(newest);
         state = new LedgerState(values, historyBudget);
         if (state.IsEmpty) state.Apply(0, GenesisState.Of(genesis));
         foreach (var (height, changes) in chain.ChangesAfter(state.Height))
@@ -147,7 +149,14 @@ public sealed class NodeLedger
     /// signatures must already be verified.
     /// </summary>
     /// <param name="proposer">To be valid, the one whose turn it is in <paramref name="round"/>.</param>
-    public Block Assemble(IEnumerable<Transaction> candidates, IReadOnlyList<Evidence> evidence, uint round, long time, PublicKey proposer)
+    /// <param name="parentCertificate">A verified certificate of the tip with more signatures than the stored one, or null.</param>
+    public Block Assemble(
+        IEnumerable<Transaction> candidates,
+        IReadOnlyList<Evidence> evidence,
+        uint round,
+        long time,
+        PublicKey proposer,
+        CommitCertificate? parentCertificate = null)
     {
         var parameters = Tip.System.Parameters;
         var rules = new InclusionRules(state, RequireRules());
@@ -162,7 +171,8 @@ public sealed class NodeLedger
         }
 
         var proven = EvidenceRules.Select(evidence, Tip, state, scheme);
-        return new Block(Tip.NextHeader(round, time, proposer, included, proven, Tip.Certificate), included, proven, Tip.Certificate);
+        var certificate = parentCertificate ?? Tip.Certificate;
+        return new Block(Tip.NextHeader(round, time, proposer, included, proven, certificate), included, proven, certificate);
     }
 
     /// <summary>Executes a transaction as if the next block held only that one, and keeps nothing of it. Its nonce is ignored.</summary>
@@ -207,11 +217,10 @@ public sealed class NodeLedger
             certificate.ToBytes(),
             StoredReceipts.Encode(result.Receipts),
             StoredEvents.Encode(result.Events));
-        var setChange = Tip.NextValidators.Hash == Tip.Validators.Hash
-            ? null
-            : new ValidatorSetChange(block.Header, certificate, Tip.NextValidators);
+        var setChange = FindSetChange(block.Header, certificate);
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
-        if (setChange is not null) setChanges.Add(setChange);
+        headPath = nextPath;
+        if (setChange is not null) nextPath = SetChangePath.Extend(nextPath, setChange);
         var root = state.Apply(block.Header.Height, result.Changes);
         Tip = Tip.After(block, certificate, result, root, state);
         head = block.Header;
@@ -228,7 +237,7 @@ public sealed class NodeLedger
         : new ProofFile(
             head,
             Tip.Certificate!,
-            [.. setChanges.TakeWhile(change => change.Header.Height < head.Height)],
+            headPath,
             [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))]);
 
     /// <summary>A key's value in the certified state, or null.</summary>
@@ -275,8 +284,7 @@ public sealed class NodeLedger
             manifest.Base,
             [.. block.Transactions.Select(envelope => envelope.IdOn(manifest.Certified.Header.ChainId))],
             manifest.Certified.SetChanges);
-        setChanges.Clear();
-        setChanges.AddRange(manifest.Certified.SetChanges);
+        ReadPaths(manifest.Height);
         state = rebuilt;
         head = block.Header;
         judged.Clear();
@@ -292,6 +300,22 @@ public sealed class NodeLedger
         var transactions = BlockValidity.Check(block, RequireRules(), state, scheme, isKnownValid);
         judged.Add(block, transactions);
         return transactions;
+    }
+
+    /// <summary>Only a chain with elections skips, because the released verifiers need every change.</summary>
+    private ValidatorSetChange? FindSetChange(BlockHeader header, CommitCertificate certificate)
+    {
+        if (Tip.NextValidators.Hash == Tip.Validators.Hash) return null;
+        var change = new ValidatorSetChange(header, certificate, Tip.NextValidators);
+        return Tip.System.Policy.HasHadElections
+            ? SetChangePath.Shorten(nextPath, change, Tip.Validators, genesisValidators)
+            : change;
+    }
+
+    private void ReadPaths(ulong newest)
+    {
+        headPath = chain.SetChangesBelow(newest);
+        nextPath = chain.SetChangesBelow(newest + 1);
     }
 
     private void ForgetHalfInstalled()

@@ -41,6 +41,10 @@ internal sealed class SimulatorCommand
     {
         Description = "The set grows from 4 to 7 validators and shrinks again, under load.",
     };
+    private readonly Option<bool> stake = new("--stake")
+    {
+        Description = "As --governance, with delegations, slashes, elections and switches of the voting power.",
+    };
     private readonly Option<bool> governance = new("--governance")
     {
         Description = "The validators trade tokens, propose, vote and upgrade. The set then stays as it is.",
@@ -75,8 +79,8 @@ internal sealed class SimulatorCommand
         root = new RootCommand(
             "Runs the chain's validators on virtual time, network and disks, with everything going wrong that a seed draws.")
         {
-            validators, seeds, seed, heights, byzantine, setChanges, governance, realSignatures, plan, mutants, mutant, untilViolation,
-            trace, shrinkSeconds, json,
+            validators, seeds, seed, heights, byzantine, setChanges, governance, stake, realSignatures, plan, mutants, mutant,
+            untilViolation, trace, shrinkSeconds, json,
         };
         root.SetAction(Run);
     }
@@ -145,6 +149,7 @@ internal sealed class SimulatorCommand
             TimeSpan.FromSeconds(written is null ? parsed.GetValue(shrinkSeconds) : 0))
         {
             Governance = parsed.GetValue(governance),
+            Stake = parsed.GetValue(stake),
         };
     }
 

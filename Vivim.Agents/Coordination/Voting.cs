@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Agents.Accounts;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
@@ -34,7 +35,7 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
             {
                 Agent = voter.Name,
                 Key = ByteString.CopyFrom(key.Bytes),
-                Weight = voter.Definition.Weight,
+                Weight = VoteCore.Weigh(voter.Definition.Weight, registry.GetScore(ChainAccount.DeriveDid(key))),
             });
         }
 

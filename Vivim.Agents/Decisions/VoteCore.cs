@@ -20,6 +20,14 @@ internal sealed record VoteTally(long Approving, long Rejecting, long Total)
 /// <summary>Signed, weighted votes on a critical decision (docs/spec/decision-log.md#votes).</summary>
 internal static class VoteCore
 {
+    private const long ScorePerStep = 1_000;
+
+    /// <summary>Reputation comes from outside the cluster, so the operator's weights can still outweigh it.</summary>
+    private const long MaxSteps = 3;
+
+    /// <summary>Returns an agent's weight in a vote. Each 1,000 of its account's score adds its own weight once more.</summary>
+    public static uint Weigh(uint weight, long score) => weight * (uint)(1 + Math.Min(score / ScorePerStep, MaxSteps));
+
     /// <summary>Returns the bytes that a voter signs. They cover the electorate, so nobody can reweigh it later.</summary>
     public static byte[] Frame(string chainId, Decision decision, bool approves)
     {

@@ -8,7 +8,7 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Agents.Reputation;
 
-/// <summary>All follows at one height, each with the event that made it. It needs no history.</summary>
+/// <summary>All follows at one height. It needs no history.</summary>
 internal sealed class FollowSnapshot
 {
     private const string Caller = "reputation";
@@ -22,7 +22,7 @@ internal sealed class FollowSnapshot
     private static readonly EventFilter Changes = new([], [LedgerEventType.Followed, LedgerEventType.Unfollowed]);
 
     private readonly Dictionary<Did, int> numbers = [];
-    private readonly Dictionary<(int Follower, int Followee), EventCursor> follows = [];
+    private readonly HashSet<(int Follower, int Followee)> follows = [];
 
     public ulong Height { get; private set; }
 
@@ -37,10 +37,10 @@ internal sealed class FollowSnapshot
         for (var after = StateKey.EdgesPrefix; after is not null;)
         {
             var page = await chain.State.Range(Caller, StateKey.EdgesPrefix, after, PageSize, cancellation);
-            foreach (var (key, value) in page.Value)
+            foreach (var (key, _) in page.Value)
             {
                 var (follower, followee) = StateKey.ParseEdge(key);
-                snapshot.Set(follower, followee, EdgeRecord.FromBytes(value).Since);
+                snapshot.Set(follower, followee, exists: true);
             }
 
             snapshot.Height = page.Height;
@@ -50,7 +50,7 @@ internal sealed class FollowSnapshot
         await foreach (var item in chain.Events.Read(Caller, Changes, start, watch: false, cancellation))
         {
             if (item.Event is { } change && change.Height <= snapshot.Height)
-                snapshot.Set(change.Actor, change.Subject, change.Type == LedgerEventType.Followed ? change.Cursor : null);
+                snapshot.Set(change.Actor, change.Subject, exists: change.Type == LedgerEventType.Followed);
         }
 
         return snapshot;
@@ -70,23 +70,21 @@ internal sealed class FollowSnapshot
         }
     }
 
-    public EventCursor GetEvent(Did follower, Did followee) => follows[(numbers[follower], numbers[followee])];
-
     /// <param name="numbering">Numbers all <see cref="Accounts"/> from 0, and possibly others.</param>
     public FollowerGraph ToGraph(IReadOnlyDictionary<Did, int> numbering)
     {
         var renumbered = numbers.ToDictionary(account => account.Value, account => numbering[account.Key]);
-        return new(numbering.Count, [.. follows.Keys.Select(key => (renumbered[key.Follower], renumbered[key.Followee]))]);
+        return new(numbering.Count, [.. follows.Select(key => (renumbered[key.Follower], renumbered[key.Followee]))]);
     }
 
-    private void Set(Did follower, Did followee, EventCursor? since)
+    private void Set(Did follower, Did followee, bool exists)
     {
         numbers.TryAdd(follower, numbers.Count);
         numbers.TryAdd(followee, numbers.Count);
         var key = (numbers[follower], numbers[followee]);
-        if (since is { } cursor) follows[key] = cursor;
+        if (exists) follows.Add(key);
         else follows.Remove(key);
         if (follows.Count > MaxFollows)
-            throw ErrorReason.OutOfMemory.Because($"reputation is computed for at most {MaxFollows:N0} follows");
+            throw ErrorReason.OutOfMemory.Because($"rings are searched among at most {MaxFollows:N0} follows");
     }
 }

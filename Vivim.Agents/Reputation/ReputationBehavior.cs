@@ -59,7 +59,7 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         var found = await reputation.ListRings(ReputationQueries.MaxAccounts, cancellation);
         foreach (var ring in found.Rings) tasks.AddRange(await CreateRingTasks(ring, labeler, cancellation));
         var headline = found.Seeds == 0
-            ? "set reputation.seeds: without seed accounts, all scores are 0 and no ring is found"
+            ? "set reputation.seeds: without seed accounts, no ring is found"
             : $"suspected rings: {found.Total}";
         return new Observation(tasks, [headline, .. found.Rings.Take(5).Select(Describe)])
         {

@@ -1,46 +1,48 @@
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Trust.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;
 
 /// <summary>
-/// Answers from the present follows. It analyzes them on demand, and again only after a change. Thread-safe.
+/// Adds rings to RepuCalc's scores. It analyzes the follows on demand, and again only after a change. Thread-safe.
 /// </summary>
 public sealed class ReputationQueries
 {
-    /// <summary>The most followers that an explanation cites, and the most members that a ring names.</summary>
+    /// <summary>The most members that a ring names.</summary>
     public const int MaxAccounts = 1_000;
 
     private const int MaxRings = 20;
 
     private readonly IChain chain;
+    private readonly ScoreQueries scores;
     private readonly ReputationSettings settings;
     private readonly CancellationToken stopping;
     private readonly Lock gate = new();
     private Task<ReputationAnalysis>? latest;
 
-    internal ReputationQueries(IChain chain, ReputationSettings settings, CancellationToken stopping)
+    internal ReputationQueries(IChain chain, ScoreQueries scores, ReputationSettings settings, CancellationToken stopping)
     {
         this.chain = chain;
+        this.scores = scores;
         this.settings = settings;
         this.stopping = stopping;
     }
 
-    /// <summary>Computes and explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>
-    /// <exception cref="CallRefusedException">DID_UNKNOWN.</exception>
-    public async Task<V1.ReputationScore> Explain(Did person, int maxSources, CancellationToken cancellation)
+    /// <summary>Explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>
+    /// <exception cref="CallRefusedException">As for <see cref="ScoreQueries.Explain"/>.</exception>
+    public async Task<V1.ReputationScore> Explain(Did person, uint maxSources, CancellationToken cancellation)
     {
-        var identity = await chain.Identities.Find("reputation", person, prove: false, cancellation);
-        if (identity.Value is not { Did: { } registered, Record: not null })
-            throw ErrorReason.DidUnknown.Because($"{person} is not registered");
-        return (await GetAnalysis(cancellation)).Explain(registered, maxSources);
+        var explained = await scores.Explain("reputation", person, maxSources, minHeight: 0, cancellation);
+        explained.InRing = (await GetAnalysis(cancellation)).IsInRing(Did.Parse(explained.Did));
+        return explained;
     }
 
     /// <summary>Lists the 20 largest rings.</summary>
     public async Task<V1.ListRingsResponse> ListRings(int maxMembers, CancellationToken cancellation) =>
-        (await GetAnalysis(cancellation)).ListRings(MaxRings, maxMembers);
+        (await GetAnalysis(cancellation)).ListRings(MaxRings, maxMembers, scores.GetLatest);
 
     /// <summary>Returns those of some accounts that are in a ring.</summary>
     internal async Task<List<Did>> KeepRingMembers(IEnumerable<Did> accounts, CancellationToken cancellation) =>
@@ -50,26 +52,28 @@ public sealed class ReputationQueries
     private async Task<ReputationAnalysis> GetAnalysis(CancellationToken cancellation)
     {
         var height = chain.State.Height;
-        var known = StartUnlessRunning(outdated: null);
+        var seeds = settings.Seeds.Union(await scores.ListOperators(cancellation)).ToHashSet();
+        var known = StartUnlessRunning(outdated: null, seeds);
         var analysis = await known.WaitAsync(cancellation);
-        if (analysis.Snapshot.Height >= height || await analysis.Snapshot.IsCurrent(chain, cancellation)) return analysis;
-        return await StartUnlessRunning(outdated: known).WaitAsync(cancellation);
+        var isCurrent = seeds.SetEquals(analysis.Seeds)
+            && (analysis.Snapshot.Height >= height || await analysis.Snapshot.IsCurrent(chain, cancellation));
+        return isCurrent ? analysis : await StartUnlessRunning(outdated: known, seeds).WaitAsync(cancellation);
     }
 
-    private Task<ReputationAnalysis> StartUnlessRunning(Task<ReputationAnalysis>? outdated)
+    private Task<ReputationAnalysis> StartUnlessRunning(Task<ReputationAnalysis>? outdated, IReadOnlySet<Did> seeds)
     {
         lock (gate)
         {
-            if (latest is null or { IsFaulted: true } or { IsCanceled: true } || latest == outdated) latest = Analyze();
+            if (latest is null or { IsFaulted: true } or { IsCanceled: true } || latest == outdated) latest = Analyze(seeds);
             return latest;
         }
     }
 
-    private async Task<ReputationAnalysis> Analyze()
+    private async Task<ReputationAnalysis> Analyze(IReadOnlySet<Did> seeds)
     {
         var snapshot = await FollowSnapshot.Read(chain, stopping);
         return await Task.Factory.StartNew(
-            () => new ReputationAnalysis(snapshot, settings.Seeds),
+            () => new ReputationAnalysis(snapshot, seeds),
             stopping,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);

@@ -1,6 +1,7 @@
 using Vivim.Agents.Persistence;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Agents.Runtime;
 
@@ -10,6 +11,9 @@ internal sealed class AgentRegistry(IReadOnlyList<AgentProfile> agents)
     private readonly Dictionary<string, AgentProfile> byName = agents.ToDictionary(agent => agent.Name);
 
     public IReadOnlyList<AgentProfile> All => agents;
+
+    /// <summary>Returns the latest reputation of an agent's account.</summary>
+    public Func<Did, long> GetScore { get; init; } = static _ => 0;
 
     public AgentProfile? Find(string name) => byName.GetValueOrDefault(name);
 

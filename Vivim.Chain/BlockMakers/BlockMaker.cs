@@ -120,7 +120,8 @@ public sealed class BlockMaker : JournaledActor
 
         var byFee = FeeOrder.Sort(candidates, parameters.MaxBlockTransactions, parameters.MaxBlockBytes);
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
-            ? ledger.Assemble(InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator)
+            ? ledger.Assemble(
+                InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator, request.ParentCertificate)
             : throw new InvalidOperationException(
                 $"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
         return new Assembled(replyTo, block, TracedIn(block, reaped), begun);

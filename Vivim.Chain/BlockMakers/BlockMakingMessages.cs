@@ -18,7 +18,11 @@ public interface IBlockMakerMessage
 /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
 /// <param name="Evidence">What may be included of it is.</param>
 public sealed record BuildBlock(PublicKey Validator, ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence)
-    : IBlockMakerMessage;
+    : IBlockMakerMessage
+{
+    /// <summary>Null for the certificate that the node has stored.</summary>
+    public CommitCertificate? ParentCertificate { get; init; }
+}
 
 /// <summary>The block, stored durably.</summary>
 public sealed record BlockBuilt(Block Block);

@@ -35,7 +35,7 @@ internal sealed class EvidencePool
         punishedAndGone.RemoveWhere(offender => tip.NextValidators.IndexOf(offender) >= 0);
         foreach (var (offender, evidence) in byOffender.ToList())
         {
-            var expired = evidence.First.Height + tip.System.Parameters.MaxEvidenceAge < tip.Height;
+            var expired = evidence.First.Height < tip.System.GetOldestEvidence(tip.Height);
             if (expired || !Pursues(offender, tip)) byOffender.Remove(offender);
         }
     }

@@ -127,7 +127,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         core = new ValidatorCore(read.Tip.ChainId, key, read.Row, Ed25519Scheme.Instance, settings.Timeouts);
         if (read.Tip.NextValidators.IndexOf(key.PublicKey) < 0)
             log.Warning(
-                "{0} is no validator of height {1}: it takes no part until the authorities add it",
+                "{0} is no validator of height {1}: it takes no part until it is added or elected",
                 Did.OfKey(key.PublicKey),
                 read.Tip.Height + 2);
         Become(Running);
@@ -254,7 +254,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
                 if (drop.Reason is DropReason.BadSignature or DropReason.Malformed or DropReason.WrongBlock)
                     settings.Delivery.Tell(new ValidatorCheated(drop.From, $"sent a consensus message that is refused as {drop.Reason}"));
                 break;
-            case ValidatorOutput.Accuse { Evidence.First: var vote }:
+            case ValidatorOutput.Accuse { Evidence: { First: var vote } evidence }:
+                Context.System.EventStream.Publish(new EvidenceFound(evidence));
                 log.Error(
                     "{Event}: the validator {Validator} contradicts itself at height {Height}, round {Round}",
                     LogEvents.DoubleSigning, Did.OfKey(vote.Validator), vote.Height, vote.Round);
@@ -280,8 +281,11 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     private async Task<ValidatorInput> Build(ValidatorOutput.Build build)
     {
-        var built = await settings.BlockMakers.Ask<BlockBuilt>(
-            new BuildBlock(key.PublicKey, build.Height, build.Round, build.TimeMs, build.Evidence), AskTimeout);
+        var request = new BuildBlock(key.PublicKey, build.Height, build.Round, build.TimeMs, build.Evidence)
+        {
+            ParentCertificate = build.ParentCertificate,
+        };
+        var built = await settings.BlockMakers.Ask<BlockBuilt>(request, AskTimeout);
         return new ValidatorInput.Built(build.Round, built.Block);
     }
 

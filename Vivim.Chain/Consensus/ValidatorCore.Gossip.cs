@@ -23,7 +23,7 @@ public sealed partial class ValidatorCore
     private int ticks;
     private int ticksAtHeight;
 
-    /// <summary>The votes of the height before: a late one may still be evidence.</summary>
+    /// <summary>The votes of the height before: a late one may still be evidence, or enter the next block's certificate.</summary>
     private sealed record PastVotes(ulong Height, uint Round, ValidatorSet Validators, VoteKeeper Votes);
 
     private void OnReceived(PublicKey from, ConsensusMessage message)
@@ -50,7 +50,8 @@ public sealed partial class ValidatorCore
     {
         if (!TakesPart) return DropReason.NotTakingPart;
         if (Check(vote, Tip.Validators, Engine.Votes) is { } reason) return reason;
-        Feed(new ConsensusInput.VoteReceived(vote));
+        if (!Engine.HasDecided) Feed(new ConsensusInput.VoteReceived(vote));
+        else if (Engine.Votes.Add(vote, Round) is { } found) Accuse(found);
         return Engine.Votes.Has(vote) ? null : DropReason.NoRoom;
     }
 

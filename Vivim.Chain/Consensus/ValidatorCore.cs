@@ -131,6 +131,7 @@ public sealed partial class ValidatorCore
     {
         if (tip is not null && reached.Tip.Height <= Tip.Height) return;
         AccuseByCertificate(reached.Tip);
+        PrecommitLate(reached.Tip);
         past = engine is not null && Engine.Height == reached.Tip.Height
             ? new PastVotes(Engine.Height, Engine.Round, Tip.Validators, Engine.Votes)
             : null;
@@ -250,7 +251,7 @@ public sealed partial class ValidatorCore
         switch (output)
         {
             case ConsensusOutput.GetValue get:
-                outputs.Add(new ValidatorOutput.Build(Height, get.Round, now, evidence.All));
+                outputs.Add(new ValidatorOutput.Build(Height, get.Round, now, evidence.All) { ParentCertificate = FindFullerCertificate() });
                 break;
             case ConsensusOutput.SendProposal send:
                 Propose(send);

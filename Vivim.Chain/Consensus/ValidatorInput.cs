@@ -79,7 +79,11 @@ public abstract record ValidatorOutput
 
     /// <summary>Make a block on the tip and store it; answered by <see cref="ValidatorInput.Built"/>.</summary>
     /// <param name="TimeMs">The proposer's clock in milliseconds since 1970 (UTC).</param>
-    public sealed record Build(ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence) : ValidatorOutput;
+    public sealed record Build(ulong Height, uint Round, long TimeMs, IReadOnlyList<Evidence> Evidence) : ValidatorOutput
+    {
+        /// <summary>The tip's certificate with the precommits that came late, or null if there were none.</summary>
+        public CommitCertificate? ParentCertificate { get; init; }
+    }
 
     /// <summary>
     /// Judges a proposed block against the tip, and stores it if it is valid. The reply is <see cref="ValidatorInput.Judged"/>.

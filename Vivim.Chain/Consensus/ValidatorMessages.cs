@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Vivim.Protocol;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
@@ -26,3 +27,6 @@ public sealed record HeightDecided(ulong Height, uint Round, Hash256 BlockId);
 /// <summary>Published on the node's event stream now and then: where a validator is, in words.</summary>
 /// <param name="Round">Of the height under way, from 0 on.</param>
 public sealed record ValidatorReport(PublicKey Validator, string Text, uint Round) : INoSerializationVerificationNeeded;
+
+/// <summary>Published on the node's event stream when a validator has found or accepted evidence.</summary>
+public sealed record EvidenceFound(Evidence Evidence) : INoSerializationVerificationNeeded;

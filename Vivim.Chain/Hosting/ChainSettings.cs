@@ -91,7 +91,7 @@ internal sealed record ChainSettings
         if (chainId.Length > 0 && !GenesisFile.IsChainId(chainId))
             throw reader.Wrong("genesis.chain-id", chainId, $"{GenesisFile.ChainIdForm}, or nothing");
         var shortest = TimeSpan.FromMilliseconds(250);
-        return new GenesisSettings(chainId, (int)reader.Number("genesis.validators", 1, 100), new ChainParameters
+        var settings = new GenesisSettings(chainId, (int)reader.Number("genesis.validators", 1, 100), new ChainParameters
         {
             BlockIntervalMs = (uint)reader.Duration("genesis.block-interval", shortest, TimeSpan.FromMinutes(10)).TotalMilliseconds,
             EmptyBlockIntervalMs = (uint)reader.Duration("genesis.empty-block-interval", shortest, TimeSpan.FromHours(1)).TotalMilliseconds,
@@ -103,6 +103,7 @@ internal sealed record ChainSettings
         {
             Governance = ReadGovernance(reader),
         };
+        return GenesisOverrides.Apply(settings, reader);
     }
 
     private static GovernanceParameters? ReadGovernance(SettingsReader reader)

@@ -13,6 +13,20 @@ internal sealed record GenesisSettings(string ChainId, int Validators, ChainPara
     /// <summary>Null for a genesis without tokens.</summary>
     public GovernanceParameters? Governance { get; init; }
 
+    /// <summary>As a genesis names it.</summary>
+    public string VotingPower { get; init; } = GenesisFile.ProofOfAuthority;
+
+    /// <summary>Returns null if the parameters give a valid genesis, otherwise a message.</summary>
+    public string? Validate()
+    {
+        if (Parameters.Problem() is { } problem) return problem;
+        if (Governance is null) return null;
+        if (ParameterRegistry.Validate(Governance) is { } invalid) return invalid;
+        if (Governance.MinDeposit + Governance.MinFee > ValidatorUnits) return "a validator must be able to pay minDeposit";
+        var isAffordable = VotingPower != GenesisFile.ProofOfStake || (ulong)Validators * Governance.MinSelfStake <= TreasuryUnits;
+        return isAffordable ? null : "the treasury must hold minSelfStake for each validator";
+    }
+
     /// <summary>The validators get the tokens, because theirs are the only keys that can act before anybody registers.</summary>
     public TokenAllocation? Allocate(IEnumerable<PublicKey> validators) => Governance is null ? null : new TokenAllocation
     {

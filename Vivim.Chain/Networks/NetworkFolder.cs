@@ -289,6 +289,7 @@ internal sealed class NetworkFolder(string folder)
         Time = clock.GetUtcNow().ToUnixTimeMilliseconds(),
         RulesVersion = ExecutionRules.Newest,
         Validators = [.. validators.Select(key => new GenesisValidator(Did.OfKey(key).ToString(), 1))],
+        VotingPower = settings.VotingPower,
         Parameters = settings.Parameters,
         Tokens = settings.Allocate(validators),
     };

@@ -2,6 +2,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Protocol.Proofs;
 
 namespace Vivim.Chain.Sync;
 
@@ -49,8 +50,10 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         asked[peer] = question with { Claim = null };
         if (height < claim && claim - height > LagHeights) return $"claimed the height {claim}, and proved only {height}";
         if (height <= Proven) return null;
-        if (KnownPower(proof, tip) is not { } power) return $"sent a false proof of the height {height}";
-        if (tip.Validators.IsOneCorrect(power)) Proven = height;
+        var known = Follow(proof.Path, tip);
+        if (KnownPower(proof.Certificate, proof.Validators, known, tip.ChainId) is not { } power)
+            return $"sent a false proof of the height {height}";
+        if (known.IsOneCorrect(power)) Proven = height;
         else if (isStranger) asked[peer] = question;
         return null;
     }
@@ -65,16 +68,33 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         return Proven > tip.Height + 1 ? [] : [.. over.Where(one => one.Value.Claim > tip.Height + 1).Select(one => one.Key)];
     }
 
+    /// <summary>Follows set changes beyond the tip, for as long as a correct validator of the known set has signed the next.</summary>
+    /// <returns>The last set that is known so.</returns>
+    private ValidatorSet Follow(IReadOnlyList<ValidatorSetChange> path, ChainTip tip)
+    {
+        var known = tip.Validators;
+        foreach (var step in path.Where(step => step.Header.Height > tip.Height))
+        {
+            if (step.Certificate.BlockId != step.Header.Id || step.Header.NextValidatorSetHash != step.Next.Hash) break;
+            var power = KnownPower(step.Certificate, step.Skip?.Validators ?? known, known, tip.ChainId);
+            if (!known.IsOneCorrect(power ?? 0)) break;
+            known = step.Next;
+        }
+
+        return known;
+    }
+
     /// <summary>Verifies only the signatures of known validators, and only as many as needed. Made-up validators cost nothing.</summary>
     /// <returns>Their power, or null if a signature is wrong.</returns>
-    private ulong? KnownPower(SyncMessage.Proof proof, ChainTip tip)
+    private ulong? KnownPower(CommitCertificate certificate, ValidatorSet signers, ValidatorSet known, string chainId)
     {
-        var ((height, round, blockId, signatures), known, power) = (proof.Certificate, tip.Validators, 0UL);
-        var signed = Vote.SignedBytes(VoteType.Precommit, height, round, blockId, tip.ChainId);
+        var (height, round, blockId, signatures) = certificate;
+        var power = 0UL;
+        var signed = Vote.SignedBytes(VoteType.Precommit, height, round, blockId, chainId);
         foreach (var (index, signature) in signatures.DistinctBy(one => one.ValidatorIndex))
         {
-            if (index >= proof.Validators.Count) return null;
-            if (known.IndexOf(proof.Validators[index].Key) is not (>= 0 and var own) || known.IsOneCorrect(power)) continue;
+            if (index >= signers.Count) return null;
+            if (known.IndexOf(signers[index].Key) is not (>= 0 and var own) || known.IsOneCorrect(power)) continue;
             if (!scheme.Verifies(known[own].Key, signed, signature)) return null;
             power += known[own].Power;
         }

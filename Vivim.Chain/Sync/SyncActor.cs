@@ -7,10 +7,12 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Turns;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Protocol.Proofs;
 
 namespace Vivim.Chain.Sync;
 
@@ -39,6 +41,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
     private ChainTip? tip;
+    private (Hash256 Validators, IReadOnlyList<ValidatorSetChange> Changes) lastPath = (default, []);
 
     /// <param name="stateSync">
     /// Receives the snapshot messages. No blocks are requested until it has published <see cref="StateSyncEnded"/>. Pass <c>Nobody</c> if
@@ -111,7 +114,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         switch (message)
         {
             case SyncMessage.GetProof when tip?.Certificate is { } certificate:
-                peers.Send(from, new SyncMessage.Proof(certificate, tip.LastValidators));
+                peers.Send(from, new SyncMessage.Proof(certificate, tip.LastValidators) { Path = GetPath(tip) });
                 return;
             case SyncMessage.Proof proof when tip is not null:
                 if (proofs.Take(from, proof, tip, peers.IsStranger(from)) is { } lie) peers.Penalize(from, Penalty.Major, lie);
@@ -123,6 +126,17 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         }
 
         Feed(new SyncInput.Received(from, message, peers.IsStranger(from)));
+    }
+
+    /// <summary>Elections can replace all validators that a new node knows. The path is read once for each set.</summary>
+    private IReadOnlyList<ValidatorSetChange> GetPath(ChainTip at)
+    {
+        if (at.System.Policy.HasHadElections && lastPath.Validators != at.LastValidators.Hash)
+        {
+            lastPath = (at.LastValidators.Hash, [.. chain.SetChangesBelow(at.Height).TakeLast(SyncMessage.Proof.MaxSteps)]);
+        }
+
+        return lastPath.Changes;
     }
 
     private void OnTick(SyncInput.Tick tick)

@@ -40,14 +40,22 @@ internal static class CeremonyCommands
             HelpName = "NAME=NUMBER",
         };
         var tokens = new AllocationOptions();
-        var command = new Command("init", "Step 1, one party: write the draft of a genesis") { chainId, parameters };
+        var power = new Option<string?>("--voting-power")
+        {
+            Description = "authority, stake or reputation. Under stake, the treasury gives the validators their first stakes",
+            HelpName = "SOURCE",
+            CustomParser = GovernanceArguments.ParseVotingPower,
+        };
+        var command = new Command("init", "Step 1, one party: write the draft of a genesis") { chainId, parameters, power };
         return Run(vivim, tokens.AddTo(command), (context, shared) =>
         {
             var changes = (context.Arguments.GetValue(parameters) ?? []).ToLookup(AllocationOptions.IsOfGovernance);
             var draft = NewDraft(context.Arguments.GetRequiredValue(chainId), changes[false]) with
             {
                 Tokens = tokens.Read(context, [.. changes[true]]),
+                VotingPower = context.Arguments.GetValue(power) ?? GenesisFile.ProofOfAuthority,
             };
+            if (draft is { VotingPower: not GenesisFile.ProofOfAuthority, Tokens: null }) throw AllocationOptions.NeedsAccount();
             var file = shared.WriteDraft(draft);
             context.Terminal.ShowLine(
                 new { chainId = draft.ChainId, draftHash = $"{draft.Hash}", file }, $"{file}: draft of {draft.ChainId}, hash {draft.Hash}");
@@ -198,6 +206,7 @@ internal static class CeremonyCommands
             }
 
             if (genesis.Tokens is not { } tokens) return;
+            if (genesis.VotingPower != GenesisFile.ProofOfAuthority) page.Line($"  the voting power is by {genesis.VotingPower}");
             page.Line($"  the treasury gets {TokenAmount.Format(tokens.Treasury)}");
             foreach (var (recipient, amount) in tokens.Payments) page.Line($"  {recipient} gets {TokenAmount.Format(amount)}");
         });

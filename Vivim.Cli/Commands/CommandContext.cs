@@ -56,7 +56,10 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
-    public SigningKey OpenKey() => KeyStore.IsPath(KeyName) ? KeyStore.OpenFile(KeyName) : Keys.Open(KeyName);
+    public SigningKey OpenKey() => OpenKey(KeyName);
+
+    /// <summary>As <see cref="OpenKey()"/>, for another key than that of --key.</summary>
+    public SigningKey OpenKey(string name) => KeyStore.IsPath(name) ? KeyStore.OpenFile(PathArguments.ExpandHome(name)) : Keys.Open(name);
 
     /// <summary>Reads what anybody may read. The key is null if the user has named none, and has no registered default one.</summary>
     public async Task<T> ReadPublicAsync<T>(Func<SigningKey?, Task<T>> read)

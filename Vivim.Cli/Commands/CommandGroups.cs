@@ -21,6 +21,7 @@ internal static class CommandGroups
             KeyCommands.Build(runner),
             IdentityCommands.Build(runner),
             PersonCommands.Profile(runner),
+            DomainCommands.Build(runner),
             DemoCommand.Build(runner, open),
         ]),
         new("Publish",
@@ -55,6 +56,7 @@ internal static class CommandGroups
             GraphCommands.Followers(runner),
             GraphCommands.Following(runner),
             PersonCommands.Friend(runner),
+            ReputationCommands.Build(runner),
         ]),
         new("Choose what you see",
         [
@@ -68,6 +70,7 @@ internal static class CommandGroups
         new("Let devices and programs act for you",
         [
             DeviceCommands.Build(runner),
+            LinkCommands.Build(runner),
             McpCommands.Build(runner),
             TokenCommand.Build(runner),
         ]),
@@ -85,14 +88,13 @@ internal static class CommandGroups
             GenesisCommand.Build(runner),
             ValidatorCommands.Build(runner),
         ]),
-        new("Govern the chain", [WalletCommands.Build(runner), GovernanceCommands.Build(runner)]),
+        new("Govern the chain", [WalletCommands.Build(runner), GovernanceCommands.Build(runner), StakeCommands.Build(runner)]),
         new("Use AI and oversee agents",
         [
             AiCommands.Build(runner),
             ApiKeyCommands.Build(runner),
             AgentCommands.Build(runner),
             AuditCommand.Build(runner),
-            ReputationCommands.Build(runner),
         ]),
         new("Operate a cluster",
         [

@@ -10,7 +10,7 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim id</c>: identities on the chain.</summary>
 internal static class IdentityCommands
 {
-    private const string WhoDescription = "A key's name, a DID or its start, or a profile's name";
+    private const string WhoDescription = "A key's name, a DID or its start, a verified domain, or a profile's name";
 
     public static Command Build(CommandRunner vivim)
     {

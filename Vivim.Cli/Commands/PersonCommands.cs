@@ -3,6 +3,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
@@ -63,11 +64,29 @@ internal static class PersonCommands
             var text = await context.ReadPublicAsync(key => ReadProfileTextAsync(context.Client, key, did, revision, cancellationToken))
                 ?? throw new CommandFailedException("CONTENT_UNKNOWN", $"this cluster lacks the profile's text, {revision.Files.Document}");
             var (lines, picture) = (text.Split('\n'), revision.Files.Attachments is [var first, ..] ? $"{first}" : null);
+            var (domain, score) = await ReadTrustAsync(context.Client, did, cancellationToken);
             context.Terminal.Show(
-                new { did = $"{did}", name = lines[0], about = string.Join('\n', lines[1..]), picture },
-                ("name", lines[0]), ("did", did), ("about", lines.Length > 1 ? lines[1..] : null), ("picture", picture));
+                new { did = $"{did}", name = lines[0], about = string.Join('\n', lines[1..]), picture, domain, score },
+                ("name", lines[0]), ("did", did), ("domain", domain), ("score", score),
+                ("about", lines.Length > 1 ? lines[1..] : null), ("picture", picture));
             return ExitCodes.Success;
         });
+    }
+
+    /// <summary>A node of an earlier release knows neither a verified domain nor a score.</summary>
+    private static async Task<(string? Domain, long? Score)> ReadTrustAsync(
+        VivimClient client, Did person, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var claim = (await client.GetClaimsAsync(person, cancellationToken)).Domain;
+            var score = await client.GetScoreAsync(person, maxSources: 0, cancellationToken);
+            return (claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null, score.Score);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+        {
+            return (null, null);
+        }
     }
 
     /// <summary>Downloading the proven document needs a key. Without one, the text is the node's claim.</summary>

@@ -99,16 +99,34 @@ internal static class ProofCommands
         var proof = new Argument<FileInfo>("FILE") { Description = "The proof" };
         var trusted = GenesisCommand.Trusted();
         trusted.Required = true;
-        var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused") { proof, trusted };
+        var checkpoint = new Option<FileInfo?>("--checkpoint")
+        {
+            Description = "A proof that you trust. More than a third of its validators' power must have signed this one",
+            HelpName = "FILE",
+        };
+        var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused") { proof, trusted, checkpoint };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetRequiredValue(proof);
             var genesis = GenesisCommand.Read(context.Arguments.GetRequiredValue(trusted)!);
-            var bytes = Read(file);
-            var facts = await RefuseMalformedAsync(() => Task.FromResult(ProofFile.FromBytes(bytes).Verify(genesis)));
+            var facts = await VerifyAsync(file, genesis);
+            var known = context.Arguments.GetValue(checkpoint);
+            if (known is not null) facts.RequireSignersOf(await VerifyAsync(known, genesis));
             ShowProven(context.Terminal, facts, genesis, file: null);
+            if (known is null && (genesis.VotingPower == GenesisFile.ProofOfStake || facts.File.SetChanges.Any(one => one.Skip is not null)))
+            {
+                context.Terminal.Warn(
+                    "this chain elects its validators, and former ones could sign another history: add a recent proof as --checkpoint");
+            }
+
             return ExitCodes.Success;
         });
+    }
+
+    private static Task<ProvenFacts> VerifyAsync(FileInfo file, GenesisFile genesis)
+    {
+        var bytes = Read(file);
+        return RefuseMalformedAsync(() => Task.FromResult(ProofFile.FromBytes(bytes).Verify(genesis)));
     }
 
     private static byte[] Read(FileInfo file)

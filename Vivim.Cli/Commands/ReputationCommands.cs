@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -12,7 +11,7 @@ internal static class ReputationCommands
     private const int PrintedMembers = 10;
 
     public static Command Build(CommandRunner vivim) =>
-        new("reputation", "People's scores and rings of fake accounts, for operators")
+        new("reputation", "People's scores, and rings of fake accounts")
     {
         Show(vivim),
         Explain(vivim),
@@ -21,62 +20,73 @@ internal static class ReputationCommands
 
     private static Command Show(CommandRunner vivim)
     {
-        var who = IdentityCommands.Who("WHO");
-        return Operate(vivim, new("show", "Show a person's score") { who }, async (reputation, context, cancellationToken) =>
-        {
-            var person = await context.FindForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var score = await reputation.GetAsync(person, maxSources: 0, cancellationToken);
-            context.Terminal.Show(score, page => PrintScore(page, score));
-            WarnWithoutSeeds(context.Terminal, score.Seeds);
-        });
+        var who = IdentityCommands.WhoOrSelf();
+        return vivim.Run(
+            new("show", "Show a person's score") { who },
+            (context, cancellationToken) => ShowAsync(context, context.Arguments.GetValue(who), 0, PrintScore, cancellationToken));
     }
 
     private static Command Explain(CommandRunner vivim)
     {
-        var who = IdentityCommands.Who("WHO");
+        var who = IdentityCommands.WhoOrSelf();
         var limit = LimitOption.Of("Follows to cite, those that give most; at most 1,000 are shown", usual: 20);
         var command = new Command("explain", "Show the follows from which a person's score is computed") { who, limit };
-        return Operate(vivim, command, async (reputation, context, cancellationToken) =>
+        return vivim.Run(command, (context, cancellationToken) =>
         {
-            var person = await context.FindForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var sources = (uint)Math.Min(context.Arguments.GetValue(limit), MaxSources);
-            var score = await reputation.GetAsync(person, sources, cancellationToken);
-            context.Terminal.Show(score, page => PrintExplanation(page, score));
-            WarnWithoutSeeds(context.Terminal, score.Seeds);
+            return ShowAsync(context, context.Arguments.GetValue(who), sources, PrintExplanation, cancellationToken);
         });
     }
 
-    private static Command Rings(CommandRunner vivim) =>
-        Operate(vivim, new("rings", "List the suspected rings of fake accounts"), async (reputation, context, cancellationToken) =>
+    private static Command Rings(CommandRunner vivim) => vivim.Operate(
+        new("rings", "List the suspected rings of fake accounts, as an operator"),
+        (client, key) => client.OperateReputation(key),
+        async (reputation, context, cancellationToken) =>
         {
             var found = await reputation.ListRingsAsync(cancellationToken);
             context.Terminal.Show(found, page => PrintRings(page, found));
-            WarnWithoutSeeds(context.Terminal, found.Seeds);
+            if (found.Seeds == 0) context.Terminal.Remark($"The node has no seed accounts, so no ring is found. Set reputation.seeds.");
         });
 
-    private static Command Operate(
-        CommandRunner vivim, Command command, Func<ReputationOperator, CommandContext, CancellationToken, Task> body) =>
-        vivim.Operate(command, (client, key) => client.OperateReputation(key), body);
+    private static async Task<int> ShowAsync(
+        CommandContext context, string? who, uint sources, Action<Page, V1.ReputationScore> print, CancellationToken cancellationToken)
+    {
+        var person = await context.ResolveOrSelfAsync(who, cancellationToken);
+        var score = await context.Client.GetScoreAsync(person, sources, cancellationToken);
+        context.Terminal.Show(score, page => print(page, score));
+        if (score.Seeds == 0)
+        {
+            context.Terminal.Remark(
+                $"All scores are 0 until somebody has a base. See: vivim gov appoint, vivim domain claim, vivim stake delegate");
+        }
+
+        return ExitCodes.Success;
+    }
 
     private static void PrintScore(Page page, V1.ReputationScore score) => page.Fields(
     [
         ("person", score.Did),
         ("score", score.Score),
         ("followers", score.Followers),
-        ("in a ring", score.InRing ? "suspected" : "no"),
         ("height", score.Height),
     ]);
 
     private static void PrintExplanation(Page page, V1.ReputationScore score)
     {
         PrintScore(page, score);
-        page.Table(
-            ["event", "follower", "their score", "following", "share"],
-            score.Sources.Select(
-                source => (object?[])[source.Cursor, source.Follower, source.Score, source.Following, source.Share]));
+        page.Fields([("root of all scores", score.Root)]);
+        if (score.Sources.Count > 0)
+        {
+            page.Table(
+                ["event", "follower", "their score", "following", "share"],
+                score.Sources.Select(
+                    source => (object?[])[source.Cursor, source.Follower, source.Score, source.Following, source.Share]));
+        }
+
         var cited = score.Sources.Sum(source => (decimal)source.Share);
         page.Line(
-            $"Each round adds {score.Base} as a seed, {cited} from these followers and {score.OtherShares} from others.");
+            $"The base is {score.OperatorBase} as an operator, {score.DomainBase} for a domain and {score.StakeBase} for stake.");
+        page.Line($"Each step adds that base, {cited} from these followers and {score.OtherShares} from others.");
         page.Line($"It takes away {score.Decay}, a quarter of the score.");
     }
 
@@ -90,11 +100,5 @@ internal static class ReputationCommands
             foreach (var member in ring.Members.Take(PrintedMembers)) page.Line($"  {member}");
             if (ring.Size > PrintedMembers) page.Line($"  and {ring.Size - PrintedMembers} more; see --json");
         }
-    }
-
-    private static void WarnWithoutSeeds(Terminal terminal, uint seeds)
-    {
-        if (seeds == 0)
-            terminal.Remark($"The node has no seed accounts, so all scores are 0 and no ring is found. Set reputation.seeds.");
     }
 }

@@ -1,6 +1,7 @@
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -14,7 +15,7 @@ namespace Vivim.Cli.Keys;
 /// <param name="Name">The profile's name, if that was searched.</param>
 public sealed record FoundPerson(Did Did, bool IsGuess = false, string Name = "");
 
-/// <summary>Finds whom the user means: a key by its name, or anybody by a DID, its start, or a profile's name.</summary>
+/// <summary>Finds whom the user means: a key by its name, or anybody by a DID, its start, a domain or a profile's name.</summary>
 public sealed class People(KeyStore keys)
 {
     private const int MaxSearched = 50;
@@ -40,7 +41,7 @@ public sealed class People(KeyStore keys)
         return Did.OfKey(key.PublicKey);
     }
 
-    /// <summary>As <see cref="Find"/>, but it asks the node for the rest of a DID, and for a profile's name.</summary>
+    /// <summary>As <see cref="Find"/>, but it asks the node for the rest of a DID, a domain, and a profile's name.</summary>
     /// <exception cref="CommandFailedException">Nobody is found, or several are.</exception>
     public async Task<FoundPerson> FindAsync(string who, VivimClient client, CancellationToken cancellationToken)
     {
@@ -52,10 +53,13 @@ public sealed class People(KeyStore keys)
         if (CleanDid(who) is not null) return new FoundPerson(Find(who));
 
         var name = PastedText.Trim(who).TrimStart('@');
+        var domain = DomainName.Parse(name);
+        if (domain is not null && await FindByDomainAsync(domain, client, cancellationToken) is { } owner) return owner;
+        var others = domain is null ? "and no profile" : "no verified domain and no profile";
         return await FindByNameAsync(name, client, cancellationToken)
             ?? throw new CommandFailedException(
                 KeyStore.IsName(who) ? "KEY_NOT_FOUND" : "BAD_WHO",
-                $"there is no key named '{who}', and no profile; list yours with: vivim key list, or search with: vivim people NAME");
+                $"there is no key named '{who}', {others}; list yours with: vivim key list, or search with: vivim people NAME");
     }
 
     /// <summary>
@@ -116,6 +120,21 @@ public sealed class People(KeyStore keys)
             var several => throw new CommandFailedException(
                 "WHO_AMBIGUOUS", $"several DIDs begin with {start}: {string.Join(", ", several)}"),
         };
+    }
+
+    /// <summary>Unlike a profile's name, a verified domain is no guess: only its owner can have it.</summary>
+    private static async Task<FoundPerson?> FindByDomainAsync(
+        string domain, VivimClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var found = await client.ResolveDomainAsync(domain, cancellationToken);
+            return Did.TryParse(found.Did, out var did) ? new FoundPerson(did) : null;
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.DomainNotVerified.Name || e.Reason == ErrorReason.MethodUnknown.Name)
+        {
+            return null;
+        }
     }
 
     /// <summary>A whole name comes before a name that only has the given words, such as a first name.</summary>

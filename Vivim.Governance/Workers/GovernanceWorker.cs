@@ -1,8 +1,6 @@
-using Akka.Actor;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Governance.Workers;
@@ -21,15 +19,6 @@ internal sealed class GovernanceWorker(
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
-
-    /// <summary>
-    /// An operator may use the validator's key too, and the chain may move on while a transaction travels.
-    /// </summary>
-    private static readonly ErrorReason[] Races =
-    [
-        ErrorReason.NonceConflict, ErrorReason.NonceStale, ErrorReason.Expired,
-        ErrorReason.NotAnAuthority, ErrorReason.SenderUnknown,
-    ];
 
     private readonly CancellationTokenSource stopping = new();
     private readonly HashSet<ulong> submittedOrders = [];
@@ -58,10 +47,6 @@ internal sealed class GovernanceWorker(
 
     public void Dispose() => stopping.Dispose();
 
-    /// <summary>Whether the next round is likely to succeed.</summary>
-    private static bool IsTransient(Exception failure) => failure is AskTimeoutException
-        || (failure is CallRefusedException { Reason: var reason } && (reason.IsTemporary || Races.Contains(reason)));
-
     private async Task Run(CancellationToken cancellation)
     {
         try
@@ -86,7 +71,7 @@ internal sealed class GovernanceWorker(
             health = new WorkerHealth(HealthStatus.Healthy, await Signal(agenda, cancellation) ?? Describe(agenda));
             await chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation);
         }
-        catch (Exception e) when (IsTransient(e))
+        catch (Exception e) when (ValidatorSender.IsTransient(e))
         {
             await Task.Delay(RetryPause, clock, cancellation);
         }

@@ -1,4 +1,5 @@
 using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
@@ -9,6 +10,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using VotingPower = Vivim.Protocol.V1.VotingPower;
 
 namespace Vivim.Ledger.Execution;
 
@@ -47,7 +49,22 @@ public sealed class BlockEffects
     /// <summary>The sets of validators before this block's that evidence can still need.</summary>
     public int NeededSets => tip.System.Schedule.CountSince(OldestEvidence);
 
-    private ulong OldestEvidence => Height - Math.Min(Height, Parameters.MaxEvidenceAge);
+    /// <summary>Whether another change of the set still leaves room for all sets that evidence can need.</summary>
+    internal bool HasRoomForSet => NeededSets < Rules.MaxSetsByAuthorities;
+
+    /// <summary>The lowest height whose votes this block can punish.</summary>
+    internal ulong OldestEvidence => tip.System.GetOldestEvidence(Height);
+
+    /// <summary>The epoch of this height, on a chain with tokens.</summary>
+    internal ulong Epoch => AllParameters.Governance.GetEpoch(Height);
+
+    /// <summary>The source of the voting power when this block began.</summary>
+    internal VotingPower Policy => tip.System.Policy.Current;
+
+    internal bool HasTransactions => block.Transactions.Count > 0;
+
+    /// <summary>The validators of the parent's height.</summary>
+    internal ValidatorSet LastAuthorities => tip.LastValidators;
 
     public ChainParameters Parameters => tip.System.Parameters;
 
@@ -118,7 +135,7 @@ public sealed class BlockEffects
         return ValidatorSet.TryCreate(power == 0 ? others : others.Append(new Validator(validator, power)));
     }
 
-    /// <summary>Makes a set that <see cref="Change"/> has given the one of <see cref="Height"/> + 2.</summary>
+    /// <summary>Makes a set the one of <see cref="Height"/> + 2.</summary>
     public void Schedule(ValidatorSet validators) => Scheduled = validators;
 
     /// <summary>Does what is due at the end of the block; to be called once, after everything else.</summary>
@@ -128,6 +145,7 @@ public sealed class BlockEffects
         WorkBook.Finish(this, tip.BlockId);
         if (HasTokens)
         {
+            Election.Finish(this);
             ParameterSchedule.Finish(this, tip.BlockId);
             UpgradePlan.Finish(this);
         }

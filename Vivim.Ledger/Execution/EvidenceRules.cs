@@ -26,8 +26,8 @@ public static class EvidenceRules
         if (first.BlockId == second.BlockId) return "its votes are for the same block";
         var next = tip.Height + 1;
         if (first.Height > next) return $"its votes are for height {first.Height}, the next is {next}";
-        if (next - first.Height > tip.System.Parameters.MaxEvidenceAge)
-            return $"its votes are for height {first.Height}, more than {tip.System.Parameters.MaxEvidenceAge} heights ago";
+        if (tip.System.GetOldestEvidence(next) is var oldest && first.Height < oldest)
+            return $"its votes are for height {first.Height}, more than {next - oldest} heights ago";
         if (tip.System.Schedule.At(first.Height) is not { } validators)
             return $"the validators of height {first.Height} are no longer known";
         if (validators.IndexOf(first.Validator) < 0)

@@ -1,5 +1,7 @@
 using Vivim.Ledger.Execution.Actions;
+using Vivim.Ledger.Execution.Claims;
 using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Staking;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
@@ -68,8 +70,10 @@ public sealed record ExecutionRules
         [
             .. Version2.Actions, new ApproveAllocationRule(), new TransferRule(), new AppointVoterRule(),
             new SubmitProposalRule(), new VoteOnProposalRule(), new ExecuteProposalRule(), new SignalUpgradeRule(),
+            new RegisterCandidateRule(), new SetCommissionRule(), new DelegateRule(), new UndelegateRule(), new WithdrawRule(),
+            new UnjailRule(), new ClaimDomainRule(), new AttestDomainsRule(), new LinkKeyRule(), new UnlinkKeyRule(),
         ],
-        LastReceiptCode = ReceiptCode.CancelTooLate,
+        LastReceiptCode = ReceiptCode.LinkUnknown,
         HasLongReactions = true,
         AllowsTokens = true,
     };

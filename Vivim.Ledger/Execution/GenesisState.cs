@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
@@ -23,6 +24,7 @@ public static class GenesisState
 
         var tokens = new WriteSet(new EmptyState());
         tokens.Allocate(genesis.Tokens);
+        GenesisPolicy.Write(tokens, genesis, genesis.Tokens.Parameters);
         foreach (var (key, value) in tokens.Changes) state[key] = value;
         return state;
     }

@@ -132,7 +132,7 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     {
         var minFee = terms.Governance?.MinFee ?? 0;
         if (transaction.Fee >= minFee || transaction.Action.Outlay == 0) return null;
-        return new Refusal(RefusalReason.FeeTooLow, $"a transfer or a proposal needs a fee of {TokenAmount.Format(minFee)}")
+        return new Refusal(RefusalReason.FeeTooLow, $"a transfer, a proposal or a delegation needs a fee of {TokenAmount.Format(minFee)}")
         {
             Metadata = ErrorMetadata.OfLimit((long)minFee, "units"),
         };

@@ -20,6 +20,9 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     /// <summary>Who has invited this did:key; null where nobody has.</summary>
     public Did? InvitedBy { get; init; }
 
+    /// <summary>Whether this did:key has stake that is bonded or unbonding.</summary>
+    public bool HasStake { get; init; }
+
     /// <summary>The other keys that may sign for this did:vivim.</summary>
     public IReadOnlyList<Device> Devices { get; init; } = [];
 
@@ -107,5 +110,6 @@ public sealed class SenderStates(IStateReader state, ChainTip tip)
         new(AccountRecord.FromState(state.Get(StateKey.Account(did))), did.Key, tip.Validators.IndexOf(did.Key) >= 0)
         {
             InvitedBy = SenderState.InviterOf(state, did.Key),
+            HasStake = state.Get(StakeKey.Holdings(did)) is not null,
         };
 }

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
@@ -11,10 +12,13 @@ namespace Vivim.Ledger.Execution;
 /// <param name="Schedule">The validators by height.</param>
 public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, ValidatorSchedule Schedule)
 {
+    /// <summary>With an election in each epoch, the schedule and a slash then have a bound.</summary>
+    private const ulong MaxEvidenceEpochs = 256;
+
     private static readonly byte[][] Keys =
     [
         StateKey.RulesVersion, StateKey.Parameters, StateKey.Validators, StateKey.Activation,
-        GovernanceKey.Parameters, GovernanceKey.Upgrade,
+        GovernanceKey.Parameters, GovernanceKey.Upgrade, StakeKey.Policy, StakeKey.EvidenceFloor,
     ];
 
     /// <summary>What the work of the next registrations is judged by.</summary>
@@ -29,6 +33,17 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
     /// <summary>Null unless the next rules-version is decided on, or likely to be.</summary>
     public ComingRules? Coming { get; init; }
 
+    /// <summary>Where the voting power comes from.</summary>
+    public PolicyRecord Policy { get; init; } = PolicyRecord.Authority;
+
+    /// <summary>For how many heights a vote can be punished.</summary>
+    public ulong EvidenceAge => Governance is { } governance
+        ? Math.Min(Parameters.MaxEvidenceAge, MaxEvidenceEpochs * governance.EpochHeights)
+        : Parameters.MaxEvidenceAge;
+
+    /// <summary>Keeps a longer maxEvidenceAge from reaching votes whose stake may have been withdrawn.</summary>
+    private ulong EvidenceFloor { get; init; }
+
     /// <exception cref="InvalidDataException">The state lacks one of them: it is not a chain's state.</exception>
     public static SystemState Read(IStateReader state)
     {
@@ -42,8 +57,13 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
             Governance = governance.Remaining == 0 ? null : GovernanceParameters.Decode(ref governance),
             Upgrade = UpgradePlan.Read(state),
             Coming = ComingRules.Read(state, version + 1),
+            Policy = PolicyRecord.Read(state),
+            EvidenceFloor = state.Get(StakeKey.EvidenceFloor) is { } floor ? new CanonicalReader(floor).U64() : 0,
         };
     }
+
+    /// <summary>Returns the lowest height whose votes a block can punish.</summary>
+    public ulong GetOldestEvidence(ulong height) => Math.Max(EvidenceFloor, height - Math.Min(height, EvidenceAge));
 
     /// <summary>Returns the system state after a block's changes. It rereads the state only if the changes affect it.</summary>
     public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state)

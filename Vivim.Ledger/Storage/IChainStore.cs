@@ -51,8 +51,8 @@ public interface IChainReader
     ulong SkipUnmatched(EventFilter filter, ulong from, ulong to);
 
     /// <summary>
-    /// All validator-set changes since the genesis whose header is below a height, in ascending order. They are kept forever, so that
-    /// anything can be proven from the genesis.
+    /// The validator-set changes that lead from the genesis to a height, as <see cref="SetChangePath"/> collects them. All changes are
+    /// kept forever, so that anything can be proven from the genesis.
     /// </summary>
     IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height);
 

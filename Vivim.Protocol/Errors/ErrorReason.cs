@@ -328,6 +328,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.NotFound, "proposals are numbered from 1: vivim gov list");
     public static readonly ErrorReason OnlyByProposal =
         Row(StatusCode.PermissionDenied, "nobody can do this alone: submit a proposal, as with vivim gov propose");
+    public static readonly ErrorReason EvidenceInvalid =
+        Row(StatusCode.InvalidArgument, "send two different votes of one validator for one step, while they can be punished");
+    public static readonly ErrorReason NoValidatorHere =
+        Row(StatusCode.FailedPrecondition, "send the evidence to a node whose operator runs a validator");
+    public static readonly ErrorReason DomainNotVerified =
+        Row(StatusCode.NotFound, "its owner sets a TXT record and claims it: vivim domain claim");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -1,4 +1,5 @@
 using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Genesis;
 
@@ -17,6 +18,12 @@ public static class ActionSummary
         GovernanceAction.OrderWorker order =>
             $"{(order.IsAdded ? "add" : "remove")} the worker {order.Type}-{order.Number} at "
             + (order.Operator is { } only ? $"the operator {only}" : "all operators"),
+        GovernanceAction.SwitchVotingPower(var policy, var height) =>
+            $"switch the voting power to {KebabCase.Of($"{policy}")}{From(height)}",
+        GovernanceAction.Slash(var validator, 0) => $"jail {Did.OfKey(validator)}",
+        GovernanceAction.Slash(var validator, var ppm) =>
+            $"jail {Did.OfKey(validator)}, and slash {Parameter.Format(V1.ParameterUnit.PartsPerMillion, ppm)} of its stake",
+        GovernanceAction.AppealSlash(var id) => $"undo the slash of proposal {id}",
         _ => "stop the agents",
     };
 

@@ -108,6 +108,7 @@ public sealed class Ceremony
     {
         if (files.Count == 0) return new(CeremonyFault.EntryMissing, "entries", "there is no entry: each operator must hand one in");
         var excess = GenesisFile.ProblemOf([.. Validators])
+            ?? Draft.ValidateStakes(Validators)
             ?? (PeerList().Length > PeerFile.MaxSize ? $"their addresses take more than {PeerFile.MaxSize} bytes" : null);
         return excess is null ? null : new(CeremonyFault.EntriesTooLarge, "entries", $"the entries make no network: {excess}");
     }

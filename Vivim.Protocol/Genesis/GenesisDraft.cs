@@ -79,11 +79,28 @@ public sealed record GenesisDraft
         Tokens = Tokens,
     };
 
+    /// <summary>Under stake, each unit of a validator's power takes minSelfStake from the treasury.</summary>
+    internal string? ValidateStakes(IEnumerable<GenesisValidator> validators)
+    {
+        if (VotingPower != GenesisFile.ProofOfStake || Tokens is null) return null;
+        var power = validators.Aggregate(UInt128.Zero, (sum, validator) => sum + validator.Power);
+        var stakes = power * Tokens.Parameters.MinSelfStake;
+        return stakes <= Tokens.Treasury
+            ? null
+            : $"the treasury must hold the validators' first stakes, {TokenAmount.Format(stakes)}";
+    }
+
     internal string? Problem()
     {
         if (!GenesisFile.IsChainId(ChainId)) return $"chainId must have {GenesisFile.ChainIdForm}";
         if (Engine != GenesisFile.BftEngine) return $"engine must be '{GenesisFile.BftEngine}'";
-        if (VotingPower != GenesisFile.ProofOfAuthority) return $"votingPower must be '{GenesisFile.ProofOfAuthority}'";
+        if (VotingPower is not (GenesisFile.ProofOfAuthority or GenesisFile.ProofOfStake or GenesisFile.Reputation))
+        {
+            return $"votingPower must be '{GenesisFile.ProofOfAuthority}', '{GenesisFile.ProofOfStake}' "
+                + $"or '{GenesisFile.Reputation}'";
+        }
+
+        if (VotingPower != GenesisFile.ProofOfAuthority && Tokens is null) return $"votingPower '{VotingPower}' needs tokens";
         if (RulesVersion < 2 && Parameters.RegistrationWorkBits > 0) return "registrationWorkBits needs rulesVersion 2";
         if (RulesVersion < 3 && Tokens is not null) return "tokens needs rulesVersion 3";
         if (Tokens is not null && ParameterRegistry.Validate(Tokens) is { } problem) return problem;

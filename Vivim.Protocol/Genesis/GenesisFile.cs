@@ -22,6 +22,12 @@ public sealed record GenesisFile
     /// <summary>Voting power given by the genesis and changed by the authorities.</summary>
     public const string ProofOfAuthority = "proof-of-authority";
 
+    /// <summary>Voting power by bonded tokens. Each validator of the genesis gets its first stake from the treasury.</summary>
+    public const string ProofOfStake = "proof-of-stake";
+
+    /// <summary>The authorities choose the validators, and each one's conduct gives its voting power.</summary>
+    public const string Reputation = "reputation";
+
     /// <summary>
     /// Precedes the tokens in what is hashed. As a u32 its first bytes exceed every registrationWorkBits, which is optional too.
     /// </summary>
@@ -45,7 +51,7 @@ public sealed record GenesisFile
     /// <summary>The consensus engine. Only <see cref="BftEngine"/> exists.</summary>
     public string Engine { get; init; } = BftEngine;
 
-    /// <summary>How validators get their power. Only <see cref="ProofOfAuthority"/> exists.</summary>
+    /// <summary><see cref="ProofOfAuthority"/>, or with <see cref="Tokens"/> also <see cref="ProofOfStake"/> or <see cref="Reputation"/>.</summary>
     public string VotingPower { get; init; } = ProofOfAuthority;
 
     /// <summary>1 to 1,024 validators with different keys. Their order does not change the hash.</summary>
@@ -79,13 +85,22 @@ public sealed record GenesisFile
     /// <summary>Whether the text has 1 to 50 ASCII letters, digits, '-', '.' or '_'.</summary>
     public static bool IsChainId(string text) => ChosenName.IsValid(text, Transaction.MaxChainIdLength);
 
+    /// <summary>Returns a genesis' name for <c>authority</c>, <c>stake</c> or <c>reputation</c>, or null.</summary>
+    public static string? FindVotingPower(string name) => name.ToLowerInvariant() switch
+    {
+        "authority" or ProofOfAuthority => ProofOfAuthority,
+        "stake" or ProofOfStake => ProofOfStake,
+        Reputation => Reputation,
+        _ => null,
+    };
+
     /// <summary>The file's content: indented JSON in UTF-8 with a final line feed (docs/spec/files.md).</summary>
     public byte[] ToJson() => StrictJson.Write(this);
 
     /// <summary>Reads and checks a genesis.</summary>
     /// <exception cref="InvalidDataException">The input is not a genesis; the message says why.</exception>
     public static GenesisFile FromJson(ReadOnlySpan<byte> json) =>
-        StrictJson.Read<GenesisFile>(json, MaxSize, "genesis", read => GenesisDraft.Of(read).Problem() ?? ProblemOf(read.Validators));
+        StrictJson.Read<GenesisFile>(json, MaxSize, "genesis", Validate);
 
     /// <summary>Returns null if the validators form a valid set, otherwise a message.</summary>
     internal static string? ProblemOf(IReadOnlyList<GenesisValidator> validators)
@@ -108,6 +123,12 @@ public sealed record GenesisFile
         }
 
         return null;
+    }
+
+    private static string? Validate(GenesisFile genesis)
+    {
+        var draft = GenesisDraft.Of(genesis);
+        return draft.Problem() ?? ProblemOf(genesis.Validators) ?? draft.ValidateStakes(genesis.Validators);
     }
 
     private static ValidatorSet SetOf(IEnumerable<GenesisValidator> validators) =>

@@ -1,3 +1,4 @@
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Governance;
 using static Vivim.Protocol.Governance.GovernanceParameters;
 using Unit = Vivim.Protocol.V1.ParameterUnit;
@@ -10,8 +11,9 @@ namespace Vivim.Protocol.Genesis;
 /// </summary>
 public static class ParameterRegistry
 {
-    /// <summary>The chain's own parameters, then those of governance.</summary>
-    public static IReadOnlyList<Parameter> All { get; } = [.. ListChainParameters(), .. ListGovernanceParameters()];
+    /// <summary>The chain's own parameters, then those of governance, then those of stake and domains.</summary>
+    public static IReadOnlyList<Parameter> All { get; } =
+        [.. ListChainParameters(), .. ListGovernanceParameters(), .. ListStakeParameters()];
 
     /// <summary>Returns the parameter with exactly this name, or null.</summary>
     public static Parameter? Find(string name) => All.FirstOrDefault(parameter => parameter.Name == name);
@@ -33,16 +35,21 @@ public static class ParameterRegistry
             ? "emptyBlockIntervalMs must be at least blockIntervalMs"
         : set.Governance.ExpeditedVotingMs > set.Governance.VotingMs ? "expeditedVotingMs must be at most votingMs"
         : set.Governance.VetoPpm > set.Governance.ThresholdPpm ? "vetoPpm must be at most thresholdPpm"
+        : set.Governance.PowerUnit > set.Governance.MinSelfStake ? "powerUnit must be at most minSelfStake"
         : null;
 
     /// <summary>Returns null if a chain may begin with this allocation, otherwise a message.</summary>
-    public static string? Validate(TokenAllocation allocation)
+    public static string? Validate(TokenAllocation allocation) =>
+        Validate(allocation.Parameters) ?? allocation.ValidateAccounts();
+
+    /// <summary>Returns null if a chain may begin with these parameters, otherwise a message.</summary>
+    public static string? Validate(GovernanceParameters parameters)
     {
-        var set = new ParameterSet(new ChainParameters(), allocation.Parameters);
+        var set = new ParameterSet(new ChainParameters(), parameters);
         var outOfBounds = All.Where(parameter => parameter.IsOfGovernance)
             .Select(parameter => parameter.Validate(parameter.Get(set), set.Governance))
             .FirstOrDefault(problem => problem is not null);
-        return outOfBounds ?? FindConflict(set) ?? allocation.ValidateAccounts();
+        return outOfBounds ?? FindConflict(set);
     }
 
     private static Parameter[] ListChainParameters() =>
@@ -79,9 +86,9 @@ public static class ParameterRegistry
             p => p.EpochHeights, (p, value) => p with { EpochHeights = value }) with { IsFixed = true },
         OfGovernance("minVotingMs", Unit.Milliseconds, 100, 30 * DayMs, "The floor of both voting times",
             p => p.MinVotingMs, (p, value) => p with { MinVotingMs = value }) with { IsFixed = true },
-        OfGovernance("minTimelockMs", Unit.Milliseconds, 100, 30 * DayMs, "The floor of timelock and grace period",
+        OfGovernance("minTimelockMs", Unit.Milliseconds, 100, 30 * DayMs, "The floor of the timelock and other waits",
             p => p.MinTimelockMs, (p, value) => p with { MinTimelockMs = value }) with { IsFixed = true },
-        OfGovernance("minFee", Unit.Tokens, 0, TokenAmount.UnitsPerViv, "The smallest fee of a transfer or a proposal",
+        OfGovernance("minFee", Unit.Tokens, 0, TokenAmount.UnitsPerViv, "The smallest fee of an action that spends",
             p => p.MinFee, (p, value) => p with { MinFee = value }),
         OfGovernance("minDeposit", Unit.Tokens, TokenAmount.UnitsPerViv, Million * TokenAmount.UnitsPerViv,
             "The smallest deposit of a proposal",
@@ -102,6 +109,30 @@ public static class ParameterRegistry
             p => p.VetoPpm, (p, value) => p with { VetoPpm = value }),
         OfGovernance("treasurySpendPpm", Unit.PartsPerMillion, 0, 500_000, "The share of the treasury for 30 days",
             p => p.TreasurySpendPpm, (p, value) => p with { TreasurySpendPpm = value }),
+    ];
+
+    private static Parameter[] ListStakeParameters() =>
+    [
+        OfGovernance("maxValidators", Unit.Count, 4, ValidatorSet.MaxValidators, "The validators that stake elects",
+            p => p.MaxValidators, (p, value) => p with { MaxValidators = value }),
+        OfGovernance("powerUnit", Unit.Tokens, TokenAmount.UnitsPerViv, Million * TokenAmount.UnitsPerViv,
+            "The stake that gives a voting power of 1",
+            p => p.PowerUnit, (p, value) => p with { PowerUnit = value }),
+        OfGovernance("minSelfStake", Unit.Tokens, TokenAmount.UnitsPerViv, 1_000 * Million * TokenAmount.UnitsPerViv,
+            "An operator's own stake in its candidate",
+            p => p.MinSelfStake, (p, value) => p with { MinSelfStake = value }),
+        OfGovernance("equivocationSlashPpm", Unit.PartsPerMillion, 0, Million, "The stake that a double signature costs",
+            p => p.EquivocationSlashPpm, (p, value) => p with { EquivocationSlashPpm = value }),
+        OfGovernance("minParticipationPpm", Unit.PartsPerMillion, 0, 900_000, "The blocks that a validator must sign",
+            p => p.MinParticipationPpm, (p, value) => p with { MinParticipationPpm = value }),
+        OfGovernance("unbondingMs", Unit.Milliseconds, 0, 60 * DayMs, "How long unbonding takes at least",
+            p => p.UnbondingMs, (p, value) => p with { UnbondingMs = value }, floor: p => p.MinTimelockMs),
+        OfGovernance("issuancePpb", Unit.Count, 0, 10_000, "New tokens in an epoch, per billion of the supply",
+            p => p.IssuancePpb, (p, value) => p with { IssuancePpb = value }),
+        OfGovernance("treasurySharePpm", Unit.PartsPerMillion, 0, 500_000, "The treasury's share of new tokens",
+            p => p.TreasurySharePpm, (p, value) => p with { TreasurySharePpm = value }),
+        OfGovernance("attestationMs", Unit.Milliseconds, 0, 30 * DayMs, "How long a check of a domain counts",
+            p => p.AttestationMs, (p, value) => p with { AttestationMs = value }, floor: p => p.MinTimelockMs),
     ];
 
     private static Parameter OfChain(

@@ -10,6 +10,9 @@ public abstract record GovernanceAction
     /// <summary>The most recipients of rewards, so that a proposal fits into a transaction.</summary>
     public const int MaxRecipients = 48;
 
+    /// <summary>The largest share of a validator's stake that a proposal can take.</summary>
+    public const ulong MaxSlashPpm = 200_000;
+
     private const int MaxNameLength = 64;
 
     private GovernanceAction()
@@ -17,7 +20,7 @@ public abstract record GovernanceAction
     }
 
     /// <summary>Whether the action only contains harm. No other may use the fast lane.</summary>
-    public bool MayBeExpedited => this is Cancel or StopAgents;
+    public bool MayBeExpedited => this is Cancel or StopAgents or Slash { Ppm: 0 };
 
     /// <summary>Sets a parameter from a height on, or as early as possible if that is 0.</summary>
     public sealed record ChangeParameter(string Name, ulong Value, ulong Height) : GovernanceAction;
@@ -38,6 +41,15 @@ public abstract record GovernanceAction
     /// <param name="Operator">The did:key of the operator that is meant, or null for all.</param>
     public sealed record OrderWorker(bool IsAdded, string Type, int Number, Did? Operator) : GovernanceAction;
 
+    /// <summary>Changes the source of the voting power from a height on, or at the next election if that is 0.</summary>
+    public sealed record SwitchVotingPower(V1.VotingPower Policy, ulong Height) : GovernanceAction;
+
+    /// <summary>Jails a validator, and moves a share of its stake into escrow.</summary>
+    public sealed record Slash(PublicKey Validator, ulong Ppm) : GovernanceAction;
+
+    /// <summary>Undoes the slash of an earlier proposal.</summary>
+    public sealed record AppealSlash(ulong ProposalId) : GovernanceAction;
+
     /// <exception cref="MalformedException">The proposal has no action, or an invalid one.</exception>
     internal static GovernanceAction Read(V1.SubmitProposal proposal) => proposal switch
     {
@@ -53,10 +65,23 @@ public abstract record GovernanceAction
         { RemoveWorker: { } order } => ReadOrder(order, isAdded: false),
         { Cancel: { } cancel } => new Cancel(cancel.ProposalId),
         { StopAgents: not null } => new StopAgents(),
+        { SwitchVotingPower: { } change } when change.Policy > 0 && Enum.IsDefined(change.Policy) =>
+            new SwitchVotingPower(change.Policy, change.Height),
+        { SwitchVotingPower: not null } => throw new MalformedException("the policy is missing or unknown"),
+        { Slash: { } slash } => ReadSlash(slash),
+        { AppealSlash: { } appeal } => new AppealSlash(appeal.ProposalId),
         _ => throw new MalformedException("the proposal names no action: set one"),
     };
 
     private static Payment ReadPayment(V1.PaymentEntry entry) => Payment.Read(entry.Recipient, entry.Amount);
+
+    private static Slash ReadSlash(V1.SlashValidator slash)
+    {
+        if (!Did.TryParseKey(slash.Validator, out var key)) throw new MalformedException("the validator is not a did:key");
+        return slash.Ppm <= MaxSlashPpm
+            ? new Slash(key, slash.Ppm)
+            : throw new MalformedException($"a proposal slashes at most 20 %, which is {MaxSlashPpm} ppm");
+    }
 
     private static OrderWorker ReadOrder(V1.WorkerOrder order, bool isAdded)
     {

@@ -50,6 +50,12 @@ public sealed class SigningDomain
     /// <summary>For a person's approval of an assistant's tool call (docs/spec/chat.md).</summary>
     public static readonly SigningDomain ToolApproval = new("vivim/tool-approval/v1");
 
+    /// <summary>For a validator's consent to the operator of its candidate (docs/spec/stake.md).</summary>
+    public static readonly SigningDomain OperatorConsent = new("vivim/operator-consent/v1");
+
+    /// <summary>For a key's word that a person holds it (docs/spec/trust.md).</summary>
+    public static readonly SigningDomain KeyLink = new("vivim/key-link/v1");
+
     private SigningDomain(string name) => Name = name;
 
     /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>

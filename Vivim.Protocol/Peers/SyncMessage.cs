@@ -1,6 +1,7 @@
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Proofs;
 
 namespace Vivim.Protocol.Peers;
 
@@ -43,7 +44,14 @@ public abstract partial record SyncMessage
     public sealed record GetProof : SyncMessage;
 
     /// <summary>The certificate of the sender's last block, and the validators that its signatures refer to.</summary>
-    public sealed record Proof(CommitCertificate Certificate, ValidatorSet Validators) : SyncMessage;
+    public sealed record Proof(CommitCertificate Certificate, ValidatorSet Validators) : SyncMessage
+    {
+        /// <summary>The most steps of a <see cref="Path"/>.</summary>
+        public const int MaxSteps = 64;
+
+        /// <summary>The set changes that lead to the certificate. Empty on a chain that has never had elections.</summary>
+        public IReadOnlyList<ValidatorSetChange> Path { get; init; } = [];
+    }
 
     /// <summary>The canonical encoding.</summary>
     public byte[] ToBytes()
@@ -67,6 +75,7 @@ public abstract partial record SyncMessage
             case Proof proof:
                 proof.Certificate.Encode(writer.U8(ProofTag));
                 proof.Validators.Encode(writer);
+                foreach (var change in proof.Path) change.Encode(writer);
                 break;
             case Snapshot snapshot:
                 EncodeSnapshot(snapshot, writer);
@@ -90,7 +99,7 @@ public abstract partial record SyncMessage
             GetBlocksTag => new GetBlocks(reader.U64()),
             BlocksTag => DecodeBlocks(ref reader),
             GetProofTag => new GetProof(),
-            ProofTag => new Proof(CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader)),
+            ProofTag => DecodeProof(ref reader),
             var tag => DecodeSnapshot(tag, ref reader),
         };
         reader.End();
@@ -104,5 +113,13 @@ public abstract partial record SyncMessage
             items[i] = new CertifiedBlock(
                 Block.FromBytes(reader.Bytes(Block.MaxSize)), CommitCertificate.FromBytes(reader.Bytes(MaxCertificateSize)));
         return new Blocks(items);
+    }
+
+    private static Proof DecodeProof(ref CanonicalReader reader)
+    {
+        var proof = new Proof(CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
+        var path = new List<ValidatorSetChange>();
+        while (reader.Remaining > 0 && path.Count < Proof.MaxSteps) path.Add(ValidatorSetChange.Decode(ref reader));
+        return proof with { Path = path };
     }
 }

@@ -9,25 +9,6 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Proofs;
 
-/// <summary>The last header before a new validator set takes over, its certificate from the old set, and the new set.</summary>
-public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Certificate, ValidatorSet Next)
-{
-    internal const int MinSize = 256;
-
-    /// <summary>Writes the header, the certificate and the new set, in this order.</summary>
-    public void Encode(CanonicalWriter writer)
-    {
-        Header.Encode(writer);
-        Certificate.Encode(writer);
-        Next.Encode(writer);
-    }
-
-    /// <summary>Reads a set change without verifying it.</summary>
-    /// <exception cref="MalformedException">The input is truncated or is not a set change.</exception>
-    public static ValidatorSetChange Decode(ref CanonicalReader reader) =>
-        new(BlockHeader.Decode(ref reader), CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
-}
-
 /// <summary>One thing that a <see cref="ProofFile"/> proves.</summary>
 public abstract record ProofEntry
 {
@@ -83,10 +64,8 @@ public sealed record ProofFile(
             if (change.Header.Height <= height)
                 throw new ProofException(
                     $"the validator-set change of height {change.Header.Height} does not come after the one of {height}");
+            VerifyChange(change, genesis.ChainId, height, validators);
             height = change.Header.Height;
-            VerifyHeader(change.Header, change.Certificate, genesis.ChainId, validators);
-            if (change.Next.Hash == validators.Hash || change.Header.NextValidatorSetHash != change.Next.Hash)
-                throw new ProofException($"the header of height {change.Header.Height} does not change to the validator set given");
             validators = change.Next;
         }
 
@@ -107,7 +86,7 @@ public sealed record ProofFile(
         }
 
         // These entries rest on the state entries, which are all verified by now.
-        var facts = new ProvenFacts(this);
+        var facts = new ProvenFacts(this, validators);
         foreach (var said in Entries.OfType<ProofEntry.Said>()) facts.DocumentOf(said);
         foreach (var anchored in Entries.OfType<ProofEntry.Anchored>()) facts.AnchorOf(anchored);
         return facts;
@@ -145,6 +124,20 @@ public sealed record ProofFile(
         reader.Hash();
         reader.End();
         return new ProofFile(header, certificate, changes, entries);
+    }
+
+    private static void VerifyChange(ValidatorSetChange change, string chainId, ulong trustedHeight, ValidatorSet trusted)
+    {
+        var height = change.Header.Height;
+        var validators = change.Skip?.Validators ?? trusted;
+        VerifyHeader(change.Header, change.Certificate, chainId, validators);
+        if (change.Next.Hash == validators.Hash || change.Header.NextValidatorSetHash != change.Next.Hash)
+            throw new ProofException($"the header of height {height} does not change to the validator set given");
+        if (change.Skip is not { } skip) return;
+        if (skip.TrustedHeight != trustedHeight)
+            throw new ProofException($"the change of height {height} skips from {skip.TrustedHeight}, not {trustedHeight}");
+        if (!SetSkip.IsVouchedFor(change.Certificate, validators, trusted))
+            throw new ProofException($"the signers of height {height} hold at most a third of the last trusted set's power");
     }
 
     private static void VerifyHeader(BlockHeader header, CommitCertificate certificate, string chainId, ValidatorSet validators)

@@ -1,4 +1,5 @@
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Governance;
@@ -15,7 +16,13 @@ namespace Vivim.Protocol.Proofs;
 /// </summary>
 public sealed class ProvenFacts
 {
-    internal ProvenFacts(ProofFile file) => File = file;
+    private readonly ValidatorSet validators;
+
+    internal ProvenFacts(ProofFile file, ValidatorSet validators)
+    {
+        File = file;
+        this.validators = validators;
+    }
 
     /// <summary>The verified file. Save its bytes to show the proof to somebody else.</summary>
     public ProofFile File { get; }
@@ -27,6 +34,18 @@ public sealed class ProvenFacts
     /// The height of the header's parent. The proven receipts belong to that block, and the proven state is the state after it.
     /// </summary>
     public ulong Height => File.Header.Height - 1;
+
+    /// <summary>
+    /// Checks this proof against one that the caller trusts and knows to be recent. Under stake, old validators have
+    /// nothing left to lose, and could sign another history from the genesis.
+    /// </summary>
+    /// <exception cref="ProofException">The signers hold at most a third of the checkpoint's voting power.</exception>
+    public void RequireSignersOf(ProvenFacts checkpoint)
+    {
+        if (SetSkip.IsVouchedFor(File.Certificate, validators, checkpoint.validators)) return;
+        throw new ProofException(
+            $"its signers hold at most a third of the voting power at the checkpoint's height {checkpoint.Header.Height}");
+    }
 
     /// <summary>A state key's value; null when it is proven to have none.</summary>
     /// <exception cref="ProofException">The file holds no proof for this key.</exception>

@@ -23,7 +23,7 @@ public enum LedgerEventType : ushort
     /// </summary>
     EquivocationProven = 4,
 
-    /// <summary>The subject is jailed for equivocation, and leaves the validator set if it is still in it.</summary>
+    /// <summary>The subject is jailed: for equivocation, by a proposal, or for missing blocks.</summary>
     ValidatorJailed = 5,
 
     /// <summary>The actor, an authority, proposes a new voting power for the subject.</summary>
@@ -156,6 +156,63 @@ public enum LedgerEventType : ushort
 
     /// <summary>The actor's upgrade applies from the next height. The amount is its version, and the extra that height.</summary>
     Upgraded = 48,
+
+    /// <summary>The actor operates the subject, a new candidate. The amount is its commission.</summary>
+    CandidateRegistered = 49,
+
+    /// <summary>The actor has changed the subject's commission to the amount.</summary>
+    CommissionSet = 50,
+
+    /// <summary>The actor has bonded the amount with the subject. The extra is the shares that it now holds.</summary>
+    Delegated = 51,
+
+    /// <summary>The actor unbonds the amount from the subject. The extra is the shares that it still holds.</summary>
+    Undelegated = 52,
+
+    /// <summary>The actor has collected the amount that has unbonded from the subject.</summary>
+    Withdrawn = 53,
+
+    /// <summary>The actor has ended the subject's jailing.</summary>
+    Unjailed = 54,
+
+    /// <summary>The subject has lost the amount. The extra is the id of the proposal, or 0 for a double signature.</summary>
+    Slashed = 55,
+
+    /// <summary>An appeal has returned the amount to the subject's pools. The extra is the slash's proposal.</summary>
+    SlashRefunded = 56,
+
+    /// <summary>The amount in the subject's escrow goes to the treasury. The extra is the slash's proposal.</summary>
+    SlashForfeited = 57,
+
+    /// <summary>The subject has earned the amount in this epoch. The extra is the actor's commission from it.</summary>
+    RewardsIssued = 58,
+
+    /// <summary>The actor's switch applies. The amount is the policy, and the extra its first height.</summary>
+    VotingPowerSwitched = 59,
+
+    /// <summary>The actor's switch is dropped, because too few candidates are left. The amount is the policy.</summary>
+    SwitchDropped = 60,
+
+    /// <summary>
+    /// An election has changed the set from the height in the extra. The target is its hash, the amount its size, and the
+    /// actor its strongest member.
+    /// </summary>
+    ValidatorsElected = 61,
+
+    /// <summary>
+    /// The actor claims the domain whose hash is the target, or none if that is zero. The amount is the time until which it
+    /// is verified already.
+    /// </summary>
+    DomainClaimed = 62,
+
+    /// <summary>The subject's domain is verified until the time in the amount. The target is the hash of its last two labels.</summary>
+    DomainAttested = 63,
+
+    /// <summary>The actor has linked the subject, a did:key.</summary>
+    KeyLinked = 64,
+
+    /// <summary>The actor has unlinked the subject.</summary>
+    KeyUnlinked = 65,
 }
 
 /// <summary>

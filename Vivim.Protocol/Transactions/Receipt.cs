@@ -136,6 +136,75 @@ public enum ReceiptCode : ushort
 
     /// <summary>The proposal has ended before its cancellation was executed.</summary>
     CancelTooLate = 43,
+
+    /// <summary>The key is no candidate.</summary>
+    CandidateUnknown = 44,
+
+    /// <summary>The key is a candidate already.</summary>
+    CandidateExists = 45,
+
+    /// <summary>The chain lists 1,024 candidates.</summary>
+    TooManyCandidates = 46,
+
+    /// <summary>The amount is below minSelfStake, or worth less than one share.</summary>
+    StakeTooLow = 47,
+
+    /// <summary>The sender has less than that with the candidate.</summary>
+    NotEnoughStake = 48,
+
+    /// <summary>The candidate takes no delegations, because its operator's own stake is too low.</summary>
+    PoolClosed = 49,
+
+    /// <summary>The pool was slashed to nothing.</summary>
+    PoolEmpty = 50,
+
+    /// <summary>The validator has signed twice. That cannot be undone.</summary>
+    Tombstoned = 51,
+
+    /// <summary>The sender has stake with 16 candidates, or 64 amounts that are unbonding.</summary>
+    TooManyDelegations = 52,
+
+    /// <summary>Nothing has finished unbonding yet.</summary>
+    StillUnbonding = 53,
+
+    /// <summary>Nothing of the sender is unbonding.</summary>
+    NothingToWithdraw = 54,
+
+    /// <summary>The sender is not the candidate's operator.</summary>
+    NotTheOperator = 55,
+
+    /// <summary>The validator is not in jail.</summary>
+    NotJailed = 56,
+
+    /// <summary>A jailing lasts at least until the next epoch.</summary>
+    StillJailed = 57,
+
+    /// <summary>A commission is at most 20 %, and rises by at most 1 % in an epoch.</summary>
+    CommissionTooHigh = 58,
+
+    /// <summary>Too few candidates are eligible for an election by stake.</summary>
+    TooFewCandidates = 59,
+
+    /// <summary>A slash of the validator is in escrow, or 64 slashes are.</summary>
+    SlashPending = 60,
+
+    /// <summary>The proposal has no slash in escrow, or the time for an appeal is over.</summary>
+    SlashUnknown = 61,
+
+    /// <summary>The authorities cannot change validators that stake elects.</summary>
+    ElectedByStake = 62,
+
+    /// <summary>The sender claims no domain.</summary>
+    DomainUnknown = 63,
+
+    /// <summary>The sender has linked the key.</summary>
+    AlreadyLinked = 64,
+
+    /// <summary>The sender has linked 8 keys.</summary>
+    TooManyLinks = 65,
+
+    /// <summary>The sender has not linked the key.</summary>
+    LinkUnknown = 66,
 }
 
 /// <summary>

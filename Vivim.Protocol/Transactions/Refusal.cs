@@ -92,7 +92,7 @@ public enum RefusalReason
     /// <summary>The sender's balance does not cover this transaction and its earlier ones.</summary>
     BalanceTooLow,
 
-    /// <summary>The fee of a transfer or a proposal is below the parameter minFee.</summary>
+    /// <summary>The fee of an action that spends tokens is below the parameter minFee.</summary>
     FeeTooLow,
 
     /// <summary>The parameter is unknown or fixed, or its value is out of bounds.</summary>

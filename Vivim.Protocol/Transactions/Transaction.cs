@@ -135,6 +135,16 @@ public sealed record Transaction(
             { VoteOnProposal: { } message } => VoteOnProposalAction.Decode(message, out action),
             { ExecuteProposal: { } message } => ExecuteProposalAction.Decode(message, out action),
             { SignalUpgrade: { } message } => SignalUpgradeAction.Decode(message, out action),
+            { RegisterCandidate: { } message } => RegisterCandidateAction.Decode(message, out action),
+            { SetCommission: { } message } => SetCommissionAction.Decode(message, out action),
+            { Delegate: { } message } => DelegateAction.Decode(message, out action),
+            { Undelegate: { } message } => UndelegateAction.Decode(message, out action),
+            { Withdraw: not null } => WithdrawAction.Decode(out action),
+            { Unjail: { } message } => UnjailAction.Decode(message, out action),
+            { ClaimDomain: { } message } => ClaimDomainAction.Decode(message, out action),
+            { AttestDomains: { } message } => AttestDomainsAction.Decode(message, out action),
+            { LinkKey: { } message } => LinkKeyAction.Decode(message, out action),
+            { UnlinkKey: { } message } => UnlinkKeyAction.Decode(message, out action),
             _ => Refusal.Malformed("the body names no action: set one"),
         };
     }

@@ -15,21 +15,30 @@ namespace Vivim.Simulator.Clients;
 internal sealed class Voters
 {
     private const int Pause = 100;
-    private const ulong ActionsEach = 30;
+    private const ulong GovernanceActions = 30;
+
+    /// <summary>Enough for a slash and its appeal, one after the other.</summary>
+    private const ulong StakeActions = 60;
+
     private const ulong ExpiryHeight = 5_000;
 
     private readonly World world;
     private readonly SeededRandom random;
     private readonly List<Node> nodes;
-    private readonly GovernanceTraffic traffic;
+    private readonly Func<PublicKey, long, Protocol.V1.TransactionBody> draw;
+    private readonly ulong actionsEach;
     private int active;
 
-    public Voters(World world, GovernanceModel model, int validators)
+    public Voters(World world, GovernanceModel model, int validators, bool hasStake)
     {
         this.world = world;
         random = world.Stream(7);
         nodes = [.. world.Nodes.Take(validators).Where(node => node.Traitor is null)];
-        traffic = new GovernanceTraffic(model, [.. world.Keys.Take(validators).Select(key => key.PublicKey)], random);
+        var keys = world.Keys.Take(validators).Select(key => key.PublicKey).ToList();
+        draw = hasStake
+            ? new StakeTraffic(model, keys, keys.FindAll(world.Oracle.IsLiar), random).Draw
+            : new GovernanceTraffic(model, keys, random).Draw;
+        actionsEach = hasStake ? StakeActions : GovernanceActions;
         active = nodes.Count;
         foreach (var node in nodes) world.Agenda.After(Pause, () => Begin(ValidatorKeys.Real(node.Index), nonce: 0));
     }
@@ -38,13 +47,13 @@ internal sealed class Voters
 
     private void Begin(SigningKey key, ulong nonce)
     {
-        if (nonce == ActionsEach)
+        if (nonce == actionsEach)
         {
             active--;
             return;
         }
 
-        var body = traffic.Draw(key.PublicKey, world.Time);
+        var body = draw(key.PublicKey, world.Time);
         body.ChainId = Traffic.ChainId;
         body.Sender = Did.OfKey(key.PublicKey).ToString();
         body.Nonce = nonce;

@@ -65,6 +65,9 @@ internal enum FaultKind
     /// <summary>No fault: the chain has tokens, and its validators trade, propose and vote.</summary>
     Governance,
 
+    /// <summary>No fault: as <see cref="Governance"/>, and they also bond, slash and switch the voting power.</summary>
+    Stake,
+
     /// <summary>Byzantine: votes differently to different validators.</summary>
     Equivocate,
 

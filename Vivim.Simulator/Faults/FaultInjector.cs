@@ -15,7 +15,7 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
     public void Schedule()
     {
         var injected = plan.Faults.Where(
-            fault => !fault.IsByzantine && fault.Kind is not (FaultKind.SetChange or FaultKind.Governance));
+            fault => !fault.IsByzantine && fault.Kind is not (FaultKind.SetChange or FaultKind.Governance or FaultKind.Stake));
         foreach (var fault in injected)
         {
             world.Agenda.At(fault.Start, () =>

@@ -28,10 +28,13 @@ internal sealed record FaultPlan(int Validators, ulong Heights, long WildTime, H
     public Fault? SetChange => Faults.FirstOrDefault(fault => fault.Kind == FaultKind.SetChange);
 
     /// <summary>Whether the validators trade, propose and vote.</summary>
-    public bool HasGovernance => Faults.Any(fault => fault.Kind == FaultKind.Governance);
+    public bool HasGovernance => Faults.Any(fault => fault.Kind is FaultKind.Governance or FaultKind.Stake);
+
+    /// <summary>Whether they also bond and slash.</summary>
+    public bool HasStake => Faults.Any(fault => fault.Kind == FaultKind.Stake);
 
     /// <summary>Nothing goes wrong.</summary>
-    public bool IsCalm => Faults.All(fault => fault.Kind is FaultKind.SetChange or FaultKind.Governance);
+    public bool IsCalm => Faults.All(fault => fault.Kind is FaultKind.SetChange or FaultKind.Governance or FaultKind.Stake);
 
     /// <summary>Nodes that lie.</summary>
     public IEnumerable<int> Liars => Faults.Where(fault => fault.IsByzantine).Select(fault => fault.Node).Distinct().Order();

@@ -66,11 +66,11 @@ internal static class PlanMaker
     }
 
     /// <summary>Adds governance to a plan. It replaces changes of the set, whose transactions have the validators' nonces.</summary>
-    public static FaultPlan AddGovernance(FaultPlan plan) => plan with
+    public static FaultPlan AddGovernance(FaultPlan plan, bool hasStake = false) => plan with
     {
         Faults =
         [
-            new Fault(FaultKind.Governance, 0, 0, 0, 0),
+            new Fault(hasStake ? FaultKind.Stake : FaultKind.Governance, 0, 0, 0, 0),
             .. plan.Faults.Where(fault => fault.Kind != FaultKind.SetChange && fault.Node < plan.Validators),
         ],
     };

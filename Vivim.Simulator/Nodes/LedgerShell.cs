@@ -42,8 +42,8 @@ internal sealed class LedgerShell
 
     public SenderState Sender(Transaction transaction) => new SenderStates(ledger.State, ledger.Tip).Of(transaction);
 
-    public Block Assemble(uint round, long time, IReadOnlyList<Evidence> evidence) =>
-        ledger.Assemble(Candidates(), evidence, round, time, node.Key.PublicKey);
+    public Block Assemble(uint round, long time, IReadOnlyList<Evidence> evidence, CommitCertificate? parentCertificate = null) =>
+        ledger.Assemble(Candidates(), evidence, round, time, node.Key.PublicKey, parentCertificate);
 
     /// <summary>Where a transaction has been included, or null.</summary>
     public bool IsCommitted(in Hash256 id) => node.ChainFile.Find(id) is not null;

@@ -156,7 +156,7 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
         var answer = InThisIncarnation(() => Feed(new ValidatorInput.Built(build.Round, node.BlockFile.Own(build.Height, build.Round)!)));
         if (node.BlockFile.Own(build.Height, build.Round) is not null) world.Agenda.After(1, answer);
         else if (node.Ledger.Tip.Height + 1 == build.Height)
-            Store(node.Ledger.Assemble(build.Round, build.TimeMs, build.Evidence), isOwn: true, answer);
+            Store(node.Ledger.Assemble(build.Round, build.TimeMs, build.Evidence, build.ParentCertificate), isOwn: true, answer);
     }
 
     private void Judge(Block block)

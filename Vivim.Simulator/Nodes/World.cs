@@ -31,6 +31,7 @@ internal sealed class World
     private readonly Dictionary<PublicKey, int> numbers;
     private readonly Dictionary<TransactionEnvelope, Transaction> signedHere = [];
 
+    /// <param name="stakeLiars">On a chain with stake, how many validators lie. Otherwise null.</param>
     public World(
         ulong seed,
         int nodes,
@@ -38,7 +39,8 @@ internal sealed class World
         Authorities? authorities,
         bool realSignatures,
         bool keepsText,
-        bool hasTokens = false)
+        bool hasTokens = false,
+        int? stakeLiars = null)
     {
         Seed = seed;
         this.authorities = authorities;
@@ -55,6 +57,7 @@ internal sealed class World
             Parameters = new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 1_500 },
             Tokens = hasTokens ? GovernanceTraffic.Allocate(Keys.Take(powers.Count).Select(key => key.PublicKey)) : null,
         };
+        if (stakeLiars is { } liars && Genesis.Tokens is { } tokens) Genesis = StakeTraffic.Prepare(Genesis, tokens, liars, Stream(8));
         Network = new SimulatedNetwork(Agenda, Stream(1), nodes, (from, to, message) => Nodes![to].OnMessage(from, message));
         Oracle = new SafetyOracle(
             new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]),

@@ -22,6 +22,9 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
 
     public IReadOnlyList<Member> MembersAt(ulong height) => schedule.At(height);
 
+    /// <inheritdoc cref="MemberSchedule.ReplaceLast"/>
+    public void ReplaceLastMembers(IReadOnlyList<Member> members) => schedule.ReplaceLast(members);
+
     /// <summary>A node says that a block is final.</summary>
     /// <returns>What it disagrees with, or null.</returns>
     public Disagreement? Commit(string who, ulong height, byte[] bytes, byte[] certificateBytes, StateRoots roots, SafetyOracle oracle)

@@ -30,6 +30,7 @@ internal sealed class GovernanceModel
     {
         var tokens = Invariant.Present(genesis.Tokens, "the model is for a chain with tokens");
         Accounts = new TokenAccounts(tokens);
+        Elections = new ElectionModel(genesis, Accounts, outcomes);
         RulesVersion = genesis.RulesVersion;
         parameters = Flatten(genesis.Parameters, tokens.Parameters);
     }
@@ -48,40 +49,49 @@ internal sealed class GovernanceModel
 
     public TokenAccounts Accounts { get; }
 
+    public ElectionModel Elections { get; }
+
     public IReadOnlyList<ModelProposal> Proposals => proposals;
 
-    /// <summary>Every stage that a proposal has reached, and every outcome of an upgrade.</summary>
+    /// <summary>Every stage that a proposal has reached, and every outcome of an upgrade or of stake.</summary>
     public IReadOnlyList<string> Outcomes => outcomes;
 
     public ulong NextDeposit => parameters["minDeposit"] << (proposals.Count(proposal => proposal.IsOpen) / 8);
+
+    private ModelBlock Current => new(Height, nowMs, parameters);
 
     /// <summary>Executes the next block, and compares the results with a node's.</summary>
     /// <param name="read">Reads the node's state after the block.</param>
     public void Check(
         Block block,
-        IReadOnlyList<Member> members,
-        IReadOnlyList<Member> nextMembers,
+        Func<ulong, IReadOnlyList<Member>> membersAt,
         IReadOnlyList<Receipt> receipts,
         Func<byte[], byte[]?> read)
     {
         Height = block.Header.Height;
         nowMs = block.Header.TimeMs;
         Require(block.Header.RulesVersion == RulesVersion, $"has rules-version {block.Header.RulesVersion}");
+        Elections.Punish(block, Current);
         foreach (var (envelope, receipt) in block.Transactions.Zip(receipts))
         {
             if (!Transaction.TryDecode(envelope, out var transaction, out _)) continue;
             if (transaction.Fee > 0) Accounts.Move($"{transaction.Sender}", TokenAccounts.Treasury, transaction.Fee);
-            var expected = Execute(transaction, members) ?? receipt.Code;
+            var expected = Execute(transaction, membersAt(Height)) ?? receipt.Code;
             Require(receipt.Code == expected, $"gives {receipt.Code} and not {expected} for {transaction.Action}");
         }
 
+        var appealed = proposals.Where(proposal => proposal.IsOpen)
+            .Select(proposal => proposal.Content.Action)
+            .OfType<GovernanceAction.AppealSlash>();
+        Elections.Finish(block, Current, membersAt, appealed.Select(appeal => appeal.ProposalId).ToHashSet());
         foreach (var change in scheduled.Where(change => change.Height == Height + 1))
         {
             parameters = new Dictionary<string, ulong>(parameters) { [change.Name] = change.Value };
         }
 
         scheduled.RemoveAll(change => change.Height == Height + 1);
-        if (plan is { } due && due.Height == Height + 1) Decide(due, nextMembers);
+        if (plan is { } due && due.Height == Height + 1) Decide(due, membersAt(Height + 1));
+        Elections.Stake.Compare(read, Height);
         Accounts.Compare(read, Height);
         CompareParameters(read);
     }
@@ -93,7 +103,7 @@ internal sealed class GovernanceModel
     private static Dictionary<string, ulong> Flatten(ChainParameters chain, GovernanceParameters governance) =>
         new(ListValues(chain).Concat(ListValues(governance)), StringComparer.Ordinal);
 
-    /// <returns>Null for an action that is none of governance.</returns>
+    /// <returns>Null for an action that is none of governance or stake.</returns>
     private ReceiptCode? Execute(Transaction transaction, IReadOnlyList<Member> members)
     {
         var sender = transaction.Sender;
@@ -122,15 +132,16 @@ internal sealed class GovernanceModel
                 signals[sender.Key] = signal.Version;
                 return ReceiptCode.Ok;
             default:
-                return null;
+                return Elections.Stake.Execute(transaction, Current);
         }
     }
 
     private ReceiptCode Propose(Did sender, SubmitProposalAction content, IReadOnlyList<Member> members)
     {
         var open = proposals.FindAll(proposal => proposal.IsOpen);
-        if (open.Count >= (content.IsExpedited ? 72 : 64)) return ReceiptCode.TooManyProposals;
-        if (open.Count(proposal => proposal.Proposer == sender) >= (content.IsExpedited ? 5 : 4))
+        var hasReserve = content.IsExpedited && members.Any(member => member.Key == sender.Key);
+        if (open.Count >= (hasReserve ? 72 : 64)) return ReceiptCode.TooManyProposals;
+        if (open.Count(proposal => proposal.Proposer == sender) >= (hasReserve ? 5 : 4))
         {
             return ReceiptCode.TooManyProposals;
         }
@@ -146,7 +157,7 @@ internal sealed class GovernanceModel
             GovernanceAction.ChangeParameter change =>
                 TrySchedule(change) is null ? ReceiptCode.ParametersConflict : ReceiptCode.Ok,
             GovernanceAction.Upgrade upgrade when upgrade.Version != RulesVersion + 1 => ReceiptCode.UpgradeImpossible,
-            _ => ReceiptCode.Ok,
+            _ => Elections.Rehearse(content.Action, Current) ?? ReceiptCode.Ok,
         };
         if (code != ReceiptCode.Ok) return code;
         Accounts.Move($"{sender}", TokenAccounts.Deposits, content.Deposit);
@@ -170,15 +181,15 @@ internal sealed class GovernanceModel
         }
         else
         {
-            Move(proposal, Run(proposal.Content.Action) ? Stage.Executed : Stage.Failed);
+            Move(proposal, Run(proposal) ? Stage.Executed : Stage.Failed);
         }
 
         return ReceiptCode.Ok;
     }
 
-    private bool Run(GovernanceAction action)
+    private bool Run(ModelProposal proposal)
     {
-        switch (action)
+        switch (proposal.Content.Action)
         {
             case GovernanceAction.ChangeParameter change:
                 if (TrySchedule(change) is not { } changes) return false;
@@ -204,6 +215,8 @@ internal sealed class GovernanceModel
                 Accounts.Move(TokenAccounts.Deposits, $"{target.Proposer}", held);
                 Move(target, Stage.Cancelled);
                 return true;
+            case GovernanceAction.SwitchVotingPower or GovernanceAction.Slash or GovernanceAction.AppealSlash:
+                return Elections.Run(proposal, Current);
             default:
                 return true;
         }

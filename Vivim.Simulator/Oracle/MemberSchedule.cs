@@ -40,6 +40,9 @@ internal sealed class MemberSchedule(IReadOnlyList<Member> genesis)
         sets.Add(next);
     }
 
+    /// <summary>On a chain with tokens, the model of elections knows better what the last block has decided.</summary>
+    public void ReplaceLast(IReadOnlyList<Member> members) => sets[^1] = [.. members];
+
     /// <summary>The hash that headers commit to.</summary>
     public static Hash256 Hash(IReadOnlyList<Member> members)
     {

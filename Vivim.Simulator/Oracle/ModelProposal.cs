@@ -25,6 +25,11 @@ internal sealed class ModelProposal(
 
     public ulong Id => id;
 
+    /// <summary>The height at which it was proposed.</summary>
+    public ulong Height => height;
+
+    public long GraceMs => (long)Math.Max(parameters["graceMs"], 30 * parameters["blockIntervalMs"]);
+
     public Did Proposer => proposer;
 
     public SubmitProposalAction Content => content;
@@ -42,7 +47,8 @@ internal sealed class ModelProposal(
 
     private bool IsFast => content.IsExpedited && HasTwoThirds;
 
-    private bool NeedsTwoThirds => content.Action is GovernanceAction.Upgrade
+    private bool NeedsTwoThirds =>
+        content.Action is GovernanceAction.Upgrade or GovernanceAction.Slash or GovernanceAction.SwitchVotingPower
         || (content.Action is GovernanceAction.ChangeParameter change && GovernanceModel.OwnParameters.Contains(change.Name));
 
     public bool IsElector(Did did) => electorate.Any(member => Did.OfKey(member.Key) == did);
@@ -52,8 +58,7 @@ internal sealed class ModelProposal(
     public bool TakesVotes(ulong atHeight, long nowMs) =>
         Stage == Stage.Voting && (nowMs < votingEndMs || atHeight < height + 3);
 
-    public bool HasLapsed(long nowMs) =>
-        nowMs >= votingEndMs + TimelockMs + (long)Math.Max(parameters["graceMs"], 30 * parameters["blockIntervalMs"]);
+    public bool HasLapsed(long nowMs) => nowMs >= votingEndMs + TimelockMs + GraceMs;
 
     public bool IsDue(ulong atHeight, long nowMs)
     {

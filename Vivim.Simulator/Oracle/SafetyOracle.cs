@@ -90,7 +90,8 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     {
         var height = block.Header.Height;
         if (Governance is null || Disagreement is not null || height <= Governance.Height) return;
-        Governance.Check(block, MembersAt(height), MembersAt(height + 1), receipts, read);
+        Governance.Check(block, MembersAt, receipts, read);
+        chain.ReplaceLastMembers(Governance.Elections.Scheduled);
     }
 
     /// <summary>A correct validator holds this many messages, votes and blocks.</summary>

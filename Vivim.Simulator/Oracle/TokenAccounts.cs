@@ -6,7 +6,7 @@ using Vivim.Protocol.State;
 namespace Vivim.Simulator.Oracle;
 
 /// <summary>
-/// Double-entry accounts of all tokens. They can only move from one account to another, so a state that has the same
+/// Double-entry accounts of all tokens. Apart from issuance they only move between accounts, so a state with the same
 /// balances has the same supply.
 /// </summary>
 internal sealed class TokenAccounts
@@ -17,7 +17,6 @@ internal sealed class TokenAccounts
     private const long WindowMs = 30L * 24 * 60 * 60 * 1_000;
 
     private readonly SortedDictionary<string, ulong> balances = new(StringComparer.Ordinal);
-    private readonly ulong supply;
     private long? windowStartMs;
     private ulong treasuryAtStart;
     private ulong spent;
@@ -26,10 +25,19 @@ internal sealed class TokenAccounts
     {
         balances[Treasury] = allocation.Treasury;
         foreach (var account in allocation.Accounts) balances[account.Did] = account.Amount;
-        supply = balances.Values.Aggregate(0UL, (sum, balance) => sum + balance);
+        Supply = balances.Values.Aggregate(0UL, (sum, balance) => sum + balance);
     }
 
+    public ulong Supply { get; private set; }
+
     public ulong this[string account] => balances.GetValueOrDefault(account);
+
+    /// <summary>Makes new tokens in the treasury.</summary>
+    public void Issue(ulong amount)
+    {
+        Supply += amount;
+        balances[Treasury] += amount;
+    }
 
     public void Move(string from, string to, ulong amount)
     {
@@ -59,7 +67,7 @@ internal sealed class TokenAccounts
     public void Compare(Func<byte[], byte[]?> read, ulong height)
     {
         var totals = new CanonicalReader(read(GovernanceKey.Treasury));
-        Require("the supply", totals.U64(), supply);
+        Require("the supply", totals.U64(), Supply);
         Require(Treasury, totals.U64(), this[Treasury]);
         foreach (var (account, balance) in balances)
         {

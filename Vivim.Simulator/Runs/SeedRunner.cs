@@ -21,6 +21,9 @@ internal sealed record RunSettings(
 {
     /// <summary>Whether the validators also trade, propose and vote.</summary>
     public bool Governance { get; init; }
+
+    /// <summary>Whether they also bond, slash and switch the voting power.</summary>
+    public bool Stake { get; init; }
 }
 
 /// <summary>Runs many seeds, each on one thread, as many at once as there are processors.</summary>
@@ -74,7 +77,7 @@ internal sealed class SeedRunner(RunSettings settings)
     {
         if (settings.Plan is { } written) return written;
         var drawn = PlanMaker.Draw(seed, settings.Validators, settings.Heights, settings.Byzantine, settings.SetChanges);
-        return settings.Governance ? PlanMaker.AddGovernance(drawn) : drawn;
+        return settings.Governance || settings.Stake ? PlanMaker.AddGovernance(drawn, settings.Stake) : drawn;
     }
 
     private void Count(ulong seed, SimulationResult result)

@@ -20,7 +20,7 @@ internal sealed record SimulationResult(
     long TraceLength,
     IReadOnlyList<string> Trace)
 {
-    /// <summary>What became of proposals and upgrades.</summary>
+    /// <summary>What became of proposals, upgrades and stake.</summary>
     public IReadOnlyList<string> Outcomes { get; init; } = [];
 }
 
@@ -54,7 +54,8 @@ internal sealed class Simulation
         this.plan = plan;
         var authorities = plan.SetChange is null ? null : Authorities.Of(plan.Validators);
         var powers = PlanMaker.Powers(seed, plan.Validators, plan.Honesty);
-        world = new World(seed, plan.Nodes, powers, authorities, realSignatures, keepsText, plan.HasGovernance);
+        int? stakeLiars = plan.HasStake ? plan.Liars.Count() : null;
+        world = new World(seed, plan.Nodes, powers, authorities, realSignatures, keepsText, plan.HasGovernance, stakeLiars);
         injector = new FaultInjector(world, plan);
         world.Oracle.AllowsForks = plan.Honesty == Honesty.TooManyLiars;
         Traitor.Assign(world, plan);
@@ -64,7 +65,7 @@ internal sealed class Simulation
         crowd = new Crowd(world, plan.Validators, Pause);
         if (plan.SetChange is { } change) governors = new Governors(world, plan.Validators, change.Start);
         if (world.Story is { } story) cast = new Cast(world, story, plan.Validators);
-        if (world.Oracle.Governance is { } model) voters = new Voters(world, model, plan.Validators);
+        if (world.Oracle.Governance is { } model) voters = new Voters(world, model, plan.Validators, plan.HasStake);
     }
 
     public World World => world;
@@ -151,6 +152,8 @@ internal sealed class Simulation
     {
         if (world.Oracle.Height > lastHeight) (lastHeight, lastProgress) = (world.Oracle.Height, world.Agenda.Now);
         var limit = world.Genesis.Parameters.EmptyBlockIntervalMs + 2 * world.Timeouts.Propose.TotalMilliseconds;
+        if (world.Oracle.Governance?.Elections.HasJailedAbsent == true)
+            throw new ViolationException("participation", "nothing goes wrong, but a validator is jailed as absent");
         if (world.Agenda.Now - lastProgress > limit)
             throw new ViolationException("stall", $"nothing goes wrong, but {limit} ms after height {lastHeight} there is no next one");
     }

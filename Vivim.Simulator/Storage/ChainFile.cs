@@ -37,7 +37,7 @@ internal sealed class ChainFile : IChainStore
         [.. positions.Keys.Where(id => id.CompareTo(lowest) >= 0).Order().Take(limit)];
 
     public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) =>
-        [.. setChanges.Where(entry => entry.Height < height).Select(entry => entry.Change)];
+        SetChangePath.Collect(height, below => setChanges.FindLast(entry => entry.Height < below).Change);
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)
     {

@@ -99,8 +99,11 @@ public sealed class SnapshotFolder
     {
         if (chain.Heights().Oldest > draft.Height) throw new SnapshotException($"the block of height {draft.Height} is no longer kept");
         if (chain.Read(draft.Height) is not { } block || chain.Read(draft.Height + 1) is not { } next) return false;
-        var proof = new ProofFile(
-            Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), chain.SetChangesBelow(draft.Height + 1), []);
+
+        // The path leads through the base block's own set, so that the receiver can verify and prove that block too.
+        var ofBase = chain.SetChangesBelow(draft.Height + 1).Where(change => change.Header.Height == draft.Height);
+        var path = chain.SetChangesBelow(draft.Height).Concat(ofBase.Select(change => change with { Skip = null }));
+        var proof = new ProofFile(Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), [.. path], []);
         var manifest = new SnapshotManifest(proof, block, draft.Chunks);
         if (draft.Chunks.Root.Hash != manifest.StateRoot)
             throw new SnapshotException(

@@ -49,7 +49,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
             "SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
         readEvents = connection.Statement("SELECT events FROM blocks WHERE height = $0", 1);
         find = connection.Statement("SELECT height, position FROM transactions WHERE id = $0", 1);
-        setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height", 1);
+        setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height DESC LIMIT 1", 1);
         blockSummaries =
             connection.Statement("SELECT height, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
         sectionSummaries = connection.Statement(
@@ -124,19 +124,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
 
     public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height)
     {
-        var changes = new List<ValidatorSetChange>();
-        lock (gate)
-        {
-            using var rows = setChanges.With((long)height).ExecuteReader();
-            while (rows.Read())
-            {
-                var decoder = new CanonicalReader(rows.GetFieldValue<byte[]>(0));
-                changes.Add(ValidatorSetChange.Decode(ref decoder));
-                decoder.End();
-            }
-        }
-
-        return changes;
+        lock (gate) return SetChangePath.Collect(height, FindSetChangeBelow);
     }
 
     public TransactionPosition? Find(Hash256 transactionId)
@@ -189,6 +177,18 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         blockSummaries.Dispose();
         sectionSummaries.Dispose();
         connection.Dispose();
+    }
+
+    private ValidatorSetChange? FindSetChangeBelow(ulong height)
+    {
+        using var row = setChanges.With((long)height).ExecuteReader();
+        if (!row.Read()) return null;
+        var decoder = new CanonicalReader(row.GetFieldValue<byte[]>(0));
+        var change = ValidatorSetChange.Decode(ref decoder);
+        decoder.End();
+        return change.Header.Height < height
+            ? change
+            : throw new MalformedException($"the set change of height {change.Header.Height} is stored below {height}");
     }
 
     private BlockRecord? ReadRecord(ulong height)

@@ -11,7 +11,7 @@ internal static class CompiledCode
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices", "Vivim.Actors",
-        "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Social", "Vivim.Messaging", "Vivim.Agents",
+        "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust", "Vivim.Social", "Vivim.Messaging", "Vivim.Agents",
         "Vivim.Chats", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 

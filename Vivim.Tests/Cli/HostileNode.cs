@@ -56,7 +56,7 @@ internal sealed class HostileNode : IAsyncDisposable
         AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
         MessagingReflection.Descriptor,
         ChatReflection.Descriptor,
-        GovernanceReflection.Descriptor,
+        GovernanceReflection.Descriptor, StakeReflection.Descriptor, TrustReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =

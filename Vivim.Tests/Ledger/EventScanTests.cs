@@ -88,8 +88,17 @@ public sealed class EventScanTests : IDisposable
 
         Assert.False(stranger.MayMatch(EventSummary.Merge([present, present])));
         Assert.True(stranger.MayMatch(older) && stranger.MayMatch(EventSummary.Merge([present, older, present])));
-        Assert.All(Enum.GetValues<LedgerEventType>(), type => Assert.InRange((int)type, 1, 63));
     }
+
+    [Fact]
+    public void No_summary_rules_out_an_event_of_any_type_although_types_share_its_bits() =>
+        Assert.All(Enum.GetValues<LedgerEventType>(), type =>
+        {
+            var happened = EventOf(1, 0, type, 1);
+            var summary = EventSummary.Of(StoredEvents.Encode([happened]));
+            EventFilter[] filters = [new([], [type]), new([happened.Actor], []), new([happened.Actor], [type], [happened.Subject])];
+            Assert.All(filters, filter => Assert.True(filter.MayMatch(EventSummary.Merge([summary, summary]))));
+        });
 
     [Fact]
     public void A_filter_that_matches_one_block_reads_that_one()

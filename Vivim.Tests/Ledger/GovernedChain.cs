@@ -1,6 +1,7 @@
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.Execution.Tokens;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -12,7 +13,7 @@ namespace Vivim.Tests.Ledger;
 /// <summary>
 /// A chain with tokens, whose validators have a power of 1 and 1,000 VIV each. Blocks are a second apart.
 /// </summary>
-internal sealed class GovernedChain
+internal class GovernedChain
 {
     public const ulong Viv = TokenAmount.UnitsPerViv;
     public const ulong Funds = 1_000 * Viv;
@@ -31,7 +32,12 @@ internal sealed class GovernedChain
 
     /// <param name="hasTokens">If not, the validators may allocate.</param>
     public GovernedChain(
-        int validators = 4, GovernanceParameters? terms = null, bool hasTokens = true, uint newestRules = ExecutionRules.Trial)
+        int validators = 4,
+        GovernanceParameters? terms = null,
+        bool hasTokens = true,
+        uint newestRules = ExecutionRules.Trial,
+        string votingPower = GenesisFile.ProofOfAuthority,
+        ChainParameters? parameters = null)
     {
         Validators = [.. Enumerable.Range(0, validators).Select(TestChain.ValidatorOf)];
         Allocation = new TokenAllocation
@@ -41,9 +47,12 @@ internal sealed class GovernedChain
             Parameters = terms ?? Terms,
         };
         Chain = new TestChain(
-            rulesVersion: 3, validators: TestChain.Validators(validators), tokens: hasTokens
-                ? Allocation
-                : null, newestRules: newestRules);
+            parameters,
+            rulesVersion: 3,
+            validators: TestChain.Validators(validators),
+            tokens: hasTokens ? Allocation : null,
+            newestRules: newestRules,
+            votingPower: votingPower);
     }
 
     public TestChain Chain { get; }

@@ -35,7 +35,7 @@ internal sealed class MemoryChainStore : IChainStore
         [.. positions.Keys.Where(id => id.CompareTo(lowest) >= 0).Order().Take(limit)];
 
     public IReadOnlyList<ValidatorSetChange> SetChangesBelow(ulong height) =>
-        [.. setChanges.Where(change => change.Header.Height < height)];
+        SetChangePath.Collect(height, below => setChanges.FindLast(change => change.Header.Height < below));
 
     public void Append(BlockRecord record, IReadOnlyList<Hash256> transactionIds, byte[] changes, ValidatorSetChange? setChange)
     {

@@ -30,9 +30,10 @@ internal sealed class TestChain
         IReadOnlyList<GenesisValidator>? validators = null,
         string chainId = ChainId,
         TokenAllocation? tokens = null,
-        uint newestRules = ExecutionRules.Newest)
+        uint newestRules = ExecutionRules.Newest,
+        string votingPower = GenesisFile.ProofOfAuthority)
     {
-        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId, Tokens = tokens };
+        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId, Tokens = tokens, VotingPower = votingPower };
         if (validators is not null) Genesis = Genesis with { Validators = validators };
         for (var i = 0; i < 10; i++) keys[ValidatorOf(i).Key.PublicKey] = ValidatorOf(i).Key;
         Chain = chain ?? new MemoryChainStore();

@@ -142,7 +142,7 @@ public sealed class TokenTests
             var block = governed.Chain.Assemble(
                 random.Shuffled(governed.Validators).Select(
                     sender => governed.Sign(sender, traffic.Draw(sender.Key.PublicKey, time))));
-            model.Check(block, members, members, governed.Chain.Commit(block).Receipts, governed.Chain.Ledger.State.Get);
+            model.Check(block, _ => members, governed.Chain.Commit(block).Receipts, governed.Chain.Ledger.State.Get);
         }
 
         Assert.NotEmpty(model.Outcomes);

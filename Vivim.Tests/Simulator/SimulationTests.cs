@@ -43,6 +43,17 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public void Stake_and_validator_sets_move_as_the_model_says_whatever_goes_wrong()
+    {
+        var settings = new RunSettings(
+            4, 8, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero);
+
+        var report = Run(settings with { Stake = true });
+
+        Assert.Superset(new HashSet<string> { "elected", "withdraw", "escrowed" }, report.Outcomes.Keys.ToHashSet());
+    }
+
+    [Fact]
     public void Where_nothing_goes_wrong_nothing_stalls_while_the_set_changes()
     {
         var plan = FaultPlan.Parse("n4,h20,t4000,b0,SetChange@500+0:0:0");

@@ -18,7 +18,7 @@ system_lint() {
 }
 
 system_node() {
-  install_debian gcc libc6-dev strace python3
+  install_debian gcc libc6-dev strace python3 dnsmasq-base
   run_system_tests Node
 }
 

@@ -2,8 +2,10 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Vivim.Cli.Output;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Input;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Governing;
@@ -33,6 +35,30 @@ internal static class GovernanceArguments
             return 0;
         },
     };
+
+    public static Argument<Did> Validator() => new("VALIDATOR")
+    {
+        Description = "Its did:key, as `vivim stake candidates` lists it",
+        CustomParser = static result => ValidatorCommands.ParseKey(result.Tokens[0].Value, result),
+    };
+
+    /// <summary>Reads a percentage as parts per million. The sign is required, so that nobody mistakes the unit.</summary>
+    public static ulong ParseShare(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if ((text == "0" ? 0 : ParsePercent(text)) is { } ppm) return ppm;
+        result.AddError($"'{text}' is not a share: write a percentage, such as 5% or 2.5%");
+        return 0;
+    }
+
+    /// <summary>Reads a source of voting power, and returns its name in a genesis.</summary>
+    public static string ParseVotingPower(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (GenesisFile.FindVotingPower(text) is { } name) return name;
+        result.AddError($"'{text}' is not authority, stake or reputation");
+        return "";
+    }
 
     /// <summary>Reads <c>WHO=VIV</c>.</summary>
     /// <exception cref="CommandFailedException">The text has another form.</exception>
@@ -67,7 +93,7 @@ internal static class GovernanceArguments
         return value ?? throw new CommandFailedException("BAD_PARAMETER", $"{name} takes {form}, not '{text}'");
     }
 
-    private static ulong ParseAmount(ArgumentResult result)
+    public static ulong ParseAmount(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
         if (TokenAmount.Parse(text) is { } units) return units;

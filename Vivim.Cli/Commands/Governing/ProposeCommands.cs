@@ -25,6 +25,9 @@ internal static class ProposeCommands
         OrderWorker(vivim, new("remove-worker", "Ask clusters to drain a worker"), order => new() { RemoveWorker = order }),
         Cancel(vivim),
         StopAgents(vivim),
+        SwitchVotingPower(vivim),
+        Slash(vivim),
+        Appeal(vivim),
     };
 
     private static Command ChangeParameter(CommandRunner vivim)
@@ -124,6 +127,54 @@ internal static class ProposeCommands
         vivim,
         new Command("stop-agents", "Ask clusters to stop their agents, in the fast lane"),
         (_, _, _) => Task.FromResult(new V1.SubmitProposal { Expedited = true, StopAgents = new() }));
+
+    private static Command SwitchVotingPower(CommandRunner vivim)
+    {
+        var policy = new Argument<string>("authority|stake|reputation")
+        {
+            Description = "Where the validators' power comes from",
+            CustomParser = GovernanceArguments.ParseVotingPower,
+        };
+        var height = Height();
+        var command = new Command("voting-power", "Switch the source of the voting power, at the end of an epoch") { policy, height };
+        return Propose(vivim, command, (context, _, _) => Task.FromResult(new V1.SubmitProposal
+        {
+            SwitchVotingPower = new()
+            {
+                Policy = context.Arguments.GetRequiredValue(policy) switch
+                {
+                    GenesisFile.ProofOfStake => V1.VotingPower.Stake,
+                    GenesisFile.Reputation => V1.VotingPower.Reputation,
+                    _ => V1.VotingPower.Authority,
+                },
+                Height = context.Arguments.GetValue(height),
+            },
+        }));
+    }
+
+    private static Command Slash(CommandRunner vivim)
+    {
+        var validator = GovernanceArguments.Validator();
+        var share = new Argument<ulong>("SHARE")
+        {
+            Description = "Up to 20% of its stake. 0% only jails, in the fast lane",
+            CustomParser = GovernanceArguments.ParseShare,
+        };
+        var command = new Command("slash", "Jail a validator, and move some of its stake into escrow") { validator, share };
+        return Propose(vivim, command, (context, _, _) => Task.FromResult(new V1.SubmitProposal
+        {
+            Expedited = context.Arguments.GetValue(share) == 0,
+            Slash = new() { Validator = $"{context.Arguments.GetValue(validator)}", Ppm = context.Arguments.GetValue(share) },
+        }));
+    }
+
+    private static Command Appeal(CommandRunner vivim)
+    {
+        var id = GovernanceArguments.ProposalId();
+        var command = new Command("appeal", "Undo the slash of a proposal, while it is in escrow") { id };
+        return Propose(vivim, command, (context, _, _) => Task.FromResult(
+            new V1.SubmitProposal { AppealSlash = new() { ProposalId = context.Arguments.GetValue(id) } }));
+    }
 
     private static Option<ulong> Height() =>
         new("--height") { Description = "The first height with the change, instead of the earliest", HelpName = "N" };

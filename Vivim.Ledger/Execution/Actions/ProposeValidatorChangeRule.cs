@@ -3,6 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
+using VotingPower = Vivim.Protocol.V1.VotingPower;
 
 namespace Vivim.Ledger.Execution.Actions;
 
@@ -23,6 +24,7 @@ internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorCh
     internal static ReceiptCode Settle(
         ValidatorProposal proposal, PublicKey proposer, ValidatorSet changed, Transaction transaction, BlockEffects block)
     {
+        if (block.Policy == VotingPower.Stake) return ReceiptCode.ElectedByStake;
         var key = StateKey.Proposal(proposer);
         ulong power = 0;
         foreach (var approval in proposal.Approvals) power += block.Authorities[block.Authorities.IndexOf(approval)].Power;
@@ -32,7 +34,7 @@ internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorCh
             return ReceiptCode.Ok;
         }
 
-        if (block.NeededSets >= block.Rules.MaxSetsByAuthorities) return ReceiptCode.ChangeImpossible;
+        if (!block.HasRoomForSet) return ReceiptCode.ChangeImpossible;
         if (block.State.Get(key) is not null) block.State.Set(key, null);
         if (proposal.Power > 0 && block.State.Get(StateKey.Jail(proposal.Validator)) is not null)
             block.State.Set(StateKey.Jail(proposal.Validator), null);

@@ -1,3 +1,5 @@
+using Vivim.Ledger.Execution.Elections;
+using Vivim.Ledger.Execution.Staking;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Transactions;
@@ -30,6 +32,10 @@ internal sealed class Enactment(ProposalRecord proposal, Transaction cause, Bloc
             { IsOpen: false } => ReceiptCode.ProposalEnded,
             _ => ReceiptCode.Ok,
         },
+        // An appeal that is proposed in time keeps the escrow until it has ended.
+        GovernanceAction.AppealSlash appeal => block.TimeMs < Slashing.FindEscrow(appeal.ProposalId, block)?.AppealEndMs
+            ? ReceiptCode.Ok
+            : ReceiptCode.SlashUnknown,
         _ => block.Rehearse(() => Run(action)),
     };
 
@@ -40,6 +46,10 @@ internal sealed class Enactment(ProposalRecord proposal, Transaction cause, Bloc
         GovernanceAction.Upgrade upgrade => Plan(upgrade),
         GovernanceAction.Pay pay => Pay(pay),
         GovernanceAction.Cancel cancel => Cancel(cancel),
+        GovernanceAction.SwitchVotingPower change =>
+            IsTooFar(change.Height) ? ReceiptCode.ScheduleImpossible : Election.Plan(change, Proposal.Id, block),
+        GovernanceAction.Slash slash => Slashing.Slash(slash, Proposal, block),
+        GovernanceAction.AppealSlash appeal => Slashing.Refund(appeal, Proposal, block),
         _ => PublishOrder(),
     });
 

@@ -65,6 +65,11 @@ public static class ParameterSchedule
             block.Emit(LedgerEventType.ParameterChanged, proposal, change.ProposalId, change.Value);
         }
 
+        if (parameters.Chain.MaxEvidenceAge > block.Parameters.MaxEvidenceAge)
+        {
+            block.State.Set(StakeKey.EvidenceFloor, new CanonicalWriter(8).U64(block.OldestEvidence).ToArray());
+        }
+
         Write(block.State, changes[due.Count..]);
         block.State.Set(StateKey.Parameters, block.Rules.Encode(parameters.Chain));
         block.State.SetParameters(parameters.Governance);

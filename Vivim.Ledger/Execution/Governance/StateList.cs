@@ -1,5 +1,6 @@
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Ledger.Execution.Governance;
 
@@ -25,4 +26,11 @@ internal static class StateList
         foreach (var item in items) encode(item, writer);
         state.Set(key, items.Count == 0 ? null : writer.ToArray());
     }
+
+    public static List<PublicKey> ReadKeys(this IStateReader state, byte[] key) => state.ReadList(key, DecodeKey);
+
+    public static void WriteKeys(this WriteSet state, byte[] key, IReadOnlyList<PublicKey> keys) =>
+        state.WriteList(key, keys, static (one, writer) => writer.Raw(one.Bytes));
+
+    public static PublicKey DecodeKey(ref CanonicalReader reader) => new(reader.Raw(PublicKey.Size));
 }

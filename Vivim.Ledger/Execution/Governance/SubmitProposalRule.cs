@@ -69,10 +69,10 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
         };
     }
 
-    /// <summary>A bare majority must not change the rules by which it is bound.</summary>
+    /// <summary>A bare majority must not change the rules by which it is bound, or remove its rivals.</summary>
     private static bool NeedsSupermajority(GovernanceAction action) => action switch
     {
-        GovernanceAction.Upgrade => true,
+        GovernanceAction.Upgrade or GovernanceAction.SwitchVotingPower or GovernanceAction.Slash => true,
         GovernanceAction.ChangeParameter change => ParameterRegistry.Find(change.Name) is { IsOfGovernance: true },
         _ => false,
     };

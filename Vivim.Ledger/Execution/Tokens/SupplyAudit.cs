@@ -1,4 +1,5 @@
 using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Staking;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Governance;
@@ -6,9 +7,15 @@ using Vivim.Protocol.State;
 
 namespace Vivim.Ledger.Execution.Tokens;
 
-/// <summary>Checks that balances, treasury and deposits add up to the supply.</summary>
+/// <summary>Checks that balances, treasury, deposits, pools and escrows add up to the supply.</summary>
 internal static class SupplyAudit
 {
+    private static readonly byte[] Tags =
+    [
+        GovernanceKey.BalanceTag, GovernanceKey.ProposalTag, GovernanceKey.Treasury[0],
+        StakeKey.CandidateTag, StakeKey.UnbondingTag, StakeKey.EscrowTag,
+    ];
+
     /// <summary>Checks a block by the keys that it has changed, so the cost does not grow with the accounts.</summary>
     /// <exception cref="BrokenInvariantException">The block has made or lost tokens.</exception>
     public static void CheckChanges(IStateReader parent, IReadOnlyDictionary<byte[], byte[]?> changes, ulong height)
@@ -16,7 +23,7 @@ internal static class SupplyAudit
         var surplus = Int128.Zero;
         foreach (var (key, value) in changes)
         {
-            if (HoldsTokens(key)) surplus += Count(key, value) - Count(key, parent.Get(key));
+            if (Tags.AsSpan().Contains(key[0])) surplus += Count(key, value) - Count(key, parent.Get(key));
         }
 
         Require(surplus, height);
@@ -26,13 +33,9 @@ internal static class SupplyAudit
     /// <exception cref="BrokenInvariantException">The tokens do not add up.</exception>
     public static void CheckState(LedgerState state)
     {
-        byte[][] prefixes = [[GovernanceKey.BalanceTag], [GovernanceKey.ProposalTag], GovernanceKey.Treasury];
-        var rows = prefixes.SelectMany(prefix => state.RangeAt(state.Height, prefix, after: [], int.MaxValue));
+        var rows = Tags.SelectMany(tag => state.RangeAt(state.Height, [tag], after: [], int.MaxValue));
         Require(rows.Aggregate(Int128.Zero, (sum, row) => sum + Count(row.Key, row.Value)), state.Height);
     }
-
-    private static bool HoldsTokens(byte[] key) =>
-        key[0] is GovernanceKey.BalanceTag or GovernanceKey.ProposalTag || key[0] == GovernanceKey.Treasury[0];
 
     /// <summary>The supply counts against the tokens, so that a correct state adds up to 0.</summary>
     private static Int128 Count(byte[] key, byte[]? value) => (key[0], value) switch
@@ -40,6 +43,9 @@ internal static class SupplyAudit
         (_, null) => 0,
         (GovernanceKey.BalanceTag, _) => TokenAmount.FromState(value),
         (GovernanceKey.ProposalTag, _) => ProposalRecord.FromBytes(value).HeldDeposit,
+        (StakeKey.CandidateTag, _) => Candidate.Decode(default, value).Pool.Tokens,
+        (StakeKey.UnbondingTag, _) => Unbonding.FromState(value).Tokens,
+        (StakeKey.EscrowTag, _) => Escrow.Decode(default, value).Amount,
         _ => TreasuryRecord.FromState(value) is { } treasury ? (Int128)treasury.Balance - treasury.Supply : 0,
     };
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Transactions.Actions;
@@ -34,6 +35,17 @@ internal static class Fields
 
     public static Did Person(string text, string what) =>
         Did.TryParse(text, out var did) && did.Method == DidMethod.Vivim ? did : throw new MalformedException($"{what} is not a did:vivim");
+
+    public static PublicKey Key(string text, string what) =>
+        Did.TryParseKey(text, out var key) ? key : throw new MalformedException($"{what} is not a did:key");
+
+    public static Signature Signature(ByteString bytes, string what) => bytes.Length == Keys.Signature.Size
+        ? new Signature(bytes.Span)
+        : throw new MalformedException($"{what} has {Keys.Signature.Size} bytes");
+
+    public static ulong Amount(ulong units) => units is > 0 and <= TokenAmount.MaxSupply
+        ? units
+        : throw new MalformedException($"an amount is 1 to {TokenAmount.MaxSupply} units, not {units}");
 
     public static string Word(string text, string what) =>
         ChosenName.IsValid(text, MaxWordBytes) ? text : throw new MalformedException($"{what} has {ChosenName.FormOf(MaxWordBytes)}");

@@ -37,7 +37,7 @@ public sealed record SubmitProposalAction(GovernanceAction Action, ulong Deposit
         }
 
         return message.Expedited && !action.MayBeExpedited
-            ? throw new MalformedException("only a cancellation and a stop of the agents may be expedited")
+            ? throw new MalformedException("only a cancellation, a jailing and a stop of the agents may be expedited")
             : new SubmitProposalAction(action, message.Deposit, message.Expedited, message.ToByteString());
     }
 

@@ -2,8 +2,10 @@ using System.Buffers.Binary;
 using System.Text;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Loop;
+using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -75,6 +77,28 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
 
         passed.Votes[0].Weight++;
         Assert.Equal(0, VoteCore.Count(node.Runtime.ChainId, passed).Approving);
+    }
+
+    [Fact]
+    public async Task An_agents_reputation_multiplies_its_weight_in_a_vote()
+    {
+        await Agents.Start("chair", "ally", "sceptic");
+        var plain = await Agents.Await((await Agents.Propose("council", "lock", "vault")).Id, DecisionState.Done);
+        var scores = plain.Votes.Select(vote => ChainAccount.DeriveDid(new PublicKey(vote.Key.Span)))
+            .Zip([999L, 1_000, 1_000_000])
+            .ToDictionary();
+        var registry = new AgentRegistry(node.Runtime.Registry.All) { GetScore = did => scores[did] };
+        var weighed = new Decision { Task = plain.Task };
+
+        await node.Runtime.Store.Read(
+            tables =>
+            {
+                new Voting(tables, registry).Open(registry.Require("chair"), weighed);
+                return true;
+            },
+            default);
+
+        Assert.Equal([1U, 2, 4], weighed.Votes.Zip(plain.Votes, (after, before) => after.Weight / before.Weight));
     }
 
     [Fact]

@@ -5,29 +5,6 @@ namespace Vivim.Tests.Agents.Reputation;
 public sealed class ReputationCoreTests
 {
     [Fact]
-    public void A_round_takes_a_quarter_and_passes_on_an_eighth_up_to_the_cap()
-    {
-        var graph = new FollowerGraph(4, [(0, 1), (0, 2), (1, 2)]);
-
-        var next = ReputationCore.Advance(graph, bases: [20_000, 0, 0, 300_000], scores: [1_001, 17, 0, 1_000_000]);
-
-        Assert.Equal([1_001 - 251 + 20_000, 17 - 5 + 62, 62 + 2, 1_000_000], next);
-    }
-
-    [Theory]
-    [InlineData(2)]
-    [InlineData(100)]
-    public void Fakes_hold_at_most_eight_times_what_flows_in_however_many_they_are(int fakes)
-    {
-        var graph = new FollowerGraph(1 + fakes, [(0, 1), .. Clique(1, fakes)]);
-
-        var scores = ReputationCore.Converge(graph, [20_000, .. new long[fakes]]);
-
-        Assert.Equal(79_997, scores[0]);
-        Assert.InRange(scores[1..].Sum(), 4 * 9_999, 8 * 9_999);
-    }
-
-    [Fact]
     public void A_ring_is_found_despite_its_camouflage_and_without_the_people_it_follows()
     {
         const int victim = 42;

@@ -26,6 +26,8 @@ public sealed class ReputationQueriesTests : IDisposable
         var seed = await node.RegisterAsync(seedKey);
         var ann = await node.RegisterAsync();
         var bob = await node.RegisterAsync();
+        using var validator = SigningKey.ReadFrom(folder.PathOf("data/keys/validator.key"));
+        await node.Client.AsValidator(validator).AppointVoterAsync(seed.Did);
         await Task.WhenAll(seed.FollowAsync(ann.Did), seed.FollowAsync(bob.Did), bob.FollowAsync(ann.Did));
         var reputation = node.Client.OperateReputation(node.Gateway.OperatorKey);
 
@@ -39,6 +41,7 @@ public sealed class ReputationQueriesTests : IDisposable
             Assert.Equal($"{source.Follower} FOLLOWED {ann.Did}", $"{cited.Actor} {cited.Type} {cited.Subject}");
         }
 
+        Assert.Equal(score.Root, (await node.Client.GetScoreAsync(bob.Did)).Root);
         Assert.Equal(2_499, (await reputation.GetAsync(ann.KeyDid, maxSources: 1)).OtherShares);
         await seed.UnfollowAsync(bob.Did);
         await Eventually.Async(async () => (await reputation.GetAsync(bob.Did)).Score == 0);

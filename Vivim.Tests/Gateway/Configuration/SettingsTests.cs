@@ -21,6 +21,7 @@ using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
 using Vivim.Transport;
+using Vivim.Trust;
 
 namespace Vivim.Tests.Gateway.Configuration;
 
@@ -39,6 +40,11 @@ public sealed class SettingsTests : IDisposable
         ["genesis.tokens"] = "public",
         ["genesis.voting-time"] = "90s",
         ["genesis.timelock"] = "90s",
+        ["genesis.voting-power"] = "stake",
+        ["genesis.parameters"] = "maxEvidenceAge=40",
+        ["domains.resolvers"] = "127.0.0.1:5353",
+        ["domains.recheck-interval"] = "90s",
+        ["reputation.interval"] = "90s",
         ["governance.workers.accept"] = "assistant",
         ["agents.defaults.behavior"] = "moderation",
         ["agents.defaults.level"] = "manual",
@@ -418,7 +424,7 @@ public sealed class SettingsTests : IDisposable
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
-            + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader))
+            + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>

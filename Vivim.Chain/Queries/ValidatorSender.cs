@@ -1,17 +1,31 @@
-using Vivim.Chain.Queries;
+using Akka.Actor;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
-using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Queries;
 
 /// <summary>Sends actions in the name of this operator's validators. It keeps no state.</summary>
-internal sealed class ValidatorSender(IChain chain, IValidatorKeys keys)
+/// <param name="caller">Whose turns its calls take.</param>
+public sealed class ValidatorSender(string caller, IChain chain, IValidatorKeys keys)
 {
     private const uint ExpiryHeights = 100;
 
+    /// <summary>
+    /// Others may use the validator's key too, and the chain may move on while a transaction travels.
+    /// </summary>
+    private static readonly ErrorReason[] Races =
+    [
+        ErrorReason.NonceConflict, ErrorReason.NonceStale, ErrorReason.Expired,
+        ErrorReason.NotAnAuthority, ErrorReason.SenderUnknown,
+    ];
+
+    /// <inheritdoc cref="IValidatorKeys.All"/>
     public IReadOnlyList<PublicKey> Keys => keys.All;
+
+    /// <summary>Whether reading the chain again, and sending again, is likely to succeed.</summary>
+    public static bool IsTransient(Exception failure) => failure is AskTimeoutException
+        || (failure is CallRefusedException { Reason: var reason } && (reason.IsTemporary || Races.Contains(reason)));
 
     /// <summary>
     /// Submits an action that was decided on at a tip. It sends nothing if the chain has moved on, or while the
@@ -21,13 +35,13 @@ internal sealed class ValidatorSender(IChain chain, IValidatorKeys keys)
     /// <returns>Whether the pool has it.</returns>
     /// <exception cref="CallRefusedException">The pool has refused it, or does not answer.</exception>
     public async Task<bool> TrySend(
-        PublicKey validator, V1.TransactionBody action, ChainTip tip, CancellationToken cancellation)
+        PublicKey validator, Protocol.V1.TransactionBody action, ChainTip tip, CancellationToken cancellation)
     {
         var sender = Did.OfKey(validator);
-        var nonces = await chain.Sending.Nonces(GovernanceWorker.TypeName, sender, cancellation);
+        var nonces = await chain.Sending.Nonces(caller, sender, cancellation);
         if (nonces.Height != tip.Height || nonces.NextFreeNonce != nonces.NextNonce) return false;
 
-        var body = new V1.TransactionBody(action)
+        var body = new Protocol.V1.TransactionBody(action)
         {
             ChainId = tip.ChainId,
             Sender = sender.ToString(),
@@ -35,7 +49,7 @@ internal sealed class ValidatorSender(IChain chain, IValidatorKeys keys)
             ExpiryHeight = tip.Height + Math.Min(ExpiryHeights, tip.System.Parameters.MaxExpiryAhead),
         };
         var outcomes = await chain.Submissions.Submit(
-            GovernanceWorker.TypeName, [keys.Sign(validator, body)], trace: "", cancellation);
+            caller, [keys.Sign(validator, body)], trace: "", cancellation);
         var outcome = outcomes[0] ?? throw ErrorReason.OutcomeUnknown.Because();
         return outcome.Refusal is { } refusal ? throw chain.Submissions.Explain(refusal) : true;
     }

@@ -1,0 +1,255 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using VotingPower = Vivim.Protocol.V1.VotingPower;
+
+namespace Vivim.Simulator.Oracle;
+
+/// <summary>
+/// Derives each validator set a second time, by docs/spec/stake.md: from evidence, proposals and elections. The oracle then
+/// holds every header and certificate to it.
+/// </summary>
+internal sealed class ElectionModel
+{
+    private const int MinMembers = 4;
+
+    private readonly TokenAccounts accounts;
+    private readonly List<string> outcomes;
+    private readonly Dictionary<PublicKey, List<bool>> samples = [];
+    private readonly Dictionary<PublicKey, ulong> conducts = [];
+    private List<Member> scheduled;
+    private VotingPower policy;
+    private GovernanceAction.SwitchVotingPower? pending;
+
+    public ElectionModel(GenesisFile genesis, TokenAccounts accounts, List<string> outcomes)
+    {
+        this.accounts = accounts;
+        this.outcomes = outcomes;
+        Stake = new StakeModel(accounts, outcomes);
+        scheduled = [.. genesis.Validators.Select(validator => new Member(Did.Parse(validator.Key).Key, validator.Power))];
+        policy = genesis.VotingPower switch
+        {
+            GenesisFile.ProofOfStake => VotingPower.Stake,
+            GenesisFile.Reputation => VotingPower.Reputation,
+            _ => VotingPower.Authority,
+        };
+        if (policy != VotingPower.Stake || genesis.Tokens is not { } tokens) return;
+        foreach (var (key, power) in scheduled)
+        {
+            Stake.Register(key, TokenAccounts.Treasury, power * tokens.Parameters.MinSelfStake, commissionPpm: 0);
+        }
+    }
+
+    public StakeModel Stake { get; }
+
+    /// <summary>Whether a validator has been jailed for missing blocks.</summary>
+    public bool HasJailedAbsent { get; private set; }
+
+    /// <summary>The members of two heights after the last block.</summary>
+    public IReadOnlyList<Member> Scheduled => scheduled;
+
+    public void Punish(Block source, ModelBlock block)
+    {
+        foreach (var key in source.Evidence.Select(evidence => evidence.First.Validator))
+        {
+            Stake.Punish(key, block);
+            samples.Remove(key);
+            conducts.Remove(key);
+            if (IsMember(key) ? TryEject(key) : !Stake.IsJailed(key)) Stake.Jail(key, block);
+        }
+    }
+
+    /// <summary>Returns how an action would end when it is proposed, or null if it is none of stake.</summary>
+    public ReceiptCode? Rehearse(GovernanceAction action, ModelBlock block) => action switch
+    {
+        GovernanceAction.AppealSlash appeal =>
+            block.TimeMs < FindEscrow(appeal)?.EndMs ? ReceiptCode.Ok : ReceiptCode.SlashUnknown,
+        GovernanceAction.Slash slash => Validate(slash, block.Height, block),
+        GovernanceAction.SwitchVotingPower change => Validate(change, block),
+        _ => null,
+    };
+
+    /// <returns>False if the proposal's action fails.</returns>
+    public bool Run(ModelProposal proposal, ModelBlock block)
+    {
+        switch (proposal.Content.Action)
+        {
+            case GovernanceAction.SwitchVotingPower change when Validate(change, block) == ReceiptCode.Ok:
+                pending = change.Policy == policy ? null : change;
+                return true;
+            case GovernanceAction.Slash(var key, var ppm) slash when Validate(slash, proposal.Height, block) == ReceiptCode.Ok:
+                var losses = Stake.ListLosses(key, ppm, proposal.Height, block);
+                Stake.Hold(new ModelEscrow(key, proposal.Id, block.TimeMs + proposal.GraceMs, losses));
+                Stake.Jail(key, block);
+                TryEject(key);
+                return true;
+            case GovernanceAction.AppealSlash appeal when FindEscrow(appeal) is { } escrow:
+                Stake.Settle(escrow, isRefunded: true);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>Does what is due at the end of a block.</summary>
+    /// <param name="membersAt">The members of the heights up to the block's.</param>
+    /// <param name="appealed">The proposals that an open appeal names.</param>
+    public void Finish(Block source, ModelBlock block, Func<ulong, IReadOnlyList<Member>> membersAt, IReadOnlySet<ulong> appealed)
+    {
+        if (policy != VotingPower.Authority && source is { Transactions.Count: > 0, ParentCertificate: { } certificate })
+        {
+            Count(certificate.Signatures.Select(signature => (int)signature.ValidatorIndex).ToHashSet(), membersAt(block.Height - 1));
+        }
+
+        if (block.Height % block.EpochHeights != 0) return;
+        if (policy == VotingPower.Stake)
+        {
+            Issue(membersAt(block.Height), block);
+            JailAbsent(block);
+        }
+
+        CloseSamples();
+        var due = Stake.Escrows.Where(escrow => block.TimeMs >= escrow.EndMs && !appealed.Contains(escrow.ProposalId));
+        foreach (var escrow in due.ToList()) Stake.Settle(escrow, isRefunded: false);
+        Switch(block);
+        Seat(Elect(policy, block), block.Parameters["powerUnit"]);
+    }
+
+    private bool IsMember(PublicKey key) => scheduled.Exists(member => member.Key == key);
+
+    private bool IsPunished(PublicKey key) => Stake.IsJailed(key) || Stake.IsTombstoned(key);
+
+    private bool TryEject(PublicKey key) => scheduled.Count > MinMembers && scheduled.RemoveAll(member => member.Key == key) > 0;
+
+    private ModelEscrow? FindEscrow(GovernanceAction.AppealSlash appeal) =>
+        Stake.Escrows.FirstOrDefault(escrow => escrow.ProposalId == appeal.ProposalId);
+
+    private ReceiptCode Validate(GovernanceAction.Slash slash, ulong sinceHeight, ModelBlock block)
+    {
+        var key = slash.Validator;
+        if (Stake.FindEscrow(key) is { Parts.Count: > 0 }) return ReceiptCode.SlashPending;
+        var isKnown = IsMember(key) || Stake.FindPool(key) is not null || Stake.ListLosses(key, slash.Ppm, sinceHeight, block).Count > 0;
+        return isKnown ? ReceiptCode.Ok : ReceiptCode.CandidateUnknown;
+    }
+
+    private ReceiptCode Validate(GovernanceAction.SwitchVotingPower change, ModelBlock block)
+    {
+        if (change.Policy == policy && pending is null) return ReceiptCode.ChangeImpossible;
+        return HasEnough(change.Policy, block) ? ReceiptCode.Ok : ReceiptCode.TooFewCandidates;
+    }
+
+    private bool HasEnough(VotingPower kind, ModelBlock block) => Elect(kind, block).Count >= Math.Min(MinMembers, scheduled.Count);
+
+    private void Count(HashSet<int> signers, IReadOnlyList<Member> members)
+    {
+        foreach (var gone in samples.Keys.Union(conducts.Keys).Where(key => !IsMember(key)).ToList())
+        {
+            samples.Remove(gone);
+            conducts.Remove(gone);
+        }
+
+        foreach (var (index, key) in members.Select(member => member.Key).Order().Index().Where(one => IsMember(one.Item)))
+        {
+            samples.TryAdd(key, []);
+            samples[key].Add(signers.Contains(index));
+        }
+    }
+
+    /// <summary>Scales a number by the share of the blocks that a validator has signed, or returns null without a sample.</summary>
+    private ulong? Scale(ulong full, PublicKey key) => samples.GetValueOrDefault(key) is { Count: >= 20 } sample
+        ? ModelPool.Multiply(full, (ulong)sample.Count(hasSigned => hasSigned), (ulong)sample.Count)
+        : null;
+
+    private void Issue(IReadOnlyList<Member> members, ModelBlock block)
+    {
+        var issued = ModelPool.Multiply(accounts.Supply, block.Parameters["issuancePpb"], 1_000_000_000);
+        accounts.Issue(issued);
+        var rewards = issued - ModelPool.Multiply(issued, block.Parameters["treasurySharePpm"], 1_000_000);
+        foreach (var (key, power) in members.IntersectBy(Stake.ListEligible(block), member => member.Key))
+        {
+            var full = ModelPool.Multiply(rewards, power, Power.Of(members));
+            Stake.Reward(key, Scale(full, key) ?? full);
+        }
+    }
+
+    private void JailAbsent(ModelBlock block)
+    {
+        foreach (var key in Stake.ListEligible(block).ToList())
+        {
+            if (Stake.ListEligible(block).Count() <= MinMembers) return;
+            if (Scale(1_000_000, key) is not { } signedPpm || signedPpm >= block.Parameters["minParticipationPpm"]) continue;
+            Stake.Jail(key, block);
+            HasJailedAbsent = true;
+            outcomes.Add("jailed-for-absence");
+        }
+    }
+
+    private void CloseSamples()
+    {
+        foreach (var key in samples.Keys.ToList())
+        {
+            if (Scale(50_000, key) is not { } gain) continue;
+            samples.Remove(key);
+            if (policy != VotingPower.Reputation) continue;
+            var conduct = conducts.GetValueOrDefault(key);
+            conducts[key] = Math.Min(1_000_000, conduct - (ulong)Math.Ceiling(conduct * 3_277m / 65_536) + gain);
+            outcomes.Add("conduct-scored");
+        }
+    }
+
+    private void Switch(ModelBlock block)
+    {
+        if (pending is not { } due || due.Height > block.Height + 2) return;
+        pending = null;
+        if (!HasEnough(due.Policy, block)) return;
+        policy = due.Policy;
+        samples.Clear();
+        conducts.Clear();
+        outcomes.Add($"switched-to-{KebabCase.Of($"{policy}")}");
+    }
+
+    private List<Member> Elect(VotingPower kind, ModelBlock block) => kind switch
+    {
+        VotingPower.Stake =>
+        [
+            .. Stake.ListEligible(block)
+                .Select(key => new Member(key, Stake.FindPool(key)?.Tokens ?? 0))
+                .OrderByDescending(member => member.Power)
+                .Take((int)block.Parameters["maxValidators"])
+                .Select(member => member with { Power = member.Power / block.Parameters["powerUnit"] })
+                .Where(member => member.Power > 0),
+        ],
+        VotingPower.Reputation => ElectByConduct(),
+        _ => [.. scheduled],
+    };
+
+    /// <summary>Lowers the cap one by one, which the rules do in leaps.</summary>
+    private List<Member> ElectByConduct()
+    {
+        var members = scheduled.ConvertAll(member => member with
+        {
+            Power = IsPunished(member.Key) ? 1 : 1 + (conducts.GetValueOrDefault(member.Key) * 99 / 1_000_000),
+        });
+        while (members.Count >= MinMembers && members.Max(member => member.Power) is var most && 3 * most >= Power.Of(members))
+        {
+            members = members.ConvertAll(member => member with { Power = Math.Min(member.Power, most - 1) });
+        }
+
+        return members;
+    }
+
+    private void Seat(List<Member> elected, ulong powerUnit)
+    {
+        var substitutes = scheduled.Select(member => member.Key)
+            .Except(elected.Select(member => member.Key))
+            .Select(key => new Member(key, IsPunished(key) ? 1 : Math.Max(1, (Stake.FindPool(key)?.Tokens ?? 0) / powerUnit)))
+            .OrderBy(member => (Stake.IsTombstoned(member.Key), IsPunished(member.Key), -(long)member.Power, member.Key))
+            .Take(Math.Min(MinMembers, scheduled.Count) - elected.Count);
+        List<Member> next = [.. elected, .. substitutes];
+        if (!next.ToHashSet().SetEquals(scheduled)) outcomes.Add("elected");
+        scheduled = next;
+    }
+}

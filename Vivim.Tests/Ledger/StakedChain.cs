@@ -1,0 +1,83 @@
+using Vivim.Ledger.Execution;
+using Vivim.Ledger.Execution.Staking;
+using Vivim.Ledger.State;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Ledger;
+
+/// <summary>A chain whose epochs have 4 heights, and whose evidence lasts for 10. Under stake, validators begin with 100 VIV.</summary>
+internal sealed class StakedChain(
+    int validators = 4, GovernanceParameters? terms = null, string votingPower = GenesisFile.ProofOfStake, uint evidenceAge = 10)
+    : GovernedChain(validators, terms ?? StakeTerms, votingPower: votingPower, parameters: new() { MaxEvidenceAge = evidenceAge })
+{
+    public const ulong SelfStake = 100 * Viv;
+
+    public static readonly GovernanceParameters StakeTerms = Terms with { MinSelfStake = SelfStake, UnbondingMs = 1_000 };
+
+    public IStateReader State => Chain.Ledger.State;
+
+    /// <summary>The powers of the test's validators two heights on, in the order of their numbers.</summary>
+    public ulong[] Powers => [.. Validators.Select(GetPower)];
+
+    public static V1.TransactionBody Delegate(Person validator, ulong amount) =>
+        new() { Delegate = new() { Validator = $"{validator.KeyDid}", Amount = amount } };
+
+    public static V1.TransactionBody Undelegate(Person validator, ulong amount = 0) =>
+        new() { Undelegate = new() { Validator = $"{validator.KeyDid}", Amount = amount } };
+
+    public static V1.TransactionBody Withdraw() => new() { Withdraw = new() };
+
+    public static V1.TransactionBody Unjail(Person validator) => new() { Unjail = new() { Validator = $"{validator.KeyDid}" } };
+
+    public static V1.TransactionBody Offer(Person validator, ulong amount = SelfStake, ulong commissionPpm = 0) =>
+        new() { RegisterCandidate = new() { Validator = $"{validator.KeyDid}", Amount = amount, CommissionPpm = commissionPpm } };
+
+    public static V1.SubmitProposal Switch(V1.VotingPower policy, ulong height = 0) =>
+        new() { SwitchVotingPower = new() { Policy = policy, Height = height } };
+
+    public ulong GetPower(Person validator) =>
+        Chain.Ledger.Tip.NextValidators.SumPower(key => key == validator.Key.PublicKey);
+
+    public SharePool GetPool(Person validator) => Candidate.Read(State, validator.Key.PublicKey)?.Pool ?? default;
+
+    /// <summary>Registers a person, and gives it tokens from the first validator.</summary>
+    public Person Fund(string name, ulong amount)
+    {
+        var person = Register(name);
+        Expect("OK", Validators[0], Transfer(person.Did, amount));
+        return person;
+    }
+
+    public void Expect(string outcome, Person sender, V1.TransactionBody body) => Assert.Equal(outcome, Send(sender, body));
+
+    public ExecutionResult Punish(Person offender, ulong height, uint round = 0)
+    {
+        var block = Chain.Assemble([], offender.Equivocate(height, round));
+        Assert.Single(block.Evidence);
+        return Chain.Commit(block);
+    }
+
+    /// <summary>Commits empty blocks up to the next election, and returns its events.</summary>
+    public IReadOnlyList<LedgerEvent> EndEpoch()
+    {
+        var parameters = System.Governance!;
+        CommitUpTo(parameters.GetLastHeight(parameters.GetEpoch(Chain.NextHeight)) - 1);
+        return Chain.Commit().Events;
+    }
+
+    /// <summary>Commits blocks with one transaction each, whose certificates lack a validator.</summary>
+    public void CommitBusy(int blocks, Person? absent = null)
+    {
+        for (var i = 0; i < blocks; i++)
+        {
+            var index = absent is null ? -1 : Chain.Ledger.Tip.Validators.IndexOf(absent.Key.PublicKey);
+            var block = Chain.Make(Sign(Validators[0], Transfer(Did.OfKey(TestChain.Validator.PublicKey), 1)));
+            var all = Chain.CertificateOf(block, index);
+            Chain.Ledger.Commit(block, all, static _ => false);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Threading.Channels;
+
+namespace Vivim.Trust.Scores;
+
+/// <summary>The scores that the state of a height gives.</summary>
+internal sealed record ScoreRound(ulong Height, ScoreTable Table);
+
+/// <summary>
+/// Where the worker publishes its rounds, and readers ask for newer ones. It outlives the worker's incarnations.
+/// Thread-safe.
+/// </summary>
+internal sealed class ScoreBoard(TimeProvider clock)
+{
+    private readonly Channel<bool> demands =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private TaskCompletionSource published = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile ScoreRound? latest;
+
+    /// <summary>Null before the first round.</summary>
+    public ScoreRound? Latest => latest;
+
+    public void Publish(ScoreRound round)
+    {
+        latest = round;
+        Interlocked.Exchange(ref published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
+
+    /// <summary>Waits for a round of a height or a later one, and asks for it if needed.</summary>
+    /// <returns>Null if the time is over first.</returns>
+    public async Task<ScoreRound?> Reach(ulong height, TimeSpan timeout, CancellationToken cancellation)
+    {
+        var begun = clock.GetTimestamp();
+        while (true)
+        {
+            var next = Volatile.Read(ref published).Task;
+            if (latest is { } round && round.Height >= height) return round;
+            var left = timeout - clock.GetElapsedTime(begun);
+            if (left <= TimeSpan.Zero) return null;
+            demands.Writer.TryWrite(true);
+            await next.WaitAsync(left, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>Waits until a reader asks for a newer round, or the time is over.</summary>
+    public async Task WaitForDemand(TimeSpan timeout, CancellationToken cancellation)
+    {
+        using var timer = new CancellationTokenSource(timeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
+        Task demand = demands.Reader.ReadAsync(either.Token).AsTask();
+        await demand.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+    }
+}

@@ -1,0 +1,21 @@
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Trust.Domains;
+using Vivim.Trust.Scores;
+using Vivim.Trust.Slashing;
+
+namespace Vivim.Trust;
+
+/// <summary>The settings of the three workers. hocon/vivim.conf documents each.</summary>
+/// <param name="ScoreInterval">How often the scores are computed while nobody asks for them.</param>
+internal sealed record TrustSettings(
+    WorkerConfig IdentityVer, WorkerConfig RepuCalc, WorkerConfig Slashing, DomainSettings Domains, TimeSpan ScoreInterval)
+{
+    /// <exception cref="SettingsException">A value is invalid.</exception>
+    public static TrustSettings From(SettingsReader reader) => new(
+        new WorkerSection(reader, IdentityVerWorker.TypeName).ReadConfig(),
+        new WorkerSection(reader, RepuCalcWorker.TypeName).ReadConfig(),
+        new WorkerSection(reader, SlashingWorker.TypeName).ReadConfig(),
+        DomainSettings.From(reader),
+        reader.Duration("reputation.interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)));
+}

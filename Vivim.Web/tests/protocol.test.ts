@@ -94,7 +94,7 @@ test("a genesis with tokens has the node's hash, despite defaults, unsorted acco
       "parameters": { "minFee": 5 }
     }
   }`;
-  equal(parseGenesis(json).hash, "bd7755ddc06abab2be5e5098fd3b82373ea8d32aa981298a948f02ce01f83d3e");
+  equal(parseGenesis(json).hash, "34b2d627851b05e824f203952ad60899997cfcb900752ec2d8142d6f0f2a2e34");
 });
 
 test("documents, keys and values of the state are the golden ones", async () => {

@@ -21,6 +21,10 @@ class Validator(NamedTuple):
     power: int
 
 
+def read_members(reader: Reader) -> list[Validator]:
+    return reader.items(MAX_VALIDATORS, lambda r: Validator(r.raw(32), r.uint(64)))
+
+
 class ValidatorSet:
     def __init__(self, members: list[Validator]) -> None:
         self.members = members
@@ -32,7 +36,7 @@ class ValidatorSet:
 
     @staticmethod
     def read(reader: Reader) -> "ValidatorSet":
-        return ValidatorSet(reader.items(MAX_VALIDATORS, lambda r: Validator(r.raw(32), r.uint(64))))
+        return ValidatorSet(read_members(reader))
 
 
 @dataclass(frozen=True)
@@ -105,6 +109,44 @@ class Certificate:
                 raise Invalid(f"the signature of validator {index} is wrong") from error
             power += signer.power
         require(3 * power > 2 * validators.power, f"the signers hold only {power} of {validators.power} votes")
+
+
+class Skip(NamedTuple):
+    """What a set change adds if it leaves out earlier ones: the height that it starts from, and its header's own set."""
+
+    trusted_height: int
+    validators: ValidatorSet
+
+
+@dataclass(frozen=True)
+class SetChange:
+    header: Header
+    certificate: Certificate
+    skip: Skip | None
+    successors: ValidatorSet
+
+    @staticmethod
+    def read(reader: Reader) -> "SetChange":
+        header, certificate = Header.read(reader), Certificate.read(reader)
+        if members := read_members(reader):
+            return SetChange(header, certificate, None, ValidatorSet(members))
+        # No set is empty, so an empty list marks a skip.
+        skip = Skip(reader.uint(64), ValidatorSet.read(reader))
+        return SetChange(header, certificate, skip, ValidatorSet.read(reader))
+
+    def check(self, chain_id: str, trusted: ValidatorSet, trusted_height: int) -> None:
+        """Raises Invalid unless trust passes to the successors from the set that the header of `trusted_height` has named."""
+        require(self.header.height > trusted_height, "the set changes do not ascend by height")
+        own = self.skip.validators if self.skip else trusted
+        self.certificate.check(self.header, chain_id, own)
+        if self.skip:
+            require(self.skip.trusted_height == trusted_height, "a skip starts from another set change than the previous one")
+            # More than a third of the trusted power includes an honest validator, which signs only the true chain.
+            signers = {own.members[index].key for index, _ in self.certificate.signatures}
+            power = sum(member.power for member in trusted.members if member.key in signers)
+            require(3 * power > trusted.power, f"the signers of a skip hold only {power} of {trusted.power} trusted votes")
+        require(self.successors.hash == self.header.next_validators_hash, "a set change names another set than it gives")
+        require(self.successors.hash != own.hash, "a set change changes nothing")
 
 
 def ascends(values: Iterable[Any]) -> bool:

@@ -3,12 +3,12 @@
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from consensus import Certificate, Genesis, Header, ValidatorSet
+from consensus import Certificate, Genesis, Header, SetChange
 from encoding import Invalid, Reader, did_vivim, require, sha256
 from merkle import Leaf, audit_root, check_absence
 
 MAX_FILE_BYTES = 4 * 2**20
-MAX_RECEIPT_CODE = 43
+MAX_RECEIPT_CODE = 66
 STATE_PROOF, RECEIPT_PROOF = 1, 2
 EXISTENCE, ABSENCE = 1, 2
 
@@ -68,12 +68,9 @@ def read_certified_header(reader: Reader, genesis: Genesis) -> Header:
     header, certificate = Header.read(reader), Certificate.read(reader)
     validators, height = genesis.validators, 0
     for _ in range(reader.uint(32, at_most=10_000)):
-        change, change_certificate, successors = Header.read(reader), Certificate.read(reader), ValidatorSet.read(reader)
-        require(change.height > height, "the set changes do not ascend by height")
-        change_certificate.check(change, genesis.chain_id, validators)
-        require(successors.hash == change.next_validators_hash, "a set change names another set than it gives")
-        require(successors.hash != validators.hash, "a set change changes nothing")
-        validators, height = successors, change.height
+        change = SetChange.read(reader)
+        change.check(genesis.chain_id, validators, height)
+        validators, height = change.successors, change.header.height
     require(header.height > height, "the header is not above the genesis and the set changes")
     certificate.check(header, genesis.chain_id, validators)
     return header

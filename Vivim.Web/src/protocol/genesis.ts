@@ -52,6 +52,15 @@ const DEFAULT_GOVERNANCE_PARAMETERS = {
   thresholdPpm: 500_000,
   vetoPpm: 334_000,
   treasurySpendPpm: 100_000,
+  maxValidators: 100,
+  powerUnit: 1_000_000,
+  minSelfStake: 1_000_000_000,
+  equivocationSlashPpm: 50_000,
+  minParticipationPpm: 500_000,
+  unbondingMs: 14 * DAY_MS,
+  issuancePpb: 0,
+  treasurySharePpm: 100_000,
+  attestationMs: 2 * DAY_MS,
 };
 
 /** Reads what proofs depend on. It validates no parameter, so compare the hash with a source that you trust. */

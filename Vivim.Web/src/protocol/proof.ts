@@ -4,10 +4,11 @@ import { didKey } from "./did.ts";
 import { atMost, ensure, equal, Invalid, Reader, sha256, toHex, utf8 } from "./encoding.ts";
 import type { Genesis } from "./genesis.ts";
 import { readReceiptProof, type ReceiptFact } from "./receipt.ts";
+import { readSetChange, verifySetChange } from "./set-change.ts";
 import { readStateProof, type StateFact } from "./state.ts";
-import { readSet, sumPower } from "./validators.ts";
+import { sumPower } from "./validators.ts";
 
-/** The block that certifies a file's facts, its signers, and the number of set changes since the genesis. */
+/** The block that certifies a file's facts, its signers, and the number of set changes that the file holds. */
 export type Basis = {
   height: bigint;
   timeMs: bigint;
@@ -53,18 +54,14 @@ export function verifyProof(genesis: Genesis, file: Uint8Array): Facts {
 function readTrustedHeader(reader: Reader, genesis: Genesis): { header: Header; basis: Basis } {
   const { chainId } = genesis;
   const last = readCertified(reader, chainId);
-  const changes = reader.list(10_000, () => ({ certified: readCertified(reader, chainId), next: readSet(reader) }));
+  const changes = reader.list(10_000, () => readSetChange(reader, chainId));
 
   let set = genesis.set;
   let trustedHeight = 0n;
-  for (const { certified, next } of changes) {
-    const { header } = certified;
-    ensure(header.height > trustedHeight, "the set changes do not ascend");
-    verifyCertificate(certified, set);
-    ensure(equal(header.nextSetHash, next.hash), "a set change names another set than the file holds");
-    ensure(!equal(next.hash, set.hash), "a set change changes nothing");
-    trustedHeight = header.height;
-    set = next;
+  for (const change of changes) {
+    verifySetChange(change, set, trustedHeight);
+    trustedHeight = change.certified.header.height;
+    set = change.next;
   }
   ensure(last.header.height > trustedHeight, "the header is not after the set changes");
   const signers = verifyCertificate(last, set);

@@ -28,7 +28,12 @@ export function createSet(validators: Validator[]): ValidatorSet {
   return { validators, power, bytes, hash: sha256(bytes) };
 }
 
+/** Reads the members of a set, without validating them. */
+export function readValidators(reader: Reader): Validator[] {
+  return reader.list(1024, () => ({ key: reader.raw(32), power: reader.u64() }));
+}
+
 /** Reads and validates a set. */
 export function readSet(reader: Reader): ValidatorSet {
-  return createSet(reader.list(1024, () => ({ key: reader.raw(32), power: reader.u64() })));
+  return createSet(readValidators(reader));
 }

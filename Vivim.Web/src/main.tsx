@@ -12,6 +12,7 @@ import { retry } from "./node/retry.ts";
 import { trackOutbox } from "./outbox/pending.ts";
 import { startSender } from "./outbox/sender.ts";
 import { ErrorAlert } from "./ui/alert.tsx";
+import { preloadMenus } from "./ui/dropdown-menu.tsx";
 import { Screen } from "./ui/screen.tsx";
 import { Toaster } from "./ui/toast.tsx";
 
@@ -34,6 +35,8 @@ async function start(): Promise<void> {
   subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));
   await trackOutbox(refreshAfter);
   if (device.session) startSender();
+  // A signed-in person can react and delete while the node is down, and that needs the menus.
+  if (getViewer()) preloadMenus();
   if (getViewer()) startMessages().catch(console.warn);
   startRefreshing();
   watchChain();

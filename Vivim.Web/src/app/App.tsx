@@ -6,6 +6,7 @@ import { connection } from "../node/chain.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
+import { preloadMenus } from "../ui/dropdown-menu.tsx";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { OtherChainScreen } from "./OtherChainScreen.tsx";
 import { Shell } from "./Shell.tsx";
@@ -18,11 +19,16 @@ const JoinPage = lazy(() => import("../identity/JoinPage.tsx").catch(throwLoadEr
 const SignInPage = lazy(() => import("../identity/SignInPage.tsx").catch(throwLoadError));
 const OperatePage = lazy(() => import("../operate/OperatePage.tsx").catch(throwLoadError));
 
-/** Fetches the other social views at the user's first input, so that they are there before they are opened. */
+/** Fetches the other social views and the menus at the user's first input, so that they are there before they open. */
 export function preloadOnInput(): void {
   for (const type of ["pointerdown", "wheel", "keydown"]) {
-    addEventListener(type, () => void loadSecondaryRoutes().catch(console.warn), { once: true, passive: true });
+    addEventListener(type, preload, { once: true, passive: true });
   }
+}
+
+function preload(): void {
+  preloadMenus();
+  loadSecondaryRoutes().catch(console.warn);
 }
 
 /** Chooses the page for the address. */

@@ -1,40 +1,47 @@
-import { DropdownMenu as Radix } from "radix-ui";
-import type { ComponentProps, ReactElement, ReactNode } from "react";
-import { cn } from "./cn.ts";
+// A feed shows only the buttons of its menus, so it does not wait for the code that opens and places them.
+import { Slot } from "radix-ui";
+import { type KeyboardEvent, type ReactNode, useState } from "react";
+import { throwLoadError } from "../node/errors.ts";
+import type { ItemProps, MenuProps, Opening } from "./radix-menu.tsx";
+import { toastError } from "./toast.tsx";
 
-type Props = ComponentProps<typeof Radix.Content> & { trigger: ReactElement };
+let loaded: typeof import("./radix-menu.tsx") | undefined;
+
+async function load(): Promise<void> {
+  loaded = await import("./radix-menu.tsx").catch(throwLoadError);
+}
+
+/** Fetches the menus' code ahead of its use. */
+export function preloadMenus(): void {
+  load().catch(console.warn);
+}
 
 /** A menu that opens from the button `trigger`. */
-export function DropdownMenu({ trigger, className, ...props }: Props): ReactNode {
+export function DropdownMenu(props: MenuProps): ReactNode {
+  // The real menu replaces the button, which would lose its focus. So that waits until the button is pressed.
+  const [parts, setParts] = useState(loaded);
+  const [opening, setOpening] = useState<Opening>();
+  if (parts) return <parts.Menu opening={opening} {...props} />;
+
+  function open(how: Opening): void {
+    setOpening(how);
+    load().then(() => setParts(loaded), toastError);
+  }
+
+  function handleKeyDown(event: KeyboardEvent): void {
+    if (!["Enter", " ", "ArrowDown"].includes(event.key)) return;
+    event.preventDefault();
+    open("keyboard");
+  }
+
   return (
-    <Radix.Root modal={false}>
-      <Radix.Trigger asChild>{trigger}</Radix.Trigger>
-      <Radix.Portal>
-        <Radix.Content
-          align="end"
-          sideOffset={4}
-          collisionPadding={8}
-          className={cn(
-            "z-50 min-w-48 rounded-xl border bg-card p-1 shadow-lg outline-none motion-safe:animate-appear",
-            className,
-          )}
-          {...props}
-        />
-      </Radix.Portal>
-    </Radix.Root>
+    <Slot.Root aria-haspopup="menu" aria-expanded={false} onClick={() => open("pointer")} onKeyDown={handleKeyDown}>
+      {props.trigger}
+    </Slot.Root>
   );
 }
 
 /** One choice of a menu. */
-export function DropdownMenuItem({ className, ...props }: ComponentProps<typeof Radix.Item>): ReactNode {
-  return (
-    <Radix.Item
-      className={cn(
-        "flex cursor-pointer items-center gap-3 rounded-lg px-3 py-2.5 text-sm font-medium -outline-offset-2",
-        "data-disabled:cursor-default data-disabled:opacity-50 data-highlighted:bg-muted [&_svg]:size-4.5",
-        className,
-      )}
-      {...props}
-    />
-  );
+export function DropdownMenuItem(props: ItemProps): ReactNode {
+  return loaded && <loaded.Item {...props} />;
 }

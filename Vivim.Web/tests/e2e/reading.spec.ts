@@ -38,6 +38,20 @@ test("the feed loads at most 200 kB of compressed files, the verifier included @
   expect(bytes).toBeLessThanOrEqual(200_000);
 });
 
+test("a menu whose code loads after the feed opens at the first key or click @soak", async ({ page }) => {
+  await page.goto("/");
+  const post = page.getByRole("article").first();
+  await expectVerified(post);
+  const options = findButton(post, "Post options");
+  await options.press("Enter");
+  await expect(page.getByRole("menuitem", { name: "Copy link" })).toBeFocused();
+  await page.keyboard.press("Escape");
+  await expect(options).toBeFocused();
+  await findButton(post, "React").click();
+  await page.getByRole("menuitemradio", { name: "🎉" }).click();
+  await expect(page.getByRole("dialog", { name: "You need an account for that" })).toBeVisible();
+});
+
 test("a visitor reads threads and profiles, and Back keeps the scroll position @soak", async ({ page }) => {
   await page.goto("/");
   const post = page.getByRole("article").nth(10);

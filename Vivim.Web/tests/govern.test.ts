@@ -2,8 +2,9 @@ import { deepEqual, equal } from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { GovernanceProposalSchema, ParameterUnit, ProposalStage } from "../src/gen/vivim/v1/governance_pb.js";
-import { formatTokens, formatValue, formatWait } from "../src/govern/format.ts";
+import { formatTokens, formatValue, formatWait, parseTokens } from "../src/govern/format.ts";
 import { describeEnding, mergeProposals } from "../src/govern/stages.ts";
+import { checkAmount } from "../src/govern/stake.ts";
 import { listSteps } from "../src/govern/steps.ts";
 import { computeTally } from "../src/govern/tally.ts";
 
@@ -34,6 +35,20 @@ test("amounts and parameters are never rounded", () => {
   equal(formatValue(ParameterUnit.MILLISECONDS, 259_200_000n), "3 d");
   equal(formatValue(ParameterUnit.MILLISECONDS, 90_000n), "90 s");
   equal(formatValue(ParameterUnit.MILLISECONDS, 1_250n), "1,250 ms");
+});
+
+test("a typed amount is read exactly, or not at all", () => {
+  deepEqual([" 12 ", "0.000001", ".5", "3."].map(parseTokens), [12_000_000n, 1n, 500_000n, 3_000_000n]);
+  equal(parseTokens("9223372036854.775807"), 2n ** 63n - 1n);
+  for (const typed of ["", ".", "1,500", "1 500", "-1", "1e3", "0x10", "0.0000001", "1.2.3", "1".repeat(14)]) {
+    equal(parseTokens(typed), undefined, typed);
+  }
+});
+
+test("an amount to bond or unbond is above 0 and within the limit", () => {
+  deepEqual(checkAmount("2", 2_000_000n), { amount: 2_000_000n });
+  deepEqual(checkAmount("2.000001", 2_000_000n), { problem: "You have only 2 VIV for this." });
+  deepEqual(checkAmount("0.0", 2_000_000n), { problem: "Enter more than 0." });
 });
 
 test("a wait is roughly right, and never negative", () => {

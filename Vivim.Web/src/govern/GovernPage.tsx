@@ -12,10 +12,12 @@ import { ProposalList } from "./ProposalList.tsx";
 import { ProposalPage } from "./ProposalPage.tsx";
 import { useLiveRefresh, useOverview } from "./queries.ts";
 import { Schedule } from "./Schedule.tsx";
+import { StakeOverview } from "./StakeOverview.tsx";
 import { Treasury } from "./Treasury.tsx";
 
 const TABS = {
   proposals: { href: "/govern", label: "Proposals" },
+  stake: { href: "/govern/stake", label: "Stake" },
   parameters: { href: "/govern/parameters", label: "Parameters" },
 };
 
@@ -28,7 +30,7 @@ const PROPOSAL_ID = /^[1-9]\d{0,18}$/;
 export default function GovernPage({ segment }: { segment?: string }): ReactNode {
   useLiveRefresh();
   if (segment === undefined) return <OverviewPage tab="proposals" />;
-  if (segment === "parameters") return <OverviewPage tab="parameters" />;
+  if (segment === "stake" || segment === "parameters") return <OverviewPage tab={segment} />;
   return PROPOSAL_ID.test(segment) ? <ProposalPage key={segment} id={BigInt(segment)} /> : <NotFoundPage />;
 }
 
@@ -57,7 +59,9 @@ function Overview({ overview, tab }: { overview: GetGovernanceResponse; tab: Tab
         <Schedule overview={overview} />
       </div>
       <Tabs label="Govern" tabs={Object.values(TABS)} current={TABS[tab].href} />
-      {tab === "parameters" ? <Parameters overview={overview} /> : <ProposalList deposit={overview.nextDeposit} />}
+      {tab === "proposals" && <ProposalList deposit={overview.nextDeposit} />}
+      {tab === "stake" && <StakeOverview overview={overview} />}
+      {tab === "parameters" && <Parameters overview={overview} />}
     </>
   );
 }

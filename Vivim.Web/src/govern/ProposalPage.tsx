@@ -3,22 +3,25 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { type ElectorEntry, type GovernanceProposal, ProposalStage } from "../gen/vivim/v1/governance_pb.js";
-import type { PaymentEntry } from "../gen/vivim/v1/transaction_pb.js";
+import type { PaymentEntry, SlashValidator, SwitchVotingPower } from "../gen/vivim/v1/transaction_pb.js";
 import { getReason } from "../node/errors.ts";
+import { formatNumber } from "../operate/format.ts";
 import { Mention } from "../people/Name.tsx";
 import { isDid } from "../protocol/did.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { Table, TableCell } from "../ui/table.tsx";
 import { Account } from "./Account.tsx";
 import { Ballot } from "./Ballot.tsx";
 import { Electors } from "./Electors.tsx";
-import { formatSummary, formatTokens } from "./format.ts";
+import { formatPpm, formatSummary, formatTokens } from "./format.ts";
 import { ProposalStatus, ProposalTitle, ValueChange } from "./ProposalParts.tsx";
 import { useProposal } from "./queries.ts";
 import { describeOutlook } from "./stages.ts";
+import { describePolicy } from "./stake.ts";
 import { listSteps } from "./steps.ts";
 import { Timeline } from "./Timeline.tsx";
 import { VoteBars } from "./VoteBars.tsx";
@@ -72,7 +75,12 @@ function Content({ proposal }: { proposal: GovernanceProposal }): ReactNode {
       <ValueChange proposal={proposal} />
       {content?.action.case === "allocateBudget" && <Payments payments={[content.action.value]} />}
       {content?.action.case === "distributeRewards" && <Payments payments={content.action.value.recipients} />}
-      {content?.action.case === "cancel" && (
+      {content?.action.case === "switchVotingPower" && <PolicySwitch change={content.action.value} />}
+      {content?.action.case === "slash" && <Slash slash={content.action.value} />}
+      {content?.action.case === "appealSlash" && (
+        <p className="text-sm">It returns the stake that the slash holds in escrow, and ends the jailing.</p>
+      )}
+      {(content?.action.case === "cancel" || content?.action.case === "appealSlash") && (
         <Link href={`/govern/${content.action.value.proposalId}`} className="link text-sm">
           Open proposal {content.action.value.proposalId}
         </Link>
@@ -112,6 +120,31 @@ function Payments({ payments }: { payments: PaymentEntry[] }): ReactNode {
         </tr>
       ))}
     </Table>
+  );
+}
+
+function PolicySwitch({ change: { policy, height } }: { change: SwitchVotingPower }): ReactNode {
+  const { label, meaning } = describePolicy(policy);
+  return (
+    <p className="text-sm">
+      <strong>{label}:</strong> {meaning} The switch happens at the first election after the proposal is executed
+      {height > 0n && `, for validators that begin at height ${formatNumber(height)} or later`}.
+    </p>
+  );
+}
+
+/** Shows the whole key, because a vote must not rest on a prefix. */
+function Slash({ slash: { validator, ppm } }: { slash: SlashValidator }): ReactNode {
+  return (
+    <>
+      <p className="text-sm">
+        {ppm > 0n
+          ? `It jails this validator, and moves ${formatPpm(ppm)} of its stake into escrow, ` +
+            "its delegators' included. An appeal can return that."
+          : "It jails this validator, and takes none of its stake."}
+      </p>
+      <Copyable label="Validator" value={validator} />
+    </>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { getViewer } from "../device/device.ts";
 import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
+import { Figure } from "./Figure.tsx";
 import { formatTokens } from "./format.ts";
 import { useBalance } from "./queries.ts";
 
@@ -21,13 +22,4 @@ function Balance({ did }: { did: string }): ReactNode {
   const { data, error } = useBalance(did);
   const placeholder = error ? "Not available" : "…";
   return <Figure label="Your balance">{data === undefined ? placeholder : formatTokens(data)}</Figure>;
-}
-
-function Figure({ label, children }: { label: string; children: ReactNode }): ReactNode {
-  return (
-    <div className="rounded-xl bg-muted p-3">
-      <dt className="text-xs text-muted-foreground">{label}</dt>
-      <dd className="font-bold tabular-nums">{children}</dd>
-    </div>
-  );
 }

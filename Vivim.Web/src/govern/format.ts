@@ -1,6 +1,6 @@
 // Amounts, shares and parameters, in the notation of the command line.
 import { ParameterUnit } from "../gen/vivim/v1/governance_pb.js";
-import { formatNumber } from "../operate/format.ts";
+import { formatNumber, shortenId } from "../operate/format.ts";
 import { DID } from "../protocol/did.ts";
 import { shortDid } from "../text/plain.ts";
 
@@ -19,6 +19,12 @@ const relativeTime = new Intl.RelativeTimeFormat("en");
 /** Formats units as VIV. It never rounds, since a balance can exceed 2^53. */
 export function formatTokens(units: bigint): string {
   return `${formatDecimal(units, UNITS_PER_VIV)} VIV`;
+}
+
+/** Parses a typed number of VIV into units. It refuses a comma, which may be meant as a decimal point. */
+export function parseTokens(typed: string): bigint | undefined {
+  const [, whole = "", fraction = ""] = /^(\d{0,13})(?:\.(\d{0,6}))?$/.exec(typed.trim()) ?? [];
+  return whole || fraction ? BigInt(whole + fraction.padEnd(6, "0")) : undefined;
 }
 
 /** Formats parts per million as a percentage. */
@@ -55,13 +61,13 @@ export function capitalize(phrase: string): string {
   return phrase.charAt(0).toUpperCase() + phrase.slice(1);
 }
 
-/** The node's summary of an action as a heading, with a person's DID in its short form. */
+/** The node's summary of an action as a heading, with its DID in the short form. */
 export function formatSummary(summary: string): string {
-  return capitalize(summary.replace(DID, shortDid));
+  return capitalize(summary.replace(DID, shortDid).replace(/did:key:\w+/, shortenId));
 }
 
 /** Uses the largest unit that loses nothing. */
-function formatDuration(ms: bigint): string {
+export function formatDuration(ms: bigint): string {
   const unit = TIME_UNITS.find((one) => ms > 0n && ms % BigInt(one.ms) === 0n);
   return unit ? `${formatNumber(ms / BigInt(unit.ms))} ${unit.symbol}` : `${formatNumber(ms)} ms`;
 }

@@ -1,4 +1,4 @@
-// Reads tokens and proposals, and keeps them current.
+// Reads tokens, proposals and stake, and keeps them current.
 import { createClient } from "@connectrpc/connect";
 import { useInfiniteQuery, type UseInfiniteQueryResult, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useEffect } from "react";
@@ -10,6 +10,7 @@ import {
   type GovernanceProposal,
   type ListProposalsResponse,
 } from "../gen/vivim/v1/governance_pb.js";
+import { type GetStakeResponse, type ListCandidatesResponse, Stake } from "../gen/vivim/v1/stake_pb.js";
 import { anonymousTransport } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
@@ -21,6 +22,7 @@ const MAX_PAGE_SIZE = 50;
 const LIVE = "govern";
 
 const governance = createClient(Governance, anonymousTransport);
+const stake = createClient(Stake, anonymousTransport);
 
 /** Refetches the live queries after new blocks, while the tab is visible. */
 export function useLiveRefresh(): void {
@@ -50,6 +52,16 @@ export function useBalance(did: string): UseQueryResult<bigint> {
     const { balance } = await governance.getBalance({ did, minHeight: getMinHeight() });
     return balance;
   });
+}
+
+/** The source of the voting power, and all candidates and validators. */
+export function useCandidates(): UseQueryResult<ListCandidatesResponse> {
+  return useLiveQuery(["candidates"], () => stake.listCandidates({ minHeight: getMinHeight() }));
+}
+
+/** What a DID has bonded, and what is unbonding. */
+export function useStake(did: string): UseQueryResult<GetStakeResponse> {
+  return useLiveQuery(["stake", did], () => stake.getStake({ did, minHeight: getMinHeight() }));
 }
 
 /** A proposal with its electors. */

@@ -39,6 +39,9 @@ const FAILURES: Record<string, string> = {
   UPGRADE_IMPOSSIBLE: "The version was not the next one.",
   SCHEDULE_IMPOSSIBLE: "The height was too far ahead, or too many changes were scheduled.",
   CANCEL_TOO_LATE: "The proposal to cancel had already ended.",
+  TOO_FEW_CANDIDATES: "Too few validators would have been left.",
+  SLASH_PENDING: "An earlier slash of this validator was still in escrow.",
+  SLASH_UNKNOWN: "That slash was not in escrow, or the time for an appeal had ended.",
 };
 
 /** Whether a proposal is being voted on, or waits for its timelock. */

@@ -19,6 +19,19 @@ const EXPLANATIONS: Record<string, string> = {
   NO_REQUEST: "The friend request has been withdrawn.",
   VOTING_OVER: "The voting has ended.",
   NOT_AN_ELECTOR: "This validator no longer lets you vote for it.",
+  BALANCE_TOO_LOW: "Your balance does not cover this.",
+  FEE_TOO_LOW: "The chain has raised its fee. Start this action anew.",
+  CANDIDATE_UNKNOWN: "This validator is not a candidate.",
+  STAKE_TOO_LOW: "The amount is too small: it is worth less than one share of this candidate's pool.",
+  NOT_ENOUGH_STAKE: "You have less than that with this candidate.",
+  POOL_CLOSED: "This candidate takes no delegations while its operator's own stake is too low.",
+  POOL_EMPTY: "This candidate's stake has been slashed to nothing.",
+  SLASH_PENDING: "This candidate takes no delegations while a slash is in escrow.",
+  TOMBSTONED: "This validator has signed twice, and is never elected by stake again.",
+  TOO_MANY_DELEGATIONS: "An account has stake with at most 16 candidates, and at most 64 amounts that are unbonding.",
+  STILL_UNBONDING: "Your tokens are still unbonding.",
+  NOTHING_TO_WITHDRAW: "You have nothing to withdraw.",
+  DOMAIN_UNKNOWN: "You have not claimed a domain.",
 };
 
 /** The reason for which the node has refused a call. Undefined for any other error. */

@@ -5,12 +5,13 @@ import { equal } from "../protocol/encoding.ts";
 
 type BodyInit = Extract<MessageInitShape<typeof TransactionBodySchema>, { $typeName?: undefined }>;
 
-/** What a transaction does. For a post, an edit or a profile, signing fills in `files`. */
-export type Action = NonNullable<BodyInit["action"]>;
+/** What a transaction does. For a post, an edit or a profile, signing fills in `files`. `fee` is in units. */
+export type Action = NonNullable<BodyInit["action"]> & { fee?: bigint };
 
 /** Creates an unsigned entry. */
 export function createEntry(summary: string, sender: string, action: Action, content?: Content): Entry {
-  return { summary, body: toBinary(TransactionBodySchema, create(TransactionBodySchema, { sender, action })), content };
+  const body = create(TransactionBodySchema, { sender, action, fee: action.fee });
+  return { summary, body: toBinary(TransactionBodySchema, body), content };
 }
 
 /** Whether two entries do the same. Files compare by their CIDs. */

@@ -25,11 +25,13 @@ import { copyText } from "../ui/clipboard.ts";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { Avatar, getHue } from "./Avatar.tsx";
+import { Domain } from "./Domain.tsx";
 import { EditProfileDialog } from "./EditProfileDialog.tsx";
 import { FollowButton } from "./FollowButton.tsx";
 import { FriendButton } from "./FriendButton.tsx";
 import { useProfile } from "./queries.ts";
 import { proveFollow } from "./relations.ts";
+import { useScore } from "./trust.ts";
 
 type AccountFacts = { isRegistered: boolean; followers: number; following: number; followsViewer: boolean };
 
@@ -110,9 +112,10 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
             </Badge>
           )}
         </div>
+        <Domain did={did} />
         <RichText text={profile.about} />
         {profile.isMissing && <Alert>This node has not received the text of this profile yet.</Alert>}
-        <div className="flex gap-4 text-muted-foreground *:hover:underline [&_b]:font-semibold [&_b]:text-foreground">
+        <div className="flex flex-wrap gap-x-4 text-muted-foreground [&_a]:hover:underline [&_b]:font-semibold [&_b]:text-foreground">
           <Link href={`/profile/${did}/followers`}>
             <b>{account ? formatCount(account.followers) : "–"}</b>{" "}
             {account?.followers === 1 ? "follower" : "followers"}
@@ -120,9 +123,21 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
           <Link href={`/profile/${did}/following`}>
             <b>{account ? formatCount(account.following) : "–"}</b> following
           </Link>
+          <Score did={did} />
         </div>
       </div>
     </section>
+  );
+}
+
+/** A node may have no scores yet, which is no fault of the profile. */
+function Score({ did }: { did: string }): ReactNode {
+  const { data: score } = useScore(did);
+  if (score === undefined) return null;
+  return (
+    <span title="A score comes from running a validator, a verified domain, stake, and followers who have a score.">
+      Score <b>{score.toLocaleString("en")}</b>
+    </span>
   );
 }
 

@@ -4,8 +4,12 @@ import { Link } from "wouter";
 import { navigate, useSearch } from "wouter/use-browser-location";
 import { Page } from "../app/Page.tsx";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import type { ResolveDomainResponse } from "../gen/vivim/v1/trust_pb.js";
+import { VerifiedDomain } from "../people/Domain.tsx";
+import { parseDomain } from "../people/domain-name.ts";
 import { PersonList } from "../people/PersonList.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
+import { useDomainOwner } from "../people/trust.ts";
 import { Feed } from "../posts/Feed.tsx";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { parsePostId } from "../protocol/pasted.ts";
@@ -18,7 +22,7 @@ import { SearchBox } from "./SearchBox.tsx";
 
 const DEBOUNCE_MS = 200;
 
-/** Finds people by name and posts by their words or id, as the user types. The address holds the query. */
+/** Finds people by name or domain, and posts by their words or id, as the user types. The address holds the query. */
 export function SearchPage({ tab }: { tab: SearchTab }): ReactNode {
   const typed = new URLSearchParams(useSearch()).get("q") ?? "";
   const query = useDebounced(typed.trim(), DEBOUNCE_MS);
@@ -48,9 +52,39 @@ function Results({ tab, query }: { tab: SearchTab; query: string }): ReactNode {
 }
 
 function People({ query }: { query: string }): ReactNode {
-  const found = usePeopleSearch(query.replace(/^@/, ""));
+  const name = query.replace(/^@/, "");
+  const found = usePeopleSearch(name);
+  const lookup = useDomainOwner(parseDomain(name));
+  const { data: owner, isLoading, error } = lookup;
   if (!found.data) return <QueryFallback query={found} />;
-  if (found.data.length > 0) return <PersonList people={found.data} />;
+  const named = found.data.filter(({ did }) => did !== owner?.did);
+  if (!owner && named.length === 0) {
+    return isLoading || error ? <QueryFallback query={lookup} /> : <NobodyFound query={query} />;
+  }
+  return (
+    <>
+      {owner && <DomainOwner owner={owner} hasOthers={named.length > 0} />}
+      <PersonList people={named} />
+    </>
+  );
+}
+
+/** Anybody can take a domain as a name, so its owner stands apart from those who are found by name. */
+function DomainOwner({ owner, hasOthers }: { owner: ResolveDomainResponse; hasOthers: boolean }): ReactNode {
+  return (
+    <>
+      <section aria-label="Owner of the domain">
+        <div className="px-4 pt-3">
+          <VerifiedDomain domain={owner.domain} />
+        </div>
+        <PersonList people={[owner]} />
+      </section>
+      {hasOthers && <h2 className="px-4 pt-3 text-sm text-muted-foreground">Found by name only</h2>}
+    </>
+  );
+}
+
+function NobodyFound({ query }: { query: string }): ReactNode {
   const action = (
     <Button asChild variant="secondary">
       <Link href={getSearchHref(query, "posts")} replace>
@@ -60,7 +94,7 @@ function People({ query }: { query: string }): ReactNode {
   );
   return (
     <EmptyState icon={SearchX} title="Nobody found" action={action}>
-      Try the start of a name, or a DID.
+      Try the start of a name, a DID or a verified domain.
     </EmptyState>
   );
 }

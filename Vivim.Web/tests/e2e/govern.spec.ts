@@ -1,29 +1,14 @@
-import type { Locator, Page } from "@playwright/test";
 import { createAccount, expect, expectAccessible, expectNoOverflow, readCopyable, readDid, test } from "./fixtures.ts";
+import { findFigure, findItems, propose, VALIDATOR_KEY } from "./support/govern.ts";
 import { TestNode } from "./support/node.ts";
 import { findButton, findRow, openView } from "./support/social.ts";
 
-const VALIDATOR_KEY = ["--key", "data/keys/validator.key"];
 const PHONE = { width: 360, height: 740 };
 
 /** The voting and the timelock alone take most of the usual limit. */
 const DECISION_TIMEOUT_MS = 60_000;
 
 test.use({ nodeSettings: "genesis { voting-time = 20s, timelock = 4s, empty-block-interval = 1s }" });
-
-/** Proposes with the validator's tokens, and returns the proposal's number. */
-async function propose(node: TestNode, ...args: string[]): Promise<string> {
-  const proposal = JSON.parse(await node.cli("gov", "propose", ...args, ...VALIDATOR_KEY, "--json")) as { id: string };
-  return proposal.id;
-}
-
-function findItems(page: Page, list: string): Locator {
-  return page.getByRole("list", { name: list, exact: true }).getByRole("listitem");
-}
-
-function findFigure(page: Page, label: string): Locator {
-  return page.locator(`dt:text-is("${label}") + dd`);
-}
 
 test("an appointed person votes, and watches the proposal change a parameter", async ({ page, node }) => {
   await createAccount(page, "Vera Holm");

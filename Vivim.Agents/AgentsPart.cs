@@ -76,7 +76,10 @@ public sealed class AgentsPart : INodePart
 
         yield return NodeStage.Entities;
         node.Offers.Add(new ReputationQueries(
-            node.Offers.Require<IChain>(), node.Offers.Require<ScoreQueries>(), ReputationSettings.From(node.Settings), node.Stopping));
+            node.Offers.Require<IChain>(),
+            node.Offers.Require<ScoreQueries>(),
+            ReputationSettings.From(node.Settings),
+            node.Stopping));
         await ClusterSharding.Get(node.System).StartAsync(
             KeyActor.Region,
             name => Props.Create(() => new KeyActor(name, stores, witness, settings.WriteOffAfter, clock)),

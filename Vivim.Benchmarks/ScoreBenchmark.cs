@@ -50,7 +50,8 @@ internal static class ScoreBenchmark
     private static Inputs Build(Cli.Load.FollowGraph real, int copies)
     {
         var people = real.People.Count;
-        var ids = Enumerable.Range(0, copies * people).Select(number => Hash256.Of(BitConverter.GetBytes(number))).ToList();
+        var ids = Enumerable.Range(0, copies * people).Select(number => Hash256.Of(BitConverter.GetBytes(number)))
+            .ToList();
 
         // A node meets the accounts in the order of their hashes, which keeps no neighbours together.
         var graph = new FollowGraph();

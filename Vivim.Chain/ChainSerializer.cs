@@ -230,7 +230,9 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
     private static BuildBlock Read(V1.BuildBlock message) =>
         new(Key(message.Validator), message.Height, message.Round, message.TimeMs, [.. message.Evidence.Select(ReadEvidence)])
         {
-            ParentCertificate = message.ParentCertificate.IsEmpty ? null : CommitCertificate.FromBytes(message.ParentCertificate.Span),
+            ParentCertificate = message.ParentCertificate.IsEmpty
+                ? null
+                : CommitCertificate.FromBytes(message.ParentCertificate.Span),
         };
 
     private static Evidence ReadEvidence(ByteString bytes)

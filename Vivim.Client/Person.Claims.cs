@@ -8,7 +8,9 @@ namespace Vivim.Client;
 // Domains and linked keys. Only the signing key may send these actions, and no device.
 public sealed partial class Person
 {
-    /// <summary>Claims a domain instead of any earlier one. Claiming it again makes the validators check at once.</summary>
+    /// <summary>
+    /// Claims a domain instead of any earlier one. Claiming it again makes the validators check at once.
+    /// </summary>
     /// <param name="domain">As <see cref="DomainName.Parse"/> returns it. Null withdraws the claim.</param>
     /// <exception cref="VivimException">The node refused, or it failed with DOMAIN_UNKNOWN.</exception>
     public Task<V1.TransactionReceipt> ClaimDomainAsync(string? domain, CancellationToken cancellationToken = default) =>
@@ -16,7 +18,8 @@ public sealed partial class Person
 
     /// <summary>Shows on the chain that this person holds another key. That key gets no rights.</summary>
     /// <exception cref="VivimException">The node refused, or it failed with ALREADY_LINKED or TOO_MANY_LINKS.</exception>
-    public async Task<V1.TransactionReceipt> LinkKeyAsync(SigningKey linked, CancellationToken cancellationToken = default)
+    public async Task<V1.TransactionReceipt> LinkKeyAsync(
+        SigningKey linked, CancellationToken cancellationToken = default)
     {
         var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var link = new V1.LinkKey

@@ -24,11 +24,14 @@ public sealed partial class Person
             CommissionPpm = commissionPpm,
             Consent = ByteString.CopyFrom(KeyEndorsement.Operator.Sign(validator, Did, status.ChainId).Bytes),
         };
-        return await ExecuteAsync(new() { Fee = fee, RegisterCandidate = registration }, cancellationToken).ConfigureAwait(false);
+        return await ExecuteAsync(new() { Fee = fee, RegisterCandidate = registration }, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>As its operator, changes a candidate's commission.</summary>
-    /// <exception cref="VivimException">The node refused, or it failed with a code such as COMMISSION_TOO_HIGH.</exception>
+    /// <exception cref="VivimException">
+    /// The node refused, or it failed with a code such as COMMISSION_TOO_HIGH.
+    /// </exception>
     public Task<V1.TransactionReceipt> SetCommissionAsync(
         Did validator, ulong commissionPpm, CancellationToken cancellationToken = default) =>
         ExecuteAsync(
@@ -39,7 +42,8 @@ public sealed partial class Person
     /// <exception cref="VivimException">The node refused, or it failed with a code such as CANDIDATE_UNKNOWN.</exception>
     public Task<V1.TransactionReceipt> DelegateAsync(
         Did validator, ulong amount, ulong fee = 0, CancellationToken cancellationToken = default) =>
-        ExecuteAsync(new() { Fee = fee, Delegate = new() { Validator = $"{validator}", Amount = amount } }, cancellationToken);
+        ExecuteAsync(
+            new() { Fee = fee, Delegate = new() { Validator = $"{validator}", Amount = amount } }, cancellationToken);
 
     /// <summary>Begins to unbond units from a candidate.</summary>
     /// <param name="amount">0 means all.</param>
@@ -49,7 +53,9 @@ public sealed partial class Person
         ExecuteAsync(new() { Undelegate = new() { Validator = $"{validator}", Amount = amount } }, cancellationToken);
 
     /// <summary>Moves all that has finished unbonding to the balance.</summary>
-    /// <exception cref="VivimException">The node refused, or it failed with STILL_UNBONDING or NOTHING_TO_WITHDRAW.</exception>
+    /// <exception cref="VivimException">
+    /// The node refused, or it failed with STILL_UNBONDING or NOTHING_TO_WITHDRAW.
+    /// </exception>
     public Task<V1.TransactionReceipt> WithdrawAsync(CancellationToken cancellationToken = default) =>
         ExecuteAsync(new V1.TransactionBody { Withdraw = new() }, cancellationToken);
 
@@ -68,14 +74,16 @@ public sealed partial class Person
         "POOL_CLOSED" => "that candidate takes no delegations while its operator holds less than minSelfStake",
         "POOL_EMPTY" => "that pool was slashed to nothing; to give up your shares, undelegate without an amount",
         "TOMBSTONED" => "that validator has signed twice, and is never elected by stake again",
-        "TOO_MANY_DELEGATIONS" => "you can have stake with 16 candidates, and 64 amounts unbonding; undelegate or withdraw",
+        "TOO_MANY_DELEGATIONS" =>
+            "you can have stake with 16 candidates, and 64 amounts unbonding; undelegate or withdraw",
         "STILL_UNBONDING" => "nothing has finished unbonding yet; for the height and the time, see: vivim stake show",
         "NOTHING_TO_WITHDRAW" => "nothing of yours is unbonding; begin with: vivim stake undelegate",
         "NOT_THE_OPERATOR" => "only that validator's operator may do this",
         "NOT_JAILED" => "that validator is not in jail",
         "STILL_JAILED" => "a jailing lasts at least until the next epoch",
         "COMMISSION_TOO_HIGH" => "a commission is at most 20 %, and rises by at most 1 % once in each later epoch",
-        "TOO_FEW_CANDIDATES" => "stake needs as many eligible candidates as there are validators, up to 4; see: vivim stake candidates",
+        "TOO_FEW_CANDIDATES" =>
+            "stake needs as many eligible candidates as there are validators, up to 4; see: vivim stake candidates",
         "SLASH_PENDING" => "a slash of that validator is in escrow, until it is appealed or can no longer be",
         "SLASH_UNKNOWN" => "that proposal has no slash in escrow, or the time for an appeal is over",
         "ELECTED_BY_STAKE" => "stake elects this chain's validators; see: vivim stake candidates",

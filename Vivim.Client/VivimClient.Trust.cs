@@ -36,7 +36,8 @@ public sealed partial class VivimClient
     /// <summary>Gets a person's score, with the follows that add most to it.</summary>
     /// <param name="maxSources">How many follows to cite, from 0 to 1,000.</param>
     /// <exception cref="VivimException">DID_UNKNOWN: the person is not registered.</exception>
-    public Task<V1.ReputationScore> GetScoreAsync(Did person, uint maxSources = 0, CancellationToken cancellationToken = default)
+    public Task<V1.ReputationScore> GetScoreAsync(
+        Did person, uint maxSources = 0, CancellationToken cancellationToken = default)
     {
         var request = new V1.GetScoreRequest { Did = $"{person}", MaxSources = maxSources, MinHeight = MinHeight };
         return CallAsync(o => Trust.GetScoreAsync(request, o), cancellationToken);
@@ -48,6 +49,7 @@ public sealed partial class VivimClient
 
     /// <summary>Finds the person for whom a domain is verified. The answer is the node's claim.</summary>
     /// <exception cref="VivimException">DOMAIN_NOT_VERIFIED, or INVALID_ARGUMENT.</exception>
-    public Task<V1.ResolveDomainResponse> ResolveDomainAsync(string domain, CancellationToken cancellationToken = default) =>
+    public Task<V1.ResolveDomainResponse> ResolveDomainAsync(
+        string domain, CancellationToken cancellationToken = default) =>
         CallAsync(o => Trust.ResolveDomainAsync(new() { Domain = domain, MinHeight = MinHeight }, o), cancellationToken);
 }

@@ -13,7 +13,8 @@ namespace Vivim.Governance;
 
 /// <summary>
 /// Tokens, stake and proposals, as a part of a node (docs/guides/governance.md). Their rules and their data are the ledger's.
-/// This part offers <see cref="GovernanceQueries"/> and <see cref="StakeQueries"/>, and adds the worker that carries proposals out.
+/// This part offers <see cref="GovernanceQueries"/> and <see cref="StakeQueries"/>, and adds the worker that
+/// carries proposals out.
 /// </summary>
 public sealed class GovernancePart : INodePart
 {

@@ -14,7 +14,8 @@ namespace Vivim.Trust;
 
 /// <summary>
 /// The workers IdentityVer, RepuCalc and Slashing, as a part of a node (docs/spec/trust.md). It has no tables: what lasts
-/// is on the chain. It offers <see cref="ScoreQueries"/>, <see cref="ClaimQueries"/> and <see cref="EvidenceSubmissions"/>.
+/// is on the chain.
+/// It offers <see cref="ScoreQueries"/>, <see cref="ClaimQueries"/> and <see cref="EvidenceSubmissions"/>.
 /// </summary>
 public sealed class TrustPart : INodePart
 {
@@ -35,7 +36,8 @@ public sealed class TrustPart : INodePart
         // Before the validators start, so that none of their evidence is missed.
         yield return NodeStage.Sync;
         var relay = offers.Require<IEvidenceRelay>();
-        var journal = new EvidenceJournal(new Offered<NodeWorkers>(offers), clock, node.Loggers.CreateLogger<EvidenceJournal>());
+        var journal = new EvidenceJournal(
+            new Offered<NodeWorkers>(offers), clock, node.Loggers.CreateLogger<EvidenceJournal>());
         relay.Subscribe(evidence => _ = journal.AddInBackground(evidence, node.Stopping));
 
         yield return NodeStage.Entities;

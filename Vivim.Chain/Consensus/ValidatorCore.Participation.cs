@@ -5,7 +5,8 @@ using VotingPower = Vivim.Protocol.V1.VotingPower;
 
 namespace Vivim.Chain.Consensus;
 
-// Stake and reputation count who has signed a block, by the certificate in the next one. A decision takes only the fastest
+// Stake and reputation count who has signed a block, by the certificate in the next one.
+// A decision takes only the fastest
 // two thirds, so without these additions a correct validator that is slower or further away would count as absent.
 public sealed partial class ValidatorCore
 {
@@ -23,7 +24,10 @@ public sealed partial class ValidatorCore
         // A node that catches up would sync its signer for every old block, and nobody would count those votes.
         var isCurrent = Engine.HasStarted || now - reached.TimeMs < reached.System.Parameters.BlockIntervalMs;
         var row = signer.Row;
-        if (!isCurrent || (row.Height, row.Round, row.Step).CompareTo((reached.Height, Round, Step.Precommit)) >= 0) return;
+        if (!isCurrent || (row.Height, row.Round, row.Step).CompareTo((reached.Height, Round, Step.Precommit)) >= 0)
+        {
+            return;
+        }
 
         var standing = Engine.Standing with { Locked = new RoundValue((int)Round, reached.BlockId) };
         var vote = signer.SignVote(VoteType.Precommit, reached.Height, Round, reached.BlockId, standing);
@@ -37,6 +41,8 @@ public sealed partial class ValidatorCore
         if (past is null || Tip.Certificate is not { } stored || !CountsParticipation(Tip)) return null;
         var held = past.Votes.Certificate(stored.Height, stored.Round, stored.BlockId).Signatures;
         var all = stored.Signatures.UnionBy(held, signature => signature.ValidatorIndex).ToList();
-        return all.Count == stored.Signatures.Count ? null : stored with { Signatures = [.. all.OrderBy(one => one.ValidatorIndex)] };
+        return all.Count == stored.Signatures.Count
+            ? null
+            : stored with { Signatures = [.. all.OrderBy(one => one.ValidatorIndex)] };
     }
 }

@@ -251,7 +251,10 @@ public sealed partial class ValidatorCore
         switch (output)
         {
             case ConsensusOutput.GetValue get:
-                outputs.Add(new ValidatorOutput.Build(Height, get.Round, now, evidence.All) { ParentCertificate = FindFullerCertificate() });
+                outputs.Add(new ValidatorOutput.Build(Height, get.Round, now, evidence.All)
+                {
+                    ParentCertificate = FindFullerCertificate(),
+                });
                 break;
             case ConsensusOutput.SendProposal send:
                 Propose(send);

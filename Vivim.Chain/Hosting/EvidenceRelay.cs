@@ -13,7 +13,8 @@ namespace Vivim.Chain.Hosting;
 internal sealed class EvidenceRelay(ActorSystem system, IReadOnlyList<PublicKey> validators) : IEvidenceRelay
 {
     public void Subscribe(Action<Evidence> handler) =>
-        system.EventStream.Subscribe<EvidenceFound>(system.ActorOf(Props.Create(() => new Listener(handler)), "evidence-relay"));
+        system.EventStream.Subscribe<EvidenceFound>(
+            system.ActorOf(Props.Create(() => new Listener(handler)), "evidence-relay"));
 
     public void Offer(Evidence evidence)
     {

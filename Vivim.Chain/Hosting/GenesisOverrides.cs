@@ -16,7 +16,8 @@ internal static class GenesisOverrides
     public static GenesisSettings Apply(GenesisSettings settings, SettingsReader reader)
     {
         var power = reader.OneOf(PowerKey, "authority", "stake", "reputation");
-        reader.RequireTogether(PowerKey, TokensKey, power == "authority" || settings.Governance is not null, $"{power} needs tokens");
+        reader.RequireTogether(
+            PowerKey, TokensKey, power == "authority" || settings.Governance is not null, $"{power} needs tokens");
         var assignments = reader.List(ParametersKey);
         var changed = assignments.Aggregate(settings, (before, assignment) => Assign(before, assignment, reader)) with
         {
@@ -38,7 +39,8 @@ internal static class GenesisOverrides
         }
 
         reader.RequireTogether(
-            ParametersKey, TokensKey, !parameter.IsOfGovernance || settings.Governance is not null, $"{name} needs tokens");
+            ParametersKey, TokensKey, !parameter.IsOfGovernance
+                || settings.Governance is not null, $"{name} needs tokens");
         var set = parameter.Set(new ParameterSet(settings.Parameters, settings.Governance ?? new()), value);
         return settings with { Parameters = set.Chain, Governance = settings.Governance is null ? null : set.Governance };
     }

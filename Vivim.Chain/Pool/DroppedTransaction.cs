@@ -16,7 +16,7 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
             "the pool needed its place, since its sender had no actions left: send the same bytes in the next window",
         RefusalReason.RegistrationsExceeded =>
             "the pool needed its place, since the window was full: send the same bytes in the next window",
-        RefusalReason.NotAnAuthority => "the pool needed its place, since its sender is no validator any more: do not send it again",
+        RefusalReason.NotAnAuthority => "its sender is no validator any more: do not send it again",
         RefusalReason.RegistrationUnpaid => "the price of a registration has changed, or its work is too old: do new work, and sign again",
         RefusalReason.TooLarge => "the chain has lowered its limit for the size of a transaction: sign a smaller one",
         RefusalReason.ExpiryTooFar => "the chain has lowered its limit for expiries: sign again with an earlier expiry",

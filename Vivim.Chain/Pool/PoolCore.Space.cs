@@ -122,13 +122,15 @@ public sealed partial class PoolCore
 
     /// <summary>
     /// The waiting transactions whose signers a block may have ruled out. Key operations are always among them, because undo windows close.
+    /// So is what a did:key does with tokens, because it can lose its seat and its stake.
     /// </summary>
     /// <param name="revokers">The identities that lost a key, or null if any may have.</param>
     public IReadOnlyList<Transaction> SignersInDoubt(IReadOnlyCollection<Did>? revokers) =>
     [
         .. senders.Values.Where(queue => queue.Sender.Method == DidMethod.Key || revokers?.Contains(queue.Sender) != false)
             .SelectMany(queue => queue.Transactions)
-            .Where(transaction => transaction.Sender.Method == DidMethod.Vivim || transaction.Action is KeyOperationAction),
+            .Where(transaction => transaction.Sender.Method == DidMethod.Vivim
+                || transaction.Action is not (RegisterIdentityAction or AuthorityAction or InviteAction)),
     ];
 
     /// <summary>

@@ -3,7 +3,9 @@ using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Chain.Pool;
 
@@ -58,10 +60,17 @@ public sealed partial class PoolPartition
             // No identity ever ends. An unknown sender means that this node is behind the one that admitted the transaction.
             if (sender.CheckSigner(transaction) is { Reason: not RefusalReason.SenderUnknown and var reason })
                 refused.Add((transaction.Id, reason));
+            else if (HasLostItsRight(transaction, sender)) refused.Add((transaction.Id, RefusalReason.NotAnAuthority));
         }
 
         return refused;
     }
+
+    /// <summary>Only a did:key's next transaction is sure, because an earlier one may give it stake.</summary>
+    private static bool HasLostItsRight(Transaction transaction, SenderState sender) =>
+        transaction is { Sender.Method: DidMethod.Key, Action: not KeyOperationAction }
+        && transaction.Nonce == sender.Account.Nonce
+        && !sender.MayUseTokensAsKey(transaction.Action);
 
     private void OnSignersReviewed(SignersReviewed review)
     {

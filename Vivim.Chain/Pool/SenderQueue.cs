@@ -187,8 +187,8 @@ internal sealed class SenderQueue
     private static RefusalReason? Blocks(WaitingTransaction waiting, PoolTip tip) => waiting.Transaction.Action switch
     {
         RegisterIdentityAction when tip.RegistrationsLeft == 0 => RefusalReason.RegistrationsExceeded,
-        RegisterIdentityAction or KeyOperationAction => null,
-        _ when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 => RefusalReason.NotAnAuthority,
+        AuthorityAction or InviteAction when tip.Authorities.IndexOf(waiting.Transaction.Sender.Key) < 0 =>
+            RefusalReason.NotAnAuthority,
         _ => null,
     };
 

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
@@ -22,6 +23,9 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
     /// <summary>A late answer to an earlier question may prove this much less than the claim.</summary>
     private const ulong LagHeights = 100;
 
+    /// <summary>Bounds the signatures that one answer can make this node verify.</summary>
+    private const int MaxPathSteps = 64;
+
     private readonly Dictionary<PeerId, Question> asked = [];
     private int ticks;
 
@@ -30,6 +34,14 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
 
     /// <summary>The highest height that a certificate has proven.</summary>
     public ulong Proven { get; private set; }
+
+    /// <summary>Encodes the last set changes of a path, for <see cref="SyncMessage.Proof.Path"/>.</summary>
+    public static byte[] EncodePath(IEnumerable<ValidatorSetChange> path)
+    {
+        var writer = new CanonicalWriter();
+        foreach (var change in path.TakeLast(MaxPathSteps)) change.Encode(writer);
+        return writer.ToArray();
+    }
 
     /// <summary>Takes the height that an outsider has told.</summary>
     /// <returns>Whether to send it <see cref="SyncMessage.GetProof"/>.</returns>
@@ -50,7 +62,8 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         asked[peer] = question with { Claim = null };
         if (height < claim && claim - height > LagHeights) return $"claimed the height {claim}, and proved only {height}";
         if (height <= Proven) return null;
-        var known = Follow(proof.Path, tip);
+        if (DecodePath(proof.Path.Span) is not { } path) return "sent a malformed path of set changes";
+        var known = Follow(path, tip);
         if (KnownPower(proof.Certificate, proof.Validators, known, tip.ChainId) is not { } power)
             return $"sent a false proof of the height {height}";
         if (known.IsOneCorrect(power)) Proven = height;
@@ -68,7 +81,22 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         return Proven > tip.Height + 1 ? [] : [.. over.Where(one => one.Value.Claim > tip.Height + 1).Select(one => one.Key)];
     }
 
-    /// <summary>Follows set changes beyond the tip, for as long as a correct validator of the known set has signed the next.</summary>
+    private static List<ValidatorSetChange>? DecodePath(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        var path = new List<ValidatorSetChange>();
+        try
+        {
+            while (reader.Remaining > 0 && path.Count < MaxPathSteps) path.Add(ValidatorSetChange.Decode(ref reader));
+            return reader.Remaining == 0 ? path : null;
+        }
+        catch (MalformedException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Follows the set changes beyond the tip, while a correct known validator has signed the next.</summary>
     /// <returns>The last set that is known so.</returns>
     private ValidatorSet Follow(IReadOnlyList<ValidatorSetChange> path, ChainTip tip)
     {

@@ -12,7 +12,6 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
-using Vivim.Protocol.Proofs;
 
 namespace Vivim.Chain.Sync;
 
@@ -41,7 +40,8 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
     private ChainTip? tip;
-    private (Hash256 Validators, IReadOnlyList<ValidatorSetChange> Changes) lastPath = (default, []);
+    private Hash256 pathEnd;
+    private byte[] path = [];
 
     /// <param name="stateSync">
     /// Receives the snapshot messages. No blocks are requested until it has published <see cref="StateSyncEnded"/>. Pass <c>Nobody</c> if
@@ -129,14 +129,12 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Elections can replace all validators that a new node knows. The path is read once for each set.</summary>
-    private IReadOnlyList<ValidatorSetChange> GetPath(ChainTip at)
+    private byte[] GetPath(ChainTip at)
     {
-        if (at.System.Policy.HasHadElections && lastPath.Validators != at.LastValidators.Hash)
-        {
-            lastPath = (at.LastValidators.Hash, [.. chain.SetChangesBelow(at.Height).TakeLast(SyncMessage.Proof.MaxSteps)]);
-        }
-
-        return lastPath.Changes;
+        if (!at.System.Policy.HasHadElections || pathEnd == at.LastValidators.Hash) return path;
+        path = HeightProofCore.EncodePath(chain.SetChangesBelow(at.Height));
+        pathEnd = at.LastValidators.Hash;
+        return path;
     }
 
     private void OnTick(SyncInput.Tick tick)

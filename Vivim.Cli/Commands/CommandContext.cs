@@ -59,7 +59,8 @@ internal sealed class CommandContext : IDisposable
     public SigningKey OpenKey() => OpenKey(KeyName);
 
     /// <summary>As <see cref="OpenKey()"/>, for another key than that of --key.</summary>
-    public SigningKey OpenKey(string name) => KeyStore.IsPath(name) ? KeyStore.OpenFile(PathArguments.ExpandHome(name)) : Keys.Open(name);
+    public SigningKey OpenKey(string name) =>
+        KeyStore.IsPath(name) ? KeyStore.OpenFile(PathArguments.ExpandHome(name)) : Keys.Open(name);
 
     /// <summary>Reads what anybody may read. The key is null if the user has named none, and has no registered default one.</summary>
     public async Task<T> ReadPublicAsync<T>(Func<SigningKey?, Task<T>> read)

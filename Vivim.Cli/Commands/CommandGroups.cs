@@ -21,7 +21,6 @@ internal static class CommandGroups
             KeyCommands.Build(runner),
             IdentityCommands.Build(runner),
             PersonCommands.Profile(runner),
-            DomainCommands.Build(runner),
             DemoCommand.Build(runner, open),
         ]),
         new("Publish",
@@ -58,6 +57,7 @@ internal static class CommandGroups
             PersonCommands.Friend(runner),
             ReputationCommands.Build(runner),
         ]),
+        new("Show who you are", [DomainCommands.Build(runner), LinkCommands.Build(runner)]),
         new("Choose what you see",
         [
             PreferenceCommands.Mute(runner),
@@ -68,12 +68,7 @@ internal static class CommandGroups
             ModerationCommands.Appeal(runner),
         ]),
         new("Let devices and programs act for you",
-        [
-            DeviceCommands.Build(runner),
-            LinkCommands.Build(runner),
-            McpCommands.Build(runner),
-            TokenCommand.Build(runner),
-        ]),
+            [DeviceCommands.Build(runner), McpCommands.Build(runner), TokenCommand.Build(runner)]),
     ];
 
     private static CommandGroup[] BuildForOperators(CommandRunner runner) =>

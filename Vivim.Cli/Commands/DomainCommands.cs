@@ -30,7 +30,10 @@ internal static class DomainCommands
                 return "";
             },
         };
-        var wait = new Option<bool>("--wait") { Description = "Wait up to a minute for the verification, and fail without it" };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait up to a minute for the verification, and fail without it",
+        };
         var command = new Command("claim", "Claim a domain, or have it checked again") { domain, wait };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
@@ -55,7 +58,8 @@ internal static class DomainCommands
     private static Command Show(CommandRunner vivim)
     {
         var who = IdentityCommands.WhoOrSelf();
-        return vivim.Run(new("show", "Show somebody's domain, and why it is not verified") { who }, async (context, cancellationToken) =>
+        var command = new Command("show", "Show somebody's domain, and why it is not verified") { who };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var person = await context.ResolveOrSelfAsync(context.Arguments.GetValue(who), cancellationToken);
             Print(context, person, await context.Client.GetClaimsAsync(person, cancellationToken));
@@ -68,7 +72,8 @@ internal static class DomainCommands
         async (person, context, cancellationToken) =>
             context.Terminal.ShowReceipt(await person.ClaimDomainAsync(null, cancellationToken)));
 
-    private static void Print(CommandContext context, Did person, V1.GetClaimsResponse claims) => context.ShowAnswer(claims, page =>
+    private static void Print(CommandContext context, Did person, V1.GetClaimsResponse claims) =>
+        context.ShowAnswer(claims, page =>
     {
         if (claims.Domain is not { } domain)
         {

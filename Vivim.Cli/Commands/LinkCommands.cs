@@ -7,12 +7,16 @@ namespace Vivim.Cli.Commands;
 internal static class LinkCommands
 {
     public static Command Build(CommandRunner vivim) =>
-        new("link", "Show that you hold another key, without giving it rights") { Add(vivim), List(vivim), Remove(vivim) };
+        new("link", "Show that you hold another key, without giving it rights")
+        {
+            Add(vivim), List(vivim), Remove(vivim),
+        };
 
     private static Command Add(CommandRunner vivim)
     {
         var name = new Argument<string>("KEY") { Description = "The other key's name or file" };
-        return vivim.Act(new Command("add", "Link a key, which signs for that") { name }, async (person, context, cancellationToken) =>
+        return vivim.Act(
+            new Command("add", "Link a key, which signs for that") { name }, async (person, context, cancellationToken) =>
         {
             using var linked = context.OpenKey(context.Arguments.GetRequiredValue(name));
             context.Terminal.ShowReceipt(await person.LinkKeyAsync(linked, cancellationToken));

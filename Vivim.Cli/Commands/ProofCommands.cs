@@ -104,7 +104,10 @@ internal static class ProofCommands
             Description = "A proof that you trust. More than a third of its validators' power must have signed this one",
             HelpName = "FILE",
         };
-        var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused") { proof, trusted, checkpoint };
+        var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused")
+        {
+            proof, trusted, checkpoint,
+        };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetRequiredValue(proof);
@@ -113,10 +116,13 @@ internal static class ProofCommands
             var known = context.Arguments.GetValue(checkpoint);
             if (known is not null) facts.RequireSignersOf(await VerifyAsync(known, genesis));
             ShowProven(context.Terminal, facts, genesis, file: null);
-            if (known is null && (genesis.VotingPower == GenesisFile.ProofOfStake || facts.File.SetChanges.Any(one => one.Skip is not null)))
+            var hasElections = genesis.VotingPower == GenesisFile.ProofOfStake
+                || facts.File.SetChanges.Any(change => change.Skip is not null);
+            if (known is null && hasElections)
             {
                 context.Terminal.Warn(
-                    "this chain elects its validators, and former ones could sign another history: add a recent proof as --checkpoint");
+                    "this chain elects its validators, and former ones could sign another history: "
+                    + "add a recent proof as --checkpoint");
             }
 
             return ExitCodes.Success;

@@ -45,11 +45,16 @@ internal static class ReputationCommands
         {
             var found = await reputation.ListRingsAsync(cancellationToken);
             context.Terminal.Show(found, page => PrintRings(page, found));
-            if (found.Seeds == 0) context.Terminal.Remark($"The node has no seed accounts, so no ring is found. Set reputation.seeds.");
+            if (found.Seeds > 0) return;
+            context.Terminal.Remark($"The node has no seed accounts, so no ring is found. Set reputation.seeds.");
         });
 
     private static async Task<int> ShowAsync(
-        CommandContext context, string? who, uint sources, Action<Page, V1.ReputationScore> print, CancellationToken cancellationToken)
+        CommandContext context,
+        string? who,
+        uint sources,
+        Action<Page, V1.ReputationScore> print,
+        CancellationToken cancellationToken)
     {
         var person = await context.ResolveOrSelfAsync(who, cancellationToken);
         var score = await context.Client.GetScoreAsync(person, sources, cancellationToken);

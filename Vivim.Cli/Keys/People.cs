@@ -131,7 +131,8 @@ public sealed class People(KeyStore keys)
             var found = await client.ResolveDomainAsync(domain, cancellationToken);
             return Did.TryParse(found.Did, out var did) ? new FoundPerson(did) : null;
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.DomainNotVerified.Name || e.Reason == ErrorReason.MethodUnknown.Name)
+        catch (VivimException e)
+            when (e.Reason == ErrorReason.DomainNotVerified.Name || e.Reason == ErrorReason.MethodUnknown.Name)
         {
             return null;
         }

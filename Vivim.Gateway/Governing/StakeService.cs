@@ -10,7 +10,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Gateway.Governing;
 
 /// <summary>vivim.v1.Stake. Its .proto file describes each call.</summary>
-internal sealed class StakeService(Offered<IChain> chain, Offered<StakeQueries> queries, Offered<EvidenceSubmissions> evidence)
+internal sealed class StakeService(
+    Offered<IChain> chain, Offered<StakeQueries> queries, Offered<EvidenceSubmissions> evidence)
     : V1.Stake.StakeBase
 {
     public override async Task<V1.ListCandidatesResponse> ListCandidates(

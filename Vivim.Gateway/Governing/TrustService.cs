@@ -28,7 +28,8 @@ internal sealed class TrustService(Offered<IChain> chain, Offered<ScoreQueries> 
         return await claims.Value.GetClaims(context.Caller().Origin, person, context.CancellationToken);
     }
 
-    public override async Task<V1.ResolveDomainResponse> ResolveDomain(V1.ResolveDomainRequest request, ServerCallContext context)
+    public override async Task<V1.ResolveDomainResponse> ResolveDomain(
+        V1.ResolveDomainRequest request, ServerCallContext context)
     {
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         return await claims.Value.Resolve(context.Caller().Origin, request.Domain, context.CancellationToken);

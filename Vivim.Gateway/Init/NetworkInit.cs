@@ -84,7 +84,8 @@ internal static class NetworkInit
             ? $"Restart the nodes one after another, with {number} in the vivim.cluster.home-of of one of them"
             : "Start the node";
         return $"Validator {number} has the key {Did.OfKey(key)}. {start}, "
-            + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE";
+            + $"then let the authorities add it: vivim validators propose --validator {Did.OfKey(key)} --power 1 --key AUTHORITY_KEY_FILE"
+            + "\nWhere stake elects the validators, register it instead: vivim stake register VIV --validator-key KEY_FILE";
     });
 
     /// <summary>Marks a validator as retired.</summary>

@@ -37,7 +37,8 @@ public sealed class StakeQueries(IChain chain)
         },
         cancellation);
 
-    private static V1.ListCandidatesResponse ReadCandidates(IStateReader state, ChainTip tip, GovernanceParameters parameters)
+    private static V1.ListCandidatesResponse ReadCandidates(
+        IStateReader state, ChainTip tip, GovernanceParameters parameters)
     {
         var listed = CandidateIndex.List(state).ToDictionary(candidate => candidate.Key);
         var powers = tip.Validators.List().ToDictionary(validator => validator.Key, validator => validator.Power);
@@ -98,7 +99,8 @@ public sealed class StakeQueries(IChain chain)
             Amount = Unbonding.Read(state, claim.Validator, claim.Epoch).GetValue(claim.Shares),
             ReleaseHeight = Unbonding.GetLastBackedHeight(claim.Epoch, parameters) + tip.System.EvidenceAge + 1,
             ReleaseMs = claim.ReleaseMs,
-            IsReleased = Unbonding.IsReleased(claim, tip.System.GetOldestEvidence(tip.Height + 1), tip.TimeMs, parameters),
+            IsReleased = Unbonding.IsReleased(
+                claim, tip.System.GetOldestEvidence(tip.Height + 1), tip.TimeMs, parameters),
         };
 
     private async Task<T> Read<T>(

@@ -75,7 +75,9 @@ public static class EventSummary
         return (mixed ^ (mixed >> 33)) >> 30;
     }
 
-    /// <summary>The bit of a type in the head of a summary. Types above 63 share one with a lower type, which only adds false positives.</summary>
+    /// <summary>
+    /// The bit of a type in the head of a summary. A type above 63 shares one, which only adds false positives.
+    /// </summary>
     internal static ulong TypeBit(LedgerEventType type) => 1UL << TypeNumber(type);
 
     /// <summary>The bits of the types that occur.</summary>

@@ -132,7 +132,8 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     {
         var minFee = terms.Governance?.MinFee ?? 0;
         if (transaction.Fee >= minFee || transaction.Action.Outlay == 0) return null;
-        return new Refusal(RefusalReason.FeeTooLow, $"a transfer, a proposal or a delegation needs a fee of {TokenAmount.Format(minFee)}")
+        var message = $"a transfer, a proposal or a delegation needs a fee of {TokenAmount.Format(minFee)}";
+        return new Refusal(RefusalReason.FeeTooLow, message)
         {
             Metadata = ErrorMetadata.OfLimit((long)minFee, "units"),
         };

@@ -49,6 +49,13 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         return CheckDevice(transaction) is { } problem ? new Refusal(RefusalReason.SignerNotAuthorized, problem) : null;
     }
 
+    /// <summary>
+    /// Whether a did:key may send an action that needs tokens. One that has left the set can still manage its stake and
+    /// spend. A fresh key cannot, even with tokens, or it would bypass the price of a registration.
+    /// </summary>
+    public bool MayUseTokensAsKey(TransactionAction action) =>
+        IsAuthority || (action is not AuthorityAction && (HasStake || (action.Outlay > 0 && Account.Nonce > 0)));
+
     /// <summary>Why the sender cannot pay for a transaction, or null. Incoming tokens count from the next block.</summary>
     /// <param name="reserved">The cost of the sender's transactions that come before it.</param>
     public Refusal? CheckBalance(Transaction transaction, UInt128 reserved = default)

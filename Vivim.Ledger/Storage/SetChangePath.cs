@@ -4,8 +4,8 @@ using Vivim.Protocol.Proofs;
 namespace Vivim.Ledger.Storage;
 
 /// <summary>
-/// The set changes that lead a verifier from the genesis to some height. Each stored change names the one that it follows,
-/// so a path costs only its own length to read.
+/// The set changes that lead a verifier from the genesis to some height. Each stored change names the one that it
+/// follows, so a path costs only its own length to read.
 /// </summary>
 public static class SetChangePath
 {
@@ -45,6 +45,7 @@ public static class SetChangePath
     }
 
     /// <summary>Returns the path that a new change ends.</summary>
-    internal static IReadOnlyList<ValidatorSetChange> Extend(IReadOnlyList<ValidatorSetChange> path, ValidatorSetChange change) =>
+    internal static IReadOnlyList<ValidatorSetChange> Extend(
+        IReadOnlyList<ValidatorSetChange> path, ValidatorSetChange change) =>
         [.. path.TakeWhile(step => change.Skip is not { } skip || step.Header.Height <= skip.TrustedHeight), change];
 }

@@ -51,7 +51,7 @@ public sealed record GenesisFile
     /// <summary>The consensus engine. Only <see cref="BftEngine"/> exists.</summary>
     public string Engine { get; init; } = BftEngine;
 
-    /// <summary><see cref="ProofOfAuthority"/>, or with <see cref="Tokens"/> also <see cref="ProofOfStake"/> or <see cref="Reputation"/>.</summary>
+    /// <summary>How validators get their power at first. All but <see cref="ProofOfAuthority"/> need tokens.</summary>
     public string VotingPower { get; init; } = ProofOfAuthority;
 
     /// <summary>1 to 1,024 validators with different keys. Their order does not change the hash.</summary>

@@ -65,7 +65,7 @@ public abstract record GovernanceAction
         { RemoveWorker: { } order } => ReadOrder(order, isAdded: false),
         { Cancel: { } cancel } => new Cancel(cancel.ProposalId),
         { StopAgents: not null } => new StopAgents(),
-        { SwitchVotingPower: { } change } when change.Policy > 0 && Enum.IsDefined(change.Policy) =>
+        { SwitchVotingPower: { Policy: not V1.VotingPower.Unspecified } change } when Enum.IsDefined(change.Policy) =>
             new SwitchVotingPower(change.Policy, change.Height),
         { SwitchVotingPower: not null } => throw new MalformedException("the policy is missing or unknown"),
         { Slash: { } slash } => ReadSlash(slash),

@@ -45,7 +45,9 @@ public static class DomainName
     /// <summary>Returns the hash by which keys of the state and attestations name a canonical domain.</summary>
     public static Hash256 GetHash(string domain) => Hash256.Of(System.Text.Encoding.ASCII.GetBytes(domain));
 
-    /// <summary>Returns the hash of the last two labels. Whoever owns those can make any number of domains below.</summary>
+    /// <summary>
+    /// Returns the hash of the last two labels. Whoever owns those can make any number of domains below.
+    /// </summary>
     public static Hash256 GetParentHash(string domain) => GetHash(string.Join('.', domain.Split('.')[^2..]));
 
     /// <summary>Returns the name of the TXT record that proves a domain.</summary>

@@ -22,5 +22,6 @@ public sealed class KeyEndorsement
     public bool Verifies(in Signature signature, in PublicKey key, in Did did, string chainId) =>
         key.Verifies(Frame(did, chainId), signature);
 
-    private byte[] Frame(in Did did, string chainId) => domain.Frame(chainId, [(byte)did.Method, .. did.Identifier.Bytes]);
+    private byte[] Frame(in Did did, string chainId) =>
+        domain.Frame(chainId, [(byte)did.Method, .. did.Identifier.Bytes]);
 }

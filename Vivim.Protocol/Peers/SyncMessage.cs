@@ -1,7 +1,6 @@
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Proofs;
 
 namespace Vivim.Protocol.Peers;
 
@@ -46,11 +45,8 @@ public abstract partial record SyncMessage
     /// <summary>The certificate of the sender's last block, and the validators that its signatures refer to.</summary>
     public sealed record Proof(CommitCertificate Certificate, ValidatorSet Validators) : SyncMessage
     {
-        /// <summary>The most steps of a <see cref="Path"/>.</summary>
-        public const int MaxSteps = 64;
-
-        /// <summary>The set changes that lead to the certificate. Empty on a chain that has never had elections.</summary>
-        public IReadOnlyList<ValidatorSetChange> Path { get; init; } = [];
+        /// <summary>The encoded set changes that lead to the certificate. Empty on a chain that has never had elections.</summary>
+        public ReadOnlyMemory<byte> Path { get; init; }
     }
 
     /// <summary>The canonical encoding.</summary>
@@ -75,7 +71,7 @@ public abstract partial record SyncMessage
             case Proof proof:
                 proof.Certificate.Encode(writer.U8(ProofTag));
                 proof.Validators.Encode(writer);
-                foreach (var change in proof.Path) change.Encode(writer);
+                writer.Raw(proof.Path.Span);
                 break;
             case Snapshot snapshot:
                 EncodeSnapshot(snapshot, writer);
@@ -118,8 +114,6 @@ public abstract partial record SyncMessage
     private static Proof DecodeProof(ref CanonicalReader reader)
     {
         var proof = new Proof(CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
-        var path = new List<ValidatorSetChange>();
-        while (reader.Remaining > 0 && path.Count < Proof.MaxSteps) path.Add(ValidatorSetChange.Decode(ref reader));
-        return proof with { Path = path };
+        return reader.Remaining == 0 ? proof : proof with { Path = reader.Raw(reader.Remaining).ToArray() };
     }
 }

@@ -27,7 +27,9 @@ public sealed record SetSkip(ulong TrustedHeight, ValidatorSet Validators)
     }
 }
 
-/// <summary>The last header before a new validator set takes over, its certificate from the old set, and the new set.</summary>
+/// <summary>
+/// The last header before a new validator set takes over, its certificate from the old set, and the new set.
+/// </summary>
 public sealed record ValidatorSetChange(BlockHeader Header, CommitCertificate Certificate, ValidatorSet Next)
 {
     internal const int MinSize = 256;

@@ -21,7 +21,9 @@ public static class StakeKey
     private const byte TombstoneTag = (byte)'J';
     private const byte SingletonTag = (byte)'B';
 
-    /// <summary>The source of the voting power, and a pending switch. Absent on a chain that has only had authority.</summary>
+    /// <summary>
+    /// The source of the voting power, and a pending switch. Absent on a chain that has only had authority.
+    /// </summary>
     public static readonly byte[] Policy = [SingletonTag, 1];
 
     /// <summary>The keys of the candidates that an election considers.</summary>

@@ -21,6 +21,8 @@ internal enum Submission
 /// <summary>The node's pool: what the eight partitions are in a real node. Nothing is acknowledged before the journal has it.</summary>
 internal sealed class PoolShell
 {
+    private const ulong GossipHeights = 8;
+
     private readonly World world;
     private readonly Node node;
     private readonly PoolCore core;
@@ -82,12 +84,16 @@ internal sealed class PoolShell
         core.OnCommitted(node.Ledger.PoolTip, next);
         node.PoolFile.TrimTo(core.SettledUpTo);
         if (core.HasWork) node.OnWork();
+        GossipAgain();
     }
 
-    /// <summary>All that simulated people ever send has room in a pool: what is acknowledged here is never dropped.</summary>
-    private static void RequireRoom(IReadOnlyList<DroppedTransaction> dropped)
+    /// <summary>
+    /// All that simulated people ever send has room in a correct node's pool: what is acknowledged here is never dropped.
+    /// A silent liar falls behind for good, so it runs out of room for nonces that are ahead of its state.
+    /// </summary>
+    private void RequireRoom(IReadOnlyList<DroppedTransaction> dropped)
     {
-        if (dropped.Count > 0)
+        if (dropped.Count > 0 && node.Traitor is null)
             throw new InvalidOperationException($"a simulated pool has dropped {dropped.Count} transactions, the first {dropped[0]}");
     }
 
@@ -112,7 +118,18 @@ internal sealed class PoolShell
         });
     }
 
-    /// <summary>Tells the others, once: what they miss this node proposes itself.</summary>
+    /// <summary>
+    /// Tells the others again what waits here, as a real pool does. On a chain with tokens this node may have lost its
+    /// turns to propose.
+    /// </summary>
+    private void GossipAgain()
+    {
+        var tip = node.Ledger.Tip;
+        if (tip.System.Governance is null || tip.Height % GossipHeights != 0) return;
+        foreach (var transaction in Reap(tip.System.Parameters)) Gossip(transaction);
+    }
+
+    /// <summary>Tells the others: what they miss this node proposes itself.</summary>
     private void Gossip(Transaction transaction)
     {
         for (var other = 0; other < world.Nodes.Count; other++)

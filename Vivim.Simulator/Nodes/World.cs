@@ -57,7 +57,11 @@ internal sealed class World
             Parameters = new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 1_500 },
             Tokens = hasTokens ? GovernanceTraffic.Allocate(Keys.Take(powers.Count).Select(key => key.PublicKey)) : null,
         };
-        if (stakeLiars is { } liars && Genesis.Tokens is { } tokens) Genesis = StakeTraffic.Prepare(Genesis, tokens, liars, Stream(8));
+        if (stakeLiars is { } liars && Genesis.Tokens is { } tokens)
+        {
+            Genesis = StakeTraffic.Prepare(Genesis, tokens, liars, Stream(8));
+        }
+
         Network = new SimulatedNetwork(Agenda, Stream(1), nodes, (from, to, message) => Nodes![to].OnMessage(from, message));
         Oracle = new SafetyOracle(
             new GenesisFacts(Genesis.ChainId, Genesis.Hash, [.. powers.Select((power, i) => new Member(Keys[i].PublicKey, power))]),

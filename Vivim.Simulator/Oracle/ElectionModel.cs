@@ -9,8 +9,8 @@ using VotingPower = Vivim.Protocol.V1.VotingPower;
 namespace Vivim.Simulator.Oracle;
 
 /// <summary>
-/// Derives each validator set a second time, by docs/spec/stake.md: from evidence, proposals and elections. The oracle then
-/// holds every header and certificate to it.
+/// Derives each validator set a second time, by docs/spec/stake.md: from evidence, proposals and elections. The oracle
+/// then holds every header and certificate to it.
 /// </summary>
 internal sealed class ElectionModel
 {
@@ -29,7 +29,8 @@ internal sealed class ElectionModel
         this.accounts = accounts;
         this.outcomes = outcomes;
         Stake = new StakeModel(accounts, outcomes);
-        scheduled = [.. genesis.Validators.Select(validator => new Member(Did.Parse(validator.Key).Key, validator.Power))];
+        scheduled =
+            [.. genesis.Validators.Select(validator => new Member(Did.Parse(validator.Key).Key, validator.Power))];
         policy = genesis.VotingPower switch
         {
             GenesisFile.ProofOfStake => VotingPower.Stake,
@@ -97,11 +98,13 @@ internal sealed class ElectionModel
     /// <summary>Does what is due at the end of a block.</summary>
     /// <param name="membersAt">The members of the heights up to the block's.</param>
     /// <param name="appealed">The proposals that an open appeal names.</param>
-    public void Finish(Block source, ModelBlock block, Func<ulong, IReadOnlyList<Member>> membersAt, IReadOnlySet<ulong> appealed)
+    public void Finish(
+        Block source, ModelBlock block, Func<ulong, IReadOnlyList<Member>> membersAt, IReadOnlySet<ulong> appealed)
     {
         if (policy != VotingPower.Authority && source is { Transactions.Count: > 0, ParentCertificate: { } certificate })
         {
-            Count(certificate.Signatures.Select(signature => (int)signature.ValidatorIndex).ToHashSet(), membersAt(block.Height - 1));
+            var signers = certificate.Signatures.Select(signature => (int)signature.ValidatorIndex);
+            Count([.. signers], membersAt(block.Height - 1));
         }
 
         if (block.Height % block.EpochHeights != 0) return;
@@ -122,7 +125,8 @@ internal sealed class ElectionModel
 
     private bool IsPunished(PublicKey key) => Stake.IsJailed(key) || Stake.IsTombstoned(key);
 
-    private bool TryEject(PublicKey key) => scheduled.Count > MinMembers && scheduled.RemoveAll(member => member.Key == key) > 0;
+    private bool TryEject(PublicKey key) =>
+        scheduled.Count > MinMembers && scheduled.RemoveAll(member => member.Key == key) > 0;
 
     private ModelEscrow? FindEscrow(GovernanceAction.AppealSlash appeal) =>
         Stake.Escrows.FirstOrDefault(escrow => escrow.ProposalId == appeal.ProposalId);
@@ -131,7 +135,8 @@ internal sealed class ElectionModel
     {
         var key = slash.Validator;
         if (Stake.FindEscrow(key) is { Parts.Count: > 0 }) return ReceiptCode.SlashPending;
-        var isKnown = IsMember(key) || Stake.FindPool(key) is not null || Stake.ListLosses(key, slash.Ppm, sinceHeight, block).Count > 0;
+        var isKnown = IsMember(key) || Stake.FindPool(key) is not null
+            || Stake.ListLosses(key, slash.Ppm, sinceHeight, block).Count > 0;
         return isKnown ? ReceiptCode.Ok : ReceiptCode.CandidateUnknown;
     }
 
@@ -141,7 +146,8 @@ internal sealed class ElectionModel
         return HasEnough(change.Policy, block) ? ReceiptCode.Ok : ReceiptCode.TooFewCandidates;
     }
 
-    private bool HasEnough(VotingPower kind, ModelBlock block) => Elect(kind, block).Count >= Math.Min(MinMembers, scheduled.Count);
+    private bool HasEnough(VotingPower kind, ModelBlock block) =>
+        Elect(kind, block).Count >= Math.Min(MinMembers, scheduled.Count);
 
     private void Count(HashSet<int> signers, IReadOnlyList<Member> members)
     {
@@ -158,7 +164,9 @@ internal sealed class ElectionModel
         }
     }
 
-    /// <summary>Scales a number by the share of the blocks that a validator has signed, or returns null without a sample.</summary>
+    /// <summary>
+    /// Scales a number by the share of the blocks that a validator has signed, or returns null without a sample.
+    /// </summary>
     private ulong? Scale(ulong full, PublicKey key) => samples.GetValueOrDefault(key) is { Count: >= 20 } sample
         ? ModelPool.Multiply(full, (ulong)sample.Count(hasSigned => hasSigned), (ulong)sample.Count)
         : null;
@@ -180,7 +188,11 @@ internal sealed class ElectionModel
         foreach (var key in Stake.ListEligible(block).ToList())
         {
             if (Stake.ListEligible(block).Count() <= MinMembers) return;
-            if (Scale(1_000_000, key) is not { } signedPpm || signedPpm >= block.Parameters["minParticipationPpm"]) continue;
+            if (Scale(1_000_000, key) is not { } signedPpm || signedPpm >= block.Parameters["minParticipationPpm"])
+            {
+                continue;
+            }
+
             Stake.Jail(key, block);
             HasJailedAbsent = true;
             outcomes.Add("jailed-for-absence");
@@ -245,7 +257,8 @@ internal sealed class ElectionModel
     {
         var substitutes = scheduled.Select(member => member.Key)
             .Except(elected.Select(member => member.Key))
-            .Select(key => new Member(key, IsPunished(key) ? 1 : Math.Max(1, (Stake.FindPool(key)?.Tokens ?? 0) / powerUnit)))
+            .Select(
+                key => new Member(key, IsPunished(key) ? 1 : Math.Max(1, (Stake.FindPool(key)?.Tokens ?? 0) / powerUnit)))
             .OrderBy(member => (Stake.IsTombstoned(member.Key), IsPunished(member.Key), -(long)member.Power, member.Key))
             .Take(Math.Min(MinMembers, scheduled.Count) - elected.Count);
         List<Member> next = [.. elected, .. substitutes];

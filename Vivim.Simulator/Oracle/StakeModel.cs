@@ -15,11 +15,12 @@ internal sealed record ModelBlock(ulong Height, long TimeMs, IReadOnlyDictionary
 }
 
 /// <summary>What a proposal has slashed, by the pool that it came from.</summary>
-internal sealed record ModelEscrow(PublicKey Validator, ulong ProposalId, long EndMs, List<(ModelPool Pool, ulong Amount)> Parts);
+internal sealed record ModelEscrow(
+    PublicKey Validator, ulong ProposalId, long EndMs, List<(ModelPool Pool, ulong Amount)> Parts);
 
 /// <summary>
-/// Keeps pools, jail and escrows a second time, by docs/spec/stake.md. It knows only validators' keys as holders, each the
-/// operator of its own candidate, and none of the limits that a run cannot reach.
+/// Keeps pools, jail and escrows a second time, by docs/spec/stake.md. It knows only validators' keys as holders, each
+/// the operator of its own candidate, and none of the limits that a run cannot reach.
 /// </summary>
 internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
 {
@@ -76,7 +77,11 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
             UnjailAction action => Unjail(transaction.Sender.Key, action.Validator, block),
             _ => null,
         };
-        if (code == ReceiptCode.Ok) outcomes.Add(transaction.Action.GetType().Name[..^"Action".Length].ToLowerInvariant());
+        if (code == ReceiptCode.Ok)
+        {
+            outcomes.Add(transaction.Action.GetType().Name[..^"Action".Length].ToLowerInvariant());
+        }
+
         return code;
     }
 
@@ -94,7 +99,8 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     }
 
     /// <summary>Returns what each pool that has backed a height would lose.</summary>
-    public List<(ModelPool Pool, ulong Amount)> ListLosses(PublicKey key, ulong ppm, ulong sinceHeight, ModelBlock block) =>
+    public List<(ModelPool Pool, ulong Amount)> ListLosses(
+        PublicKey key, ulong ppm, ulong sinceHeight, ModelBlock block) =>
     [
         .. unbonding.Where(entry => entry.Key.Validator == key && GetLastBacked(entry.Key.Epoch, block) >= sinceHeight)
             .Select(entry => entry.Value)
@@ -182,7 +188,11 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
         if (amount == 0) return ReceiptCode.Ok;
         unbonding.TryAdd((key, block.Epoch), new ModelPool(accounts, $"pool of {key} in epoch {block.Epoch}"));
         var waiting = unbonding[(key, block.Epoch)];
-        if (waiting.ToShares(amount) > 0) claims[(holder, key, block.Epoch)] = block.TimeMs + (long)block.Parameters["unbondingMs"];
+        if (waiting.ToShares(amount) > 0)
+        {
+            claims[(holder, key, block.Epoch)] = block.TimeMs + (long)block.Parameters["unbondingMs"];
+        }
+
         waiting.Buy(holder, InTransit, amount);
         return ReceiptCode.Ok;
     }

@@ -8,8 +8,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Simulator.Transactions;
 
 /// <summary>
-/// Draws what a validator does next with stake, between its votes. While there are liars, it draws nothing that would give
-/// them a third of the power: correct validators then keep their first stake, and get no slash.
+/// Draws what a validator does next with stake, between its votes. While there are liars, it draws nothing that would
+/// give them a third of the power: correct validators then keep their first stake, and get no slash.
 /// </summary>
 /// <param name="model">The chain as it has been committed so far.</param>
 internal sealed class StakeTraffic(
@@ -99,10 +99,15 @@ internal sealed class StakeTraffic(
         if (kind < 4)
         {
             var most = liars.Contains(target) ? Viv : random.Pick([3, 2_000 * Viv]);
-            return new() { Fee = Fee, Delegate = new() { Validator = NameOf(target), Amount = (ulong)random.Between(1, most) } };
+            return new() { Fee = Fee, Delegate = new()
+            {
+                Validator = NameOf(target),
+                Amount = (ulong)random.Between(1, most) },
+            };
         }
 
-        var held = validators.Where(key => Stake.FindPool(key)?[sender] > 0 && (key != sender || liars.Count == 0)).ToList();
+        var held = validators.Where(key => Stake.FindPool(key)?[sender] > 0 && (key != sender || liars.Count == 0))
+            .ToList();
         if (kind >= 8 || held.Count == 0) return new() { Withdraw = new() };
 
         // A sender keeps some own shares, because a key without stake may send nothing once it has left the set.

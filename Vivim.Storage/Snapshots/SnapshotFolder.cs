@@ -102,8 +102,9 @@ public sealed class SnapshotFolder
 
         // The path leads through the base block's own set, so that the receiver can verify and prove that block too.
         var ofBase = chain.SetChangesBelow(draft.Height + 1).Where(change => change.Header.Height == draft.Height);
-        var path = chain.SetChangesBelow(draft.Height).Concat(ofBase.Select(change => change with { Skip = null }));
-        var proof = new ProofFile(Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), [.. path], []);
+        var steps = chain.SetChangesBelow(draft.Height).Concat(ofBase.Select(change => change with { Skip = null }));
+        var proof = new ProofFile(
+            Block.FromBytes(next.Block).Header, CommitCertificate.FromBytes(next.Certificate), [.. steps], []);
         var manifest = new SnapshotManifest(proof, block, draft.Chunks);
         if (draft.Chunks.Root.Hash != manifest.StateRoot)
             throw new SnapshotException(

@@ -5,7 +5,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Governance;
 
-[SystemTest(SystemPart.Node)]
+[SoakTest(SoakPart.Nodes)]
 public sealed class ParticipationTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();

@@ -36,10 +36,17 @@ public sealed class VotingPowerTests : IAsyncLifetime
             Tokens = new TokenAllocation
             {
                 Accounts = [.. validators.Select(validator => new AllocatedAccount($"{validator.KeyDid}", Funds))],
-                Parameters = StakedChain.StakeTerms with { VotingMs = 8_000, ExpeditedVotingMs = 1_000, TimelockMs = 1_000, IssuancePpb = 10_000 },
+                Parameters = StakedChain.StakeTerms with
+                {
+                    VotingMs = 8_000,
+                    ExpeditedVotingMs = 1_000,
+                    TimelockMs = 1_000,
+                    IssuancePpb = 10_000,
+                },
             },
         };
-        nodes = [.. validators.Select((validator, i) => OperatorNode.Prepare(i, folder, network, genesis, validator.Key))];
+        nodes =
+            [.. validators.Select((validator, i) => OperatorNode.Prepare(i, folder, network, genesis, validator.Key))];
     }
 
     public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start()));
@@ -59,7 +66,8 @@ public sealed class VotingPowerTests : IAsyncLifetime
         using var stop = new CancellationTokenSource();
         var load = LoadAsync(stop.Token);
         await SendAsync(0, new() { AppointVoter = new() { Voter = $"{ann.Did}" } });
-        await Task.WhenAll(validators.Select((own, i) => SendAsync(i, StakedChain.Offer(own, (100 + (10 * (ulong)i)) * Viv))));
+        await Task.WhenAll(
+            validators.Select((own, i) => SendAsync(i, StakedChain.Offer(own, (100 + (10 * (ulong)i)) * Viv))));
         var proofs = new List<ProofFile> { await ProveAsync(ann) };
 
         Assert.Equal([100UL, 110, 120, 130], await SwitchAsync(1, V1.VotingPower.Stake));
@@ -74,12 +82,14 @@ public sealed class VotingPowerTests : IAsyncLifetime
         Assert.Single(nodes.Select(node => Block.FromBytes(node.Chain.Read(scored.Height)!.Block).Id).Distinct());
         Assert.Empty(network.Contradictions());
         Assert.Equal(3, proofs.DistinctBy(proof => proof.Header.ValidatorSetHash).Count());
-        Assert.All(proofs, proof => Assert.NotNull(ProofFile.FromBytes(proof.ToBytes()).Verify(genesis).ValueOf(StateKey.Identity(ann.Did))));
+        Assert.All(proofs, proof => Assert.NotNull(
+            ProofFile.FromBytes(proof.ToBytes()).Verify(genesis).ValueOf(StateKey.Identity(ann.Did))));
         Assert.Single(proofs[^1].SetChanges);
 
         // A decision takes three precommits. Only the late ones let all four count as present.
         Assert.Contains(
-            Enumerable.Range(2, (int)scored.Height - 1).Select(height => Block.FromBytes(nodes[0].Chain.Read((ulong)height)!.Block)),
+            Enumerable.Range(2, (int)scored.Height - 1).Select(
+                height => Block.FromBytes(nodes[0].Chain.Read((ulong)height)!.Block)),
             block => block.ParentCertificate?.Signatures.Count == 4);
         var scores = await Task.WhenAll(nodes.Select(node =>
             node.Node.Offers.Require<ScoreQueries>().Explain("", ann.Did, 0, scored.Height, default)));
@@ -95,7 +105,8 @@ public sealed class VotingPowerTests : IAsyncLifetime
         await SendAsync(0, Submit(StakedChain.Switch(policy)));
         await Task.WhenAll(validators.Select((_, i) =>
             SendAsync(i, new() { VoteOnProposal = new() { ProposalId = id, Choice = V1.VoteChoice.Yes } })));
-        var tip = await AwaitTipAsync(now => now.System.Policy.Current == policy && now.Height > now.System.Policy.SinceHeight);
+        var tip = await AwaitTipAsync(
+            now => now.System.Policy.Current == policy && now.Height > now.System.Policy.SinceHeight);
         var first = tip.System.Schedule.At(tip.System.Policy.SinceHeight)!;
         return validators.Select(validator => first.SumPower(key => key == validator.Key.PublicKey));
     }

@@ -95,7 +95,8 @@ public sealed class ClaimTests
     [InlineData("a_b.example", null)]
     [InlineData("alice.example/path", null)]
     [InlineData("", null)]
-    public void People_may_type_a_domain_loosely_but_the_chain_takes_only_its_canonical_form(string typed, string? canonical)
+    public void People_may_type_a_domain_loosely_but_the_chain_takes_only_its_canonical_form(
+        string typed, string? canonical)
     {
         Assert.Equal(canonical, DomainName.Parse(typed));
         if (typed.Length > 0) chain.Expect("MALFORMED", chain.Register("alice"), Claim(typed));
@@ -126,7 +127,8 @@ public sealed class ClaimTests
             },
         };
 
-        static V1.TransactionBody Unlink(SigningKey key) => new() { UnlinkKey = new() { Key = $"{Did.OfKey(key.PublicKey)}" } };
+        static V1.TransactionBody Unlink(SigningKey key) =>
+            new() { UnlinkKey = new() { Key = $"{Did.OfKey(key.PublicKey)}" } };
     }
 
     private Person Verify(string name)
@@ -138,5 +140,6 @@ public sealed class ClaimTests
         return person;
     }
 
-    private void AttestBy(int validator, Person person) => chain.Expect("OK", chain.Validators[validator], Attest(person, Domain));
+    private void AttestBy(int validator, Person person) =>
+        chain.Expect("OK", chain.Validators[validator], Attest(person, Domain));
 }

@@ -26,7 +26,8 @@ public sealed class ElectionTests
 
         Assert.Equal(new PolicyRecord(V1.VotingPower.Stake, SinceHeight: 30), chain.System.Policy);
         Assert.Equal([100UL, 100, 100, 100], chain.Powers);
-        chain.Expect("ELECTED_BY_STAKE", first, new() { ProposeValidatorChange = new() { Validator = $"{first.KeyDid}", Power = 5 } });
+        var change = new V1.ProposeValidatorChange { Validator = $"{first.KeyDid}", Power = 5 };
+        chain.Expect("ELECTED_BY_STAKE", first, new() { ProposeValidatorChange = change });
     }
 
     [Fact]
@@ -57,7 +58,8 @@ public sealed class ElectionTests
     [Theory]
     [InlineData(4, 100)]
     [InlineData(5, 0)]
-    public void An_absent_validator_is_jailed_without_a_slash_unless_fewer_than_four_would_be_left(int validators, ulong power)
+    public void An_absent_validator_is_jailed_without_a_slash_unless_fewer_than_four_would_be_left(
+        int validators, ulong power)
     {
         var chain = new StakedChain(validators);
         var absent = chain.Validators[3];
@@ -113,6 +115,7 @@ public sealed class ElectionTests
         Assert.Contains("first stakes, 400 VIV", Refuse(poor));
         Assert.Contains("needs tokens", Refuse(genesis with { Tokens = null }));
 
-        static string Refuse(GenesisFile wrong) => Assert.Throws<InvalidDataException>(() => GenesisFile.FromJson(wrong.ToJson())).Message;
+        static string Refuse(GenesisFile wrong) =>
+            Assert.Throws<InvalidDataException>(() => GenesisFile.FromJson(wrong.ToJson())).Message;
     }
 }

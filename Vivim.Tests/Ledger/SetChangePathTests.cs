@@ -43,7 +43,8 @@ public sealed class SetChangePathTests
             Assert.InRange(path.Count, 0, 2);
         }
 
-        var reopened = new NodeLedger(chain.Chain.Genesis, chain.Chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance);
+        var reopened = new NodeLedger(
+            chain.Chain.Genesis, chain.Chain.Chain, new MemoryStateStore(), Ed25519Scheme.Instance);
         Assert.Equal(Prove(chain).File.ToBytes(), reopened.Prove([])?.ToBytes());
     }
 
@@ -57,7 +58,8 @@ public sealed class SetChangePathTests
 
         Assert.Contains("at most a third", Refuse(last with { Skip = skip with { TrustedHeight = 0 } }));
         Assert.Contains("skips from", Refuse(last));
-        Assert.Contains("another validator set", Refuse(last with { Skip = new SetSkip(0, chain.Chain.Genesis.ValidatorSet) }));
+        Assert.Contains(
+            "another validator set", Refuse(last with { Skip = new SetSkip(0, chain.Chain.Genesis.ValidatorSet) }));
 
         string Refuse(ValidatorSetChange only) =>
             Assert.Throws<ProofException>(() => (proof with { SetChanges = [only] }).Verify(chain.Chain.Genesis)).Message;
@@ -83,16 +85,19 @@ public sealed class SetChangePathTests
     {
         var chain = ReplaceAllValidators();
         var tip = chain.Chain.Ledger.Tip;
-        var bare = new SyncMessage.Proof(tip.Certificate!, tip.LastValidators);
         var path = chain.Chain.Chain.SetChangesBelow(tip.Height);
 
-        Assert.Equal(0UL, Believe(bare));
-        Assert.Equal(0UL, Believe(bare with { Path = [path[^1]] }));
-        Assert.Equal(0UL, Believe(bare with { Path = [path[0] with { Next = tip.LastValidators }] }));
-        Assert.Equal(tip.Height, Believe(bare with { Path = path }));
+        Assert.Equal(0UL, Believe([]));
+        Assert.Equal(0UL, Believe([path[^1]]));
+        Assert.Equal(0UL, Believe([path[0] with { Next = tip.LastValidators }]));
+        Assert.Equal(tip.Height, Believe(path));
 
-        ulong Believe(SyncMessage.Proof proof)
+        ulong Believe(IReadOnlyList<ValidatorSetChange> steps)
         {
+            var proof = new SyncMessage.Proof(tip.Certificate!, tip.LastValidators)
+            {
+                Path = HeightProofCore.EncodePath(steps),
+            };
             var fresh = Open(chain).Tip;
             var core = new HeightProofCore(Ed25519Scheme.Instance);
             core.Doubts(new PeerId("peer"), tip.Height, fresh);
@@ -137,7 +142,8 @@ public sealed class SetChangePathTests
         var only = chain.Validators[0];
         for (var power = 2UL; power < 6; power++)
         {
-            chain.Expect("OK", only, new() { ProposeValidatorChange = new() { Validator = $"{only.KeyDid}", Power = power } });
+            chain.Expect(
+                "OK", only, new() { ProposeValidatorChange = new() { Validator = $"{only.KeyDid}", Power = power } });
         }
 
         chain.CommitUpTo(10);
@@ -159,7 +165,8 @@ public sealed class SetChangePathTests
         foreach (var newcomer in Enumerable.Range(4, 4).Select(TestChain.ValidatorOf))
         {
             var body = Offer(newcomer, 101 * Viv);
-            body.RegisterCandidate.Consent = ByteString.CopyFrom(KeyEndorsement.Operator.Sign(newcomer.Key, ann.Did, TestChain.ChainId).Bytes);
+            body.RegisterCandidate.Consent = ByteString.CopyFrom(
+                KeyEndorsement.Operator.Sign(newcomer.Key, ann.Did, TestChain.ChainId).Bytes);
             chain.Expect("OK", ann, body);
             chain.EndEpoch();
         }

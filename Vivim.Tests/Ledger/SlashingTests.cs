@@ -25,7 +25,8 @@ public sealed class SlashingTests
         var treasury = chain.Treasury;
 
         // No evidence reaches the early one's votes any more. A later offence must not shield the late one's stake.
-        var slashed = chain.Punish(offender, height: 15).Events.Single(happened => happened.Type == LedgerEventType.Slashed);
+        var slashed = chain.Punish(offender, height: 15)
+            .Events.Single(happened => happened.Type == LedgerEventType.Slashed);
 
         Assert.Equal(8 * Viv, slashed.Detail?.Amount);
         Assert.Equal(0UL, chain.GetPower(offender));

@@ -57,7 +57,8 @@ public sealed class StakeTests
         V1.TransactionBody Consented(Did person, ulong amount)
         {
             var body = Offer(node, amount);
-            body.RegisterCandidate.Consent = ByteString.CopyFrom(KeyEndorsement.Operator.Sign(node.Key, person, TestChain.ChainId).Bytes);
+            body.RegisterCandidate.Consent = ByteString.CopyFrom(
+                KeyEndorsement.Operator.Sign(node.Key, person, TestChain.ChainId).Bytes);
             return body;
         }
     }
@@ -76,7 +77,8 @@ public sealed class StakeTests
         chain.Expect("OK", own, Set(20_000));
         chain.Expect("OK", own, Set(0));
 
-        V1.TransactionBody Set(ulong ppm) => new() { SetCommission = new() { Validator = $"{own.KeyDid}", CommissionPpm = ppm } };
+        V1.TransactionBody Set(ulong ppm) =>
+            new() { SetCommission = new() { Validator = $"{own.KeyDid}", CommissionPpm = ppm } };
     }
 
     [Fact]
@@ -180,8 +182,13 @@ public sealed class StakeTests
     [Fact]
     public void Issuance_pays_commission_and_pool_and_gives_the_rest_to_the_treasury()
     {
-        var chain = new StakedChain(terms: StakeTerms with { IssuancePpb = 9_999 }, votingPower: GenesisFile.ProofOfAuthority);
-        foreach (var validator in chain.Validators) chain.Expect("OK", validator, Offer(validator, commissionPpm: 100_000));
+        var chain = new StakedChain(
+            terms: StakeTerms with { IssuancePpb = 9_999 }, votingPower: GenesisFile.ProofOfAuthority);
+        foreach (var validator in chain.Validators)
+        {
+            chain.Expect("OK", validator, Offer(validator, commissionPpm: 100_000));
+        }
+
         chain.Enact(Switch(V1.VotingPower.Stake));
         while (chain.System.Policy.Current != V1.VotingPower.Stake) chain.Chain.Commit();
         Assert.Equal(Funds, chain.Treasury);

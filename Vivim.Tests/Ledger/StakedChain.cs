@@ -9,10 +9,13 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
 
-/// <summary>A chain whose epochs have 4 heights, and whose evidence lasts for 10. Under stake, validators begin with 100 VIV.</summary>
+/// <summary>
+/// A chain whose epochs have 4 heights, and whose evidence lasts for 10. Under stake, validators begin with 100 VIV.
+/// </summary>
 internal sealed class StakedChain(
     int validators = 4, GovernanceParameters? terms = null, string votingPower = GenesisFile.ProofOfStake, uint evidenceAge = 10)
-    : GovernedChain(validators, terms ?? StakeTerms, votingPower: votingPower, parameters: new() { MaxEvidenceAge = evidenceAge })
+    : GovernedChain(
+        validators, terms ?? StakeTerms, votingPower: votingPower, parameters: new() { MaxEvidenceAge = evidenceAge })
 {
     public const ulong SelfStake = 100 * Viv;
 
@@ -31,10 +34,16 @@ internal sealed class StakedChain(
 
     public static V1.TransactionBody Withdraw() => new() { Withdraw = new() };
 
-    public static V1.TransactionBody Unjail(Person validator) => new() { Unjail = new() { Validator = $"{validator.KeyDid}" } };
+    public static V1.TransactionBody Unjail(Person validator) =>
+        new() { Unjail = new() { Validator = $"{validator.KeyDid}" } };
 
     public static V1.TransactionBody Offer(Person validator, ulong amount = SelfStake, ulong commissionPpm = 0) =>
-        new() { RegisterCandidate = new() { Validator = $"{validator.KeyDid}", Amount = amount, CommissionPpm = commissionPpm } };
+        new() { RegisterCandidate = new()
+        {
+            Validator = $"{validator.KeyDid}",
+            Amount = amount,
+            CommissionPpm = commissionPpm },
+        };
 
     public static V1.SubmitProposal Switch(V1.VotingPower policy, ulong height = 0) =>
         new() { SwitchVotingPower = new() { Policy = policy, Height = height } };
@@ -52,7 +61,8 @@ internal sealed class StakedChain(
         return person;
     }
 
-    public void Expect(string outcome, Person sender, V1.TransactionBody body) => Assert.Equal(outcome, Send(sender, body));
+    public void Expect(string outcome, Person sender, V1.TransactionBody body) =>
+        Assert.Equal(outcome, Send(sender, body));
 
     public ExecutionResult Punish(Person offender, ulong height, uint round = 0)
     {

@@ -33,7 +33,12 @@ internal sealed class TestChain
         uint newestRules = ExecutionRules.Newest,
         string votingPower = GenesisFile.ProofOfAuthority)
     {
-        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with { ChainId = chainId, Tokens = tokens, VotingPower = votingPower };
+        Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with
+        {
+            ChainId = chainId,
+            Tokens = tokens,
+            VotingPower = votingPower,
+        };
         if (validators is not null) Genesis = Genesis with { Validators = validators };
         for (var i = 0; i < 10; i++) keys[ValidatorOf(i).Key.PublicKey] = ValidatorOf(i).Key;
         Chain = chain ?? new MemoryChainStore();

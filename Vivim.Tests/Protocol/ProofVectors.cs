@@ -32,7 +32,7 @@ internal static class ProofVectors
     private static readonly ProvenLeaf Edge = Chain.Edge;
 
     public static IReadOnlyList<ProofVector> All { get; } =
-        [.. Valid(), .. States(), .. Certificates(), .. SetChanges(), .. Receipts(), .. Files(), .. Entries()];
+        [.. Valid(), .. States(), .. Certificates(), .. SetChanges(), .. Skips(), .. Receipts(), .. Files(), .. Entries()];
 
     private static ProofVector[] Valid() =>
     [
@@ -114,6 +114,31 @@ internal static class ProofVectors
             new("header-names-another-set", Chain.Certified(taken), "another validator set",
                 "The genesis' validators have signed a header that names another set."),
         ];
+    }
+
+    private static ProofVector[] Skips()
+    {
+        return
+        [
+            new("skip", Skip(known: 3, signers: [3, 8]), null, "A change skips from the genesis. Its signers hold 4 of 9 votes there."),
+            new("skip-by-a-third", Skip(known: 2, signers: [2, 8]), "at most a third", "The signers hold only 3 of the genesis' 9 votes."),
+            new("skip-without-quorum", Skip(known: 3, signers: [3]), "power 1 of 2", "The signers are no quorum of their own set."),
+            new("skip-from-another-height", Skip(known: 3, signers: [3, 8], trustedHeight: 1), "skips from",
+                "The change names a height that the file has no change of."),
+        ];
+
+        static ProofFile Skip(int known, int[] signers, ulong trustedHeight = 0)
+        {
+            var own = SetOf(known, 8);
+            var next = SetOf(9);
+            var last = Bare.Header with { Height = 2, ValidatorSetHash = own.Hash, NextValidatorSetHash = next.Hash };
+            var change = new ValidatorSetChange(last, Certify(last, own, signers), next) { Skip = new SetSkip(trustedHeight, own) };
+            var header = Bare.Header with { ValidatorSetHash = next.Hash, NextValidatorSetHash = next.Hash };
+            return new ProofFile(header, Certify(header, next, [9]), [change], []);
+        }
+
+        static ValidatorSet SetOf(params int[] numbers) =>
+            new(numbers.Select(number => new Validator(TestChain.ValidatorOf(number).Key.PublicKey, 1)));
     }
 
     private static ProofVector[] SetChanges()

@@ -5,8 +5,12 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Trust.Domains;
 
 /// <summary>The result of checking a claim.</summary>
-/// <param name="IsSeen">Null if the resolvers have not settled it. An earlier attestation then runs out by itself.</param>
-/// <param name="Reason">A sentence for the claimant. It quotes nothing of the answers but DIDs, and names no resolver.</param>
+/// <param name="IsSeen">
+/// Null if the resolvers have not settled it. An earlier attestation then runs out by itself.
+/// </param>
+/// <param name="Reason">
+/// A sentence for the claimant. It quotes nothing of the answers but DIDs, and names no resolver.
+/// </param>
 internal sealed record Finding(bool? IsSeen, string Reason);
 
 /// <summary>Decides what DNS answers mean for a claim, what to attest, and when to check again.</summary>
@@ -27,21 +31,26 @@ internal static class DomainCore
         var named = ListNamed(answers[0]);
         if (!answers.All(answer => ListNamed(answer).SequenceEqual(named)))
         {
-            return new Finding(IsSeen: null, $"the resolvers contradict each other about {name}; a change may still be spreading");
+            return new Finding(
+                IsSeen: null, $"the resolvers contradict each other about {name}; a change may still be spreading");
         }
 
         return named switch
         {
             [] => new Finding(false, $"{name} has no TXT record that begins with {DomainName.RecordPrefix}"),
             [var only] when only == $"{person}" => new Finding(true, $"the TXT record of {name} is right"),
-            [var only] when Did.TryParse(only, out var other) => new Finding(false, $"the TXT record of {name} names {other}"),
+            [var only] when Did.TryParse(only, out var other) =>
+                new Finding(false, $"the TXT record of {name} names {other}"),
             [_] => new Finding(false, $"the TXT record of {name} names no valid DID"),
             _ => new Finding(false, $"the TXT records of {name} contradict each other: keep only one"),
         };
     }
 
-    /// <summary>Whether a validator must tell the chain. It renews an attestation once half of its time is over.</summary>
-    public static bool NeedsAttestation(Finding finding, DomainClaim claim, PublicKey validator, long nowMs, long attestationMs)
+    /// <summary>
+    /// Whether a validator must tell the chain. It renews an attestation once half of its time is over.
+    /// </summary>
+    public static bool NeedsAttestation(
+        Finding finding, DomainClaim claim, PublicKey validator, long nowMs, long attestationMs)
     {
         var leftMs = claim.GetAttestedUntil(validator) - nowMs;
         return finding.IsSeen switch
@@ -53,7 +62,8 @@ internal static class DomainCore
     }
 
     /// <summary>
-    /// Returns the time until the next check. A fresh claim is checked often, because people set the record after claiming.
+    /// Returns the time until the next check.
+    /// A fresh claim is checked often, because people set the record after claiming.
     /// </summary>
     public static long GetPauseMs(DomainClaim claim, long nowMs, long intervalMs, long attestationMs)
     {

@@ -11,7 +11,8 @@ internal sealed class DomainLookup(IReadOnlyList<TxtResolver> resolvers, TimeSpa
     private readonly Dictionary<string, (long Timestamp, TxtAnswer[] Answers)> recent = [];
 
     /// <summary>Returns each domain's answers, one of each resolver.</summary>
-    public async Task<Dictionary<string, TxtAnswer[]>> Query(IReadOnlyCollection<string> domains, CancellationToken cancellation)
+    public async Task<Dictionary<string, TxtAnswer[]>> Query(
+        IReadOnlyCollection<string> domains, CancellationToken cancellation)
     {
         foreach (var (domain, entry) in recent)
         {

@@ -24,7 +24,8 @@ internal sealed record DomainSettings(IReadOnlyList<IPEndPoint> Resolvers, TimeS
         }
 
         // A claimant runs the domain's name server, and would learn from a query where a hidden validator is.
-        var isHidden = reader.OneOf("peers.privacy", "any", "prefer-tor", "tor-only") == "tor-only" && resolvers.Count == 0;
+        var isHidden = reader.OneOf("peers.privacy", "any", "prefer-tor", "tor-only") == "tor-only"
+            && resolvers.Count == 0;
         return new DomainSettings(
             resolvers,
             reader.Duration("domains.recheck-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(7)),
@@ -47,7 +48,9 @@ internal sealed record DomainSettings(IReadOnlyList<IPEndPoint> Resolvers, TimeS
     }
 
     public DomainLookup CreateLookup(TimeProvider clock) => new(
-        Resolvers.Count == 0 ? [new TxtResolver(server: null, Timeout)] : [.. Resolvers.Select(one => new TxtResolver(one, Timeout))],
+        Resolvers.Count == 0
+            ? [new TxtResolver(server: null, Timeout)]
+            : [.. Resolvers.Select(one => new TxtResolver(one, Timeout))],
         TimeSpan.FromMilliseconds(Math.Min(DomainCore.MinPauseMs, Interval.TotalMilliseconds)),
         clock);
 }

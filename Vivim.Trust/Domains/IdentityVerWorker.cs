@@ -28,13 +28,13 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
     /// <summary>A request with a person's identifier. The answer is the last finding's reason, in UTF-8.</summary>
     public const string FindingRequest = "domain-finding";
 
+    /// <summary>After an attestation, the next check finds out whether a block has it.</summary>
+    private const long ConfirmationMs = 2_000;
+
     /// <summary>Anybody can claim any name, so this bounds the queries that claims can aim at a name server.</summary>
     private static readonly TimeSpan PausePerClaim = TimeSpan.FromMilliseconds(25);
 
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
-
-    /// <summary>After an attestation, the next check finds out whether a block has it.</summary>
-    private const long ConfirmationMs = 2_000;
 
     private readonly ChainFollower follower = new(TypeName, chain, [LedgerEventType.DomainClaimed]);
     private readonly DomainLookup lookup = settings.CreateLookup(clock);
@@ -43,7 +43,11 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
 
     public override Task<ReadOnlyMemory<byte>> Receive(WorkerMessage message, CancellationToken cancellationToken)
     {
-        if (message is not { Type: FindingRequest, Payload.Length: Hash256.Size }) return base.Receive(message, cancellationToken);
+        if (message is not { Type: FindingRequest, Payload.Length: Hash256.Size })
+        {
+            return base.Receive(message, cancellationToken);
+        }
+
         var reason = reasons.GetValueOrDefault(new Hash256(message.Payload.Span), "");
         return Task.FromResult<ReadOnlyMemory<byte>>(System.Text.Encoding.UTF8.GetBytes(reason));
     }
@@ -63,12 +67,17 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
 
         if (follower.NeedsCopy)
         {
-            await follower.Copy([ClaimKey.DomainsPrefix], (key, _) => Expect(new Hash256(key.AsSpan(1)), tip), cancellation);
+            await follower.Copy(
+                [ClaimKey.DomainsPrefix], (key, _) => Expect(new Hash256(key.AsSpan(1)), tip), cancellation);
         }
 
         await follower.TryAdvance(tip.Height, claimed => Expect(claimed.Actor.Identifier, tip), cancellation);
         var due = schedule.ListDue(GetNowMs(tip), AttestDomainsAction.MaxCount);
-        if (due.Count > 0) await Task.WhenAll(Check(due, cancellation), Task.Delay(due.Count * PausePerClaim, Clock, cancellation));
+        if (due.Count > 0)
+        {
+            await Task.WhenAll(Check(due, cancellation), Task.Delay(due.Count * PausePerClaim, Clock, cancellation));
+        }
+
         Report(HealthStatus.Healthy, $"watches {schedule.Count:N0} claims");
 
         var sleepMs = Math.Min(schedule.NextDueMs - GetNowMs(tip) ?? long.MaxValue, (long)LongestSleep.TotalMilliseconds);
@@ -81,6 +90,9 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         Domain = ByteString.CopyFrom(DomainName.GetHash(check.Claim.Domain).Bytes),
         IsSeen = check.Finding.IsSeen == true,
     };
+
+    private static ulong GetAttestationMs(ChainTip tip) =>
+        Invariant.Present(tip.System.Governance, "only a chain with tokens has claims").AttestationMs;
 
     private void Expect(Hash256 person, ChainTip tip)
     {
@@ -105,7 +117,8 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         await Attest([.. checks], cancellation);
     }
 
-    private async Task<Dictionary<Hash256, DomainClaim>> ReadOpenClaims(List<Hash256> persons, CancellationToken cancellation)
+    private async Task<Dictionary<Hash256, DomainClaim>> ReadOpenClaims(
+        List<Hash256> persons, CancellationToken cancellation)
     {
         var answer = await chain.State.Read(
             TypeName,
@@ -115,7 +128,10 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
                 foreach (var person in persons)
                 {
                     var claim = DomainClaim.Read(state, new Did(DidMethod.Vivim, person));
-                    if (claim is not null && tip.TimeMs < claim.GetAbandonedMs(GetAttestationMs(tip))) open[person] = claim;
+                    if (claim is not null && tip.TimeMs < claim.GetAbandonedMs(GetAttestationMs(tip)))
+                    {
+                        open[person] = claim;
+                    }
                 }
 
                 return open;
@@ -140,7 +156,8 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         var sends = new List<Task>();
         foreach (var validator in ListOwnValidators(tip))
         {
-            var news = checks.FindAll(one => DomainCore.NeedsAttestation(one.Finding, one.Claim, validator, nowMs, attestationMs));
+            var news = checks.FindAll(
+                one => DomainCore.NeedsAttestation(one.Finding, one.Claim, validator, nowMs, attestationMs));
             if (news.Count == 0) continue;
             foreach (var check in news) schedule.Set(check.Person, nowMs + Math.Min(ConfirmationMs, intervalMs));
             var action = new V1.TransactionBody { AttestDomains = new() { Attestations = { news.Select(Describe) } } };
@@ -154,13 +171,11 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         await chain.State.WaitAbove(tip.Height, TimeSpan.FromMilliseconds(ConfirmationMs), cancellation);
     }
 
-    private static ulong GetAttestationMs(ChainTip tip) =>
-        Invariant.Present(tip.System.Governance, "only a chain with tokens has claims").AttestationMs;
-
     private async Task<ChainTip> ReadTip(CancellationToken cancellation) =>
         (await chain.State.Read(TypeName, (_, tip) => tip, cancellation)).Value;
 
-    private List<PublicKey> ListOwnValidators(ChainTip tip) => [.. sender.Keys.Where(key => tip.Validators.IndexOf(key) >= 0)];
+    private List<PublicKey> ListOwnValidators(ChainTip tip) =>
+        [.. sender.Keys.Where(key => tip.Validators.IndexOf(key) >= 0)];
 
     /// <summary>A block is never older than its parent.</summary>
     private long GetNowMs(ChainTip tip) => Math.Max(Clock.GetUtcNow().ToUnixTimeMilliseconds(), tip.TimeMs);

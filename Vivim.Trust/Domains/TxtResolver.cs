@@ -50,7 +50,8 @@ internal sealed class TxtResolver(IPEndPoint? server, TimeSpan timeout)
     }
 
     /// <summary>A domain's owner chooses the name and the answer, so neither may restart the worker.</summary>
-    private static bool IsFailure(Exception e) => e is DnsResponseException or DnsResponseParseException or DnsXidMismatchException
+    private static bool IsFailure(Exception e) =>
+        e is DnsResponseException or DnsResponseParseException or DnsXidMismatchException
         or SocketException or IOException or ArgumentException or InvalidOperationException or OperationCanceledException
         or AggregateException;
 

@@ -37,7 +37,9 @@ internal sealed class ChainFollower(string caller, IChain chain, IReadOnlyList<L
         next = first;
     }
 
-    /// <summary>Passes on the events up to a height that was read after the copy. After a failure it repeats some.</summary>
+    /// <summary>
+    /// Passes on the events up to a height that was read after the copy. After a failure it repeats some.
+    /// </summary>
     /// <returns>False if they are no longer kept, so that a new copy is needed.</returns>
     public async Task<bool> TryAdvance(ulong height, Action<LedgerEvent> apply, CancellationToken cancellation)
     {

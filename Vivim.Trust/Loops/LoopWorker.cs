@@ -3,7 +3,9 @@ using Vivim.Chain.Queries;
 
 namespace Vivim.Trust.Loops;
 
-/// <summary>A worker that repeats one step while it runs. It waits out transient failures, and restarts on any other.</summary>
+/// <summary>
+/// A worker that repeats one step while it runs. It waits out transient failures, and restarts on any other.
+/// </summary>
 internal abstract class LoopWorker(TimeProvider clock) : ServiceWorker, IDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);

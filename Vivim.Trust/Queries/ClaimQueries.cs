@@ -36,7 +36,8 @@ public sealed class ClaimQueries(IChain chain, WorkerBus bus, TimeProvider clock
     {
         var domain = DomainName.Parse(text) ?? throw ErrorReason.InvalidArgument.Because(
             $"'{PrintableText.Of(text, 80)}' is not a domain, which has {DomainName.Form}");
-        var answer = await chain.State.Read(caller, (state, tip) => DomainClaim.FindOwner(state, domain, tip.TimeMs), cancellation);
+        var answer = await chain.State.Read(
+            caller, (state, tip) => DomainClaim.FindOwner(state, domain, tip.TimeMs), cancellation);
         return answer.Value is { } person
             ? new V1.ResolveDomainResponse { Did = $"{person}", Domain = domain, Height = answer.Height }
             : throw ErrorReason.DomainNotVerified.Because($"{domain} is verified for nobody");
@@ -51,7 +52,8 @@ public sealed class ClaimQueries(IChain chain, WorkerBus bus, TimeProvider clock
 
     private static V1.DomainEntry Describe(DomainClaim claim, Did person, ChainTip tip)
     {
-        var attesters = claim.Attestations.Where(one => tip.TimeMs < one.UntilMs).Select(one => one.Validator).ToHashSet();
+        var attesters = claim.Attestations.Where(one => tip.TimeMs < one.UntilMs).Select(one => one.Validator)
+            .ToHashSet();
         return new V1.DomainEntry
         {
             Domain = claim.Domain,
@@ -68,7 +70,9 @@ public sealed class ClaimQueries(IChain chain, WorkerBus bus, TimeProvider clock
     {
         if (claim.IsVerifiedAt(tip.TimeMs)) return V1.DomainStatus.Verified;
         var isAbandoned = tip.TimeMs >= claim.GetAbandonedMs(tip.System.Governance?.AttestationMs ?? 0);
-        return claim.VerifiedUntilMs <= claim.ClaimedMs && !isAbandoned ? V1.DomainStatus.Pending : V1.DomainStatus.Lapsed;
+        return claim.VerifiedUntilMs <= claim.ClaimedMs && !isAbandoned
+            ? V1.DomainStatus.Pending
+            : V1.DomainStatus.Lapsed;
     }
 
     /// <returns>Empty if the worker has none, or does not answer.</returns>

@@ -25,7 +25,8 @@ public sealed class EvidenceSubmissions
 
     /// <summary>Validates evidence, and returns once the Slashing worker keeps it.</summary>
     /// <exception cref="CallRefusedException">EVIDENCE_INVALID, NO_VALIDATOR_HERE or ONLY_BY_PROPOSAL.</exception>
-    public async Task<V1.SlashResponse> Submit(string caller, ReadOnlyMemory<byte> encoded, CancellationToken cancellation)
+    public async Task<V1.SlashResponse> Submit(
+        string caller, ReadOnlyMemory<byte> encoded, CancellationToken cancellation)
     {
         var evidence = Decode(encoded.Span);
         var (tip, end) = (await chain.State.Read(
@@ -39,11 +40,16 @@ public sealed class EvidenceSubmissions
 
         if (keys.All.All(key => tip.Validators.IndexOf(key) < 0))
         {
-            throw ErrorReason.NoValidatorHere.Because("only validators put evidence into blocks, and this cluster has none");
+            throw ErrorReason.NoValidatorHere.Because(
+                "only validators put evidence into blocks, and this cluster has none");
         }
 
         await journal.Add(evidence, cancellation);
-        return new V1.SlashResponse { Validator = $"{Did.OfKey(evidence.First.Validator)}", EvidenceId = $"{evidence.Id}" };
+        return new V1.SlashResponse
+        {
+            Validator = $"{Did.OfKey(evidence.First.Validator)}",
+            EvidenceId = $"{evidence.Id}",
+        };
     }
 
     private static Evidence Decode(ReadOnlySpan<byte> encoded)

@@ -28,7 +28,9 @@ public sealed class ScoreQueries
         this.board = board;
     }
 
-    /// <summary>Returns a did:vivim's score in the latest round, without waiting. It is 0 before the first round.</summary>
+    /// <summary>
+    /// Returns a did:vivim's score in the latest round, without waiting. It is 0 before the first round.
+    /// </summary>
     public long GetLatest(Did person) => board.Latest?.Table.GetScore(person.Identifier) ?? 0;
 
     /// <summary>Lists the persons that operate a validator, and have at least half of an operator's base.</summary>

@@ -3,7 +3,9 @@ using Vivim.Protocol;
 
 namespace Vivim.Trust.Scores;
 
-/// <summary>Who follows whom, with accounts numbered from 0. A follow takes four bytes. Used by one thread at a time.</summary>
+/// <summary>
+/// Who follows whom, with accounts numbered from 0. A follow takes four bytes. Used by one thread at a time.
+/// </summary>
 internal sealed class FollowGraph
 {
     private readonly Dictionary<Hash256, int> numbers = [];

@@ -10,8 +10,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Trust.Scores;
 
 /// <summary>
-/// Mirrors the follows, delegations and domains. Rows and events both state absolute values, so a copy of a moving state,
-/// followed by the events since the copy began, equals a replay from the genesis. Used by one thread at a time.
+/// Mirrors the follows, delegations and domains. Rows and events both state absolute values, so a copy of a moving
+/// state, followed by the events since the copy began, equals a replay from the genesis. Used by one thread at a time.
 /// </summary>
 internal sealed class ScoreInputs
 {
@@ -81,7 +81,8 @@ internal sealed class ScoreInputs
     /// <param name="facts">Of the height up to which the events have been applied.</param>
     public Dictionary<Hash256, ScoreBase> ComputeBases(ValidatorFacts facts)
     {
-        var bases = facts.Operators.ToDictionary(entry => entry.Key.Identifier, entry => new ScoreBase(entry.Value, 0, 0));
+        var bases = facts.Operators.ToDictionary(
+            entry => entry.Key.Identifier, entry => new ScoreBase(entry.Value, 0, 0));
         var verified = domains.Where(domain => facts.TimeMs < domain.Value.UntilMs);
         foreach (var siblings in verified.GroupBy(domain => domain.Value.Parent, domain => domain.Key))
         {
@@ -93,7 +94,8 @@ internal sealed class ScoreInputs
         var bonded = shares.AggregateBy(
             entry => entry.Key.Person,
             0UL,
-            (sum, entry) => facts.Pools.TryGetValue(entry.Key.Validator, out var pool) ? sum + pool.GetValue(entry.Value) : sum);
+            (sum, entry) =>
+                facts.Pools.TryGetValue(entry.Key.Validator, out var pool) ? sum + pool.GetValue(entry.Value) : sum);
         foreach (var (person, units) in bonded.Where(entry => entry.Value >= UnitsPerStakeBase))
         {
             bases[person] = bases.GetValueOrDefault(person) with { Stake = (long)(units / UnitsPerStakeBase) };

@@ -33,7 +33,8 @@ internal sealed class ScoreTable
         following = Array.ConvertAll(numbers, number => graph.GetFollowees(number)?.Count ?? 0);
         sources = IndexSources(graph, numbers);
         Root = MerkleTree.Root(MerkleTree.LeafHashes<int>(
-            [.. Enumerable.Range(0, accounts.Length)], Hash256.Size + 8, (i, writer) => writer.Hash(accounts[i]).I64(scores[i])));
+            [.. Enumerable.Range(0, accounts.Length)], Hash256.Size + 8, (i, writer) =>
+                writer.Hash(accounts[i]).I64(scores[i])));
     }
 
     public IReadOnlyDictionary<Hash256, ScoreBase> Bases { get; }
@@ -47,9 +48,10 @@ internal sealed class ScoreTable
     public long GetScore(Hash256 account) => Array.BinarySearch(accounts, account) is >= 0 and var at ? scores[at] : 0;
 
     /// <summary>Lists the followers that give something to an account, in the order of their identifiers.</summary>
-    public IEnumerable<ScoreSource> ListSources(Hash256 account) => Array.BinarySearch(accounts, account) is >= 0 and var at
-        ? sources[at].Select(source => new ScoreSource(accounts[source], scores[source], following[source]))
-        : [];
+    public IEnumerable<ScoreSource> ListSources(Hash256 account) =>
+        Array.BinarySearch(accounts, account) is >= 0 and var at
+            ? sources[at].Select(source => new ScoreSource(accounts[source], scores[source], following[source]))
+            : [];
 
     private static long[] Converge(FollowGraph graph, IReadOnlyDictionary<Hash256, ScoreBase> bases)
     {
@@ -62,17 +64,23 @@ internal sealed class ScoreTable
     /// <summary>Counts first, so that the index takes no more memory than it keeps.</summary>
     private int[][] IndexSources(FollowGraph graph, int[] numbers)
     {
-        var givers = Enumerable.Range(0, numbers.Length).Where(at => ScoreCore.ComputeShare(scores[at], following[at]) > 0).ToArray();
+        var givers = Enumerable.Range(0, numbers.Length)
+            .Where(at => ScoreCore.ComputeShare(scores[at], following[at]) > 0)
+            .ToArray();
         var counts = new int[graph.Count];
         foreach (var giver in givers)
         {
             foreach (var followee in graph.GetFollowees(numbers[giver]) ?? []) counts[followee]++;
         }
 
+        // Each count runs down to 0 while its list fills from the front.
         var byNumber = Array.ConvertAll(counts, count => count == 0 ? [] : new int[count]);
         foreach (var giver in givers)
         {
-            foreach (var followee in graph.GetFollowees(numbers[giver]) ?? []) byNumber[followee][^counts[followee]--] = giver;
+            foreach (var followee in graph.GetFollowees(numbers[giver]) ?? [])
+            {
+                byNumber[followee][^counts[followee]--] = giver;
+            }
         }
 
         return Array.ConvertAll(numbers, number => byNumber[number]);

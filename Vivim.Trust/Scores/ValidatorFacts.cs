@@ -27,7 +27,8 @@ internal sealed record ValidatorFacts(
 
         var eligible = CandidateIndex.List(state).Where(candidate => tip.System.Governance is { } parameters
             && CandidateIndex.GetStatus(state, candidate.Key, candidate, parameters) == CandidateStatus.Eligible);
-        return new ValidatorFacts(tip.Height, tip.TimeMs, operators, eligible.ToDictionary(one => one.Key, one => one.Pool));
+        return new ValidatorFacts(
+            tip.Height, tip.TimeMs, operators, eligible.ToDictionary(one => one.Key, one => one.Pool));
     }
 
     /// <summary>Under stake anybody can buy a free seat, so only the average power earns the whole base.</summary>

@@ -22,12 +22,17 @@ internal static class EvidenceCore
         }
 
         if (state.IsTombstoned(vote.Validator)) return $"{offender} has been slashed for another double signature";
-        if (vote.Height < tip.System.GetOldestEvidence(tip.Height + 1)) return $"its votes of height {vote.Height} are too old";
+        if (vote.Height < tip.System.GetOldestEvidence(tip.Height + 1))
+        {
+            return $"its votes of height {vote.Height} are too old";
+        }
 
         // A node that is behind may not know the offender yet.
         var hasLeft = vote.Height <= tip.Height && tip.NextValidators.IndexOf(vote.Validator) < 0;
         var isJailed = tip.System.Governance is null && state.GetJailHeight(vote.Validator) is not null;
-        return hasLeft && (isJailed || !tip.Rules().PursuesFormerValidators) ? $"{offender} is no validator any more" : null;
+        return hasLeft && (isJailed || !tip.Rules().PursuesFormerValidators)
+            ? $"{offender} is no validator any more"
+            : null;
     }
 
     /// <exception cref="MalformedException">The bytes are not two votes in their order.</exception>

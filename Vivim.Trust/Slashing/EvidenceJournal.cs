@@ -30,7 +30,9 @@ internal sealed class EvidenceJournal(Offered<NodeWorkers> workers, TimeProvider
         if (answer.Task is null) throw ErrorReason.NotAnswered.Because(answer.Message);
     }
 
-    /// <summary>Adds what a validator has found, and waits out a worker that is starting or moving. It never throws.</summary>
+    /// <summary>
+    /// Adds what a validator has found, and waits out a worker that is starting or moving. It never throws.
+    /// </summary>
     public async Task AddInBackground(Evidence evidence, CancellationToken stopping)
     {
         for (var attempt = 1; !stopping.IsCancellationRequested; attempt++)
@@ -46,7 +48,11 @@ internal sealed class EvidenceJournal(Offered<NodeWorkers> workers, TimeProvider
             }
             catch (Exception e)
             {
-                if (!stopping.IsCancellationRequested) log.LogWarning(e, "only the validators keep the evidence {Evidence}", evidence.Id);
+                if (!stopping.IsCancellationRequested)
+                {
+                    log.LogWarning(e, "only the validators keep the evidence {Evidence}", evidence.Id);
+                }
+
                 return;
             }
         }

@@ -5,8 +5,8 @@ using Vivim.Chain.Queries;
 namespace Vivim.Trust.Slashing;
 
 /// <summary>
-/// Keeps each piece of evidence as a durable task, and offers it to the validators until a block has it. They hold it only
-/// in memory. The rules punish it once, however often it is offered.
+/// Keeps each piece of evidence as a durable task, and offers it to the validators until a block has it. They hold it
+/// only in memory. The rules punish it once, however often it is offered.
 /// </summary>
 internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : ServiceWorker
 {
@@ -15,7 +15,9 @@ internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : Servi
     /// <summary>Its argument is the evidence's encoding, in hexadecimal.</summary>
     public static readonly Job Job = new("commit-evidence", IsIdempotent: true);
 
-    /// <summary>An attempt then lets other evidence have its turn. A chain that stands still uses up no attempts.</summary>
+    /// <summary>
+    /// An attempt then lets other evidence have its turn. A chain that stands still uses up no attempts.
+    /// </summary>
     private const ulong HeightsPerAttempt = 20;
 
     private static readonly TimeSpan OfferInterval = TimeSpan.FromSeconds(2);
@@ -28,7 +30,8 @@ internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : Servi
         var lastHeight = chain.State.Height + HeightsPerAttempt;
         while (true)
         {
-            var end = await chain.State.Read(TypeName, (state, tip) => EvidenceCore.FindEnd(evidence, state, tip), cancellationToken);
+            var end = await chain.State.Read(
+                TypeName, (state, tip) => EvidenceCore.FindEnd(evidence, state, tip), cancellationToken);
             if (end.Value is { } outcome) return outcome;
             if (end.Height >= lastHeight) throw new NothingDoneException($"no block up to {end.Height} has the evidence");
             relay.Offer(evidence);

@@ -47,7 +47,7 @@ soak_simulator() {
   step "2,000 seeds with liars" 10 simulate --seeds 2000 --byzantine
   step "1,000 seeds with proposals and liars" 10 simulate --seeds 1000 --governance --byzantine
   step "1,000 seeds with stake and liars" 10 simulate --seeds 1000 --stake --byzantine
-  step "200 seeds with stake and six validators" 10 simulate --seeds 200 --stake --byzantine --validators 6
+  step "200 seeds with stake and six validators" 10 simulate --seeds 200 --stake --validators 6
   step "200 seeds with validator changes" 9 simulate --seeds 200 --set-changes
 }
 

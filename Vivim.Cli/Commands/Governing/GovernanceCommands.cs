@@ -98,6 +98,7 @@ internal static class GovernanceCommands
         var choice = new Argument<V1.VoteChoice>("yes|no|abstain|veto")
         {
             Description = "A veto is a no that also asks to take the deposit",
+            HelpName = "yes|no|abstain|veto",
             CustomParser = static result =>
             {
                 var text = result.Tokens[0].Value;

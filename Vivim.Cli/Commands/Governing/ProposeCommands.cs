@@ -136,7 +136,10 @@ internal static class ProposeCommands
             CustomParser = GovernanceArguments.ParseVotingPower,
         };
         var height = Height();
-        var command = new Command("voting-power", "Switch the source of the voting power, at the end of an epoch") { policy, height };
+        var command = new Command("voting-power", "Switch the source of the voting power, at the end of an epoch")
+        {
+            policy, height,
+        };
         return Propose(vivim, command, (context, _, _) => Task.FromResult(new V1.SubmitProposal
         {
             SwitchVotingPower = new()

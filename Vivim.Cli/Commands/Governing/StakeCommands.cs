@@ -39,11 +39,13 @@ internal static class StakeCommands
     private static Command Show(CommandRunner vivim)
     {
         var who = IdentityCommands.WhoOrSelf();
-        return vivim.Run(new("show", "Show what somebody has bonded, and what is unbonding") { who }, async (context, cancellationToken) =>
+        var command = new Command("show", "Show what somebody has bonded, and what is unbonding") { who };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             if (context.Arguments.GetValue(who) is { } name)
             {
-                return await ShowStakeAsync(context, await context.FindHolderAsync(name, cancellationToken), cancellationToken);
+                return await ShowStakeAsync(
+                    context, await context.FindHolderAsync(name, cancellationToken), cancellationToken);
             }
 
             using var key = context.OpenAccountKey();
@@ -66,7 +68,10 @@ internal static class StakeCommands
             HelpName = "SHARE",
             CustomParser = GovernanceArguments.ParseShare,
         };
-        var command = new Command("register", "Offer a validator for election, with your own stake") { amount, validator, commission };
+        var command = new Command("register", "Offer a validator for election, with your own stake")
+        {
+            amount, validator, commission,
+        };
         return Act(vivim, command, async (context, account, key, minFee, cancellationToken) =>
         {
             var arguments = context.Arguments;
@@ -87,7 +92,8 @@ internal static class StakeCommands
     {
         var validator = GovernanceArguments.Validator();
         var amount = GovernanceArguments.Amount();
-        var command = new Command("delegate", "Bond tokens with a candidate. They earn its rewards, and share its slashes")
+        var command = new Command(
+            "delegate", "Bond tokens with a candidate. They earn its rewards, and share its slashes")
         {
             validator, amount,
         };
@@ -121,7 +127,11 @@ internal static class StakeCommands
     private static Command Commission(CommandRunner vivim)
     {
         var validator = GovernanceArguments.Validator();
-        var share = new Argument<ulong>("SHARE") { Description = "Such as 5%", CustomParser = GovernanceArguments.ParseShare };
+        var share = new Argument<ulong>("SHARE")
+        {
+            Description = "Such as 5%",
+            CustomParser = GovernanceArguments.ParseShare,
+        };
         var command = new Command("commission", "Change your share of a candidate's rewards") { validator, share };
         return Act(vivim, command, (context, account, _, _, cancellationToken) => account.SetCommissionAsync(
             context.Arguments.GetValue(validator), context.Arguments.GetValue(share), cancellationToken));
@@ -153,7 +163,8 @@ internal static class StakeCommands
         });
 
     /// <summary>A key that has bonded as a validator keeps that stake if it registers as a person later.</summary>
-    private static async Task<Person> OpenStakerAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken)
+    private static async Task<Person> OpenStakerAsync(
+        CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
         var own = await context.Client.GetStakeAsync(Did.OfKey(key.PublicKey), cancellationToken);
         return own.Delegations.Count + own.Unbonding.Count > 0

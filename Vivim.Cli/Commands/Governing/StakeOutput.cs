@@ -36,7 +36,8 @@ internal static class StakeOutput
         {
             if (candidate.Escrow is not { } escrow) continue;
             page.Line($"{TokenAmount.Format(escrow.Amount)} of {candidate.Validator} is in escrow.");
-            page.Line($"  Appeal before {UtcTime.Of(escrow.AppealEndMs)}, with: vivim gov propose appeal {escrow.ProposalId}");
+            page.Line(
+                $"  Appeal before {UtcTime.Of(escrow.AppealEndMs)}, with: vivim gov propose appeal {escrow.ProposalId}");
         }
     }
 

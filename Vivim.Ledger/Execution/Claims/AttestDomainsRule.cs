@@ -16,7 +16,11 @@ internal sealed class AttestDomainsRule : TokenRule<AttestDomainsAction>
         var seenUntilMs = block.TimeMs + (long)block.AllParameters.Governance.AttestationMs;
         foreach (var (person, domain, isSeen) in action.Attestations)
         {
-            if (DomainClaim.Read(state, person) is not { } before || DomainName.GetHash(before.Domain) != domain) continue;
+            if (DomainClaim.Read(state, person) is not { } before || DomainName.GetHash(before.Domain) != domain)
+            {
+                continue;
+            }
+
             var claim = before.Attest(transaction.Sender.Key, isSeen ? seenUntilMs : 0, block.Authorities, block.TimeMs);
             Store(person, before, claim, transaction, block);
             if (claim.IsVerifiedAt(block.TimeMs)) TakeOver(person, claim.Domain, transaction, block);
@@ -38,7 +42,8 @@ internal sealed class AttestDomainsRule : TokenRule<AttestDomainsAction>
         block.State.Set(ClaimKey.Owner(DomainName.GetHash(domain)), person.Identifier.ToArray());
     }
 
-    private static void Store(in Did person, DomainClaim before, DomainClaim claim, Transaction transaction, BlockEffects block)
+    private static void Store(
+        in Did person, DomainClaim before, DomainClaim claim, Transaction transaction, BlockEffects block)
     {
         claim.Write(block.State, person);
         if (claim.VerifiedUntilMs == before.VerifiedUntilMs) return;

@@ -6,13 +6,16 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution.Claims;
 
-/// <summary>A person claims a domain. A claim reserves nothing, so nobody can block a domain by claiming it first.</summary>
+/// <summary>
+/// A person claims a domain. A claim reserves nothing, so nobody can block a domain by claiming it first.
+/// </summary>
 internal sealed class ClaimDomainRule : ActionRule<ClaimDomainAction>
 {
     /// <summary>How long an attestation counts is a parameter that only a chain with tokens has.</summary>
-    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) => terms.Governance is null
-        ? new Refusal(RefusalReason.TokensMissing, terms.Rules.ExplainMissingTokens())
-        : base.Check(transaction, sender, terms);
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
+        terms.Governance is null
+            ? new Refusal(RefusalReason.TokensMissing, terms.Rules.ExplainMissingTokens())
+            : base.Check(transaction, sender, terms);
 
     protected override ReceiptCode Execute(ClaimDomainAction action, Transaction transaction, BlockEffects block)
     {

@@ -19,7 +19,8 @@ public sealed record Attestation(PublicKey Validator, long UntilMs);
 /// <param name="ClaimedMs">When it was claimed last.</param>
 /// <param name="VerifiedUntilMs">0 if it was never verified.</param>
 /// <param name="Attestations">The latest to end comes first.</param>
-public sealed record DomainClaim(string Domain, long ClaimedMs, long VerifiedUntilMs, IReadOnlyList<Attestation> Attestations)
+public sealed record DomainClaim(
+    string Domain, long ClaimedMs, long VerifiedUntilMs, IReadOnlyList<Attestation> Attestations)
 {
     /// <summary>Returns null if the person claims no domain.</summary>
     public static DomainClaim? Read(IStateReader state, in Did person) =>
@@ -58,8 +59,8 @@ public sealed record DomainClaim(string Domain, long ClaimedMs, long VerifiedUnt
     public long GetAbandonedMs(ulong attestationMs) => Math.Max(ClaimedMs, VerifiedUntilMs) + (long)attestationMs;
 
     /// <summary>
-    /// Replaces a validator's attestation. The claim is verified for as long as more than a third of the power attests it,
-    /// since that includes a correct validator.
+    /// Replaces a validator's attestation. The claim is verified for as long as more than a third of the power attests
+    /// it, since that includes a correct validator.
     /// </summary>
     /// <param name="untilMs">0 takes the attestation back.</param>
     internal DomainClaim Attest(PublicKey validator, long untilMs, ValidatorSet validators, long nowMs)
@@ -75,7 +76,10 @@ public sealed record DomainClaim(string Domain, long ClaimedMs, long VerifiedUnt
         foreach (var attestation in attestations)
         {
             power += powers[attestation.Validator];
-            if (validators.IsOneCorrect(power)) return this with { VerifiedUntilMs = attestation.UntilMs, Attestations = attestations };
+            if (validators.IsOneCorrect(power))
+            {
+                return this with { VerifiedUntilMs = attestation.UntilMs, Attestations = attestations };
+            }
         }
 
         return this with { VerifiedUntilMs = Math.Min(VerifiedUntilMs, nowMs), Attestations = attestations };

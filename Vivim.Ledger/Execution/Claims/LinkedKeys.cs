@@ -18,7 +18,9 @@ public static class LinkedKeys
     public static List<PublicKey> Read(IStateReader state, in Did person) => state.ReadKeys(ClaimKey.Links(person));
 }
 
-/// <summary>The person signs for the key, and the key for the person. Every node checks both, so nobody attests.</summary>
+/// <summary>
+/// The person signs for the key, and the key for the person. Every node checks both, so nobody attests.
+/// </summary>
 internal sealed class LinkKeyRule : ActionRule<LinkKeyAction>
 {
     protected override ReceiptCode Execute(LinkKeyAction action, Transaction transaction, BlockEffects block)
@@ -27,7 +29,11 @@ internal sealed class LinkKeyRule : ActionRule<LinkKeyAction>
         var keys = LinkedKeys.Read(block.State, person);
         if (keys.Contains(action.Key)) return ReceiptCode.AlreadyLinked;
         if (keys.Count == LinkedKeys.MaxCount) return ReceiptCode.TooManyLinks;
-        if (!KeyEndorsement.Link.Verifies(action.Signature, action.Key, person, transaction.ChainId)) return ReceiptCode.NoConsent;
+        if (!KeyEndorsement.Link.Verifies(action.Signature, action.Key, person, transaction.ChainId))
+        {
+            return ReceiptCode.NoConsent;
+        }
+
         block.State.WriteKeys(ClaimKey.Links(person), [.. keys, action.Key]);
         block.Emit(LedgerEventType.KeyLinked, person, Did.OfKey(action.Key), transaction.Id);
         return ReceiptCode.Ok;

@@ -56,7 +56,8 @@ internal static class Election
 
     private static int CountNeeded(BlockEffects block) => Math.Min(Punishment.MinActive, block.Scheduled.Count);
 
-    private static bool HasEnough(VotingPower policy, BlockEffects block) => Elect(policy, block).Count >= CountNeeded(block);
+    private static bool HasEnough(VotingPower policy, BlockEffects block) =>
+        Elect(policy, block).Count >= CountNeeded(block);
 
     /// <summary>Jails no more than leaves four eligible candidates.</summary>
     private static void JailAbsent(BlockEffects block)
@@ -65,10 +66,14 @@ internal static class Election
         var records = Participation.Read(block.State);
         var eligible = CandidateIndex.ListEligible(block.State, parameters).ToList();
         var absent = eligible.Where(candidate => IsAbsent(records.GetValueOrDefault(candidate.Key)));
-        foreach (var candidate in absent.Take(eligible.Count - Punishment.MinActive)) Jail.Enter(candidate.Key, default, block);
+        foreach (var candidate in absent.Take(eligible.Count - Punishment.MinActive))
+        {
+            Jail.Enter(candidate.Key, default, block);
+        }
 
         bool IsAbsent(Participation record) =>
-            record.HasSample && record.Signed * GovernanceParameters.Million < record.Counted * parameters.MinParticipationPpm;
+            record.HasSample
+                && record.Signed * GovernanceParameters.Million < record.Counted * parameters.MinParticipationPpm;
     }
 
     /// <returns>The policy of this election.</returns>
@@ -93,8 +98,8 @@ internal static class Election
     }
 
     /// <summary>
-    /// Present members fill the missing seats, with the power of what is still bonded. If they kept their power, they could
-    /// withdraw the stake behind it, and vote with nothing to lose.
+    /// Present members fill the missing seats, with the power of what is still bonded. If they kept their power, they
+    /// could withdraw the stake behind it, and vote with nothing to lose.
     /// </summary>
     private static void Seat(IReadOnlyList<Validator> elected, BlockEffects block)
     {

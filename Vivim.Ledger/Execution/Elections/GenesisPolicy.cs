@@ -27,7 +27,8 @@ internal static class GenesisPolicy
             var stake = checked(power * parameters.MinSelfStake);
             var treasury = state.GetTreasury();
             (treasury with { Balance = checked(treasury.Balance - stake) }).Write(state);
-            var candidate = new Candidate(key, Did.OfKey(key), Pool: default, OwnShares: 0, CommissionPpm: 0, CommissionEpoch: 0);
+            var candidate = new Candidate(
+                key, Did.OfKey(key), Pool: default, OwnShares: 0, CommissionPpm: 0, CommissionEpoch: 0);
             if (Bonding.Buy(state, candidate, candidate.Operator, stake, parameters, out _) != ReceiptCode.Ok)
             {
                 throw new BrokenInvariantException("the validators of a genesis can be candidates");

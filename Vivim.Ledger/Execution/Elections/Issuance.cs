@@ -41,12 +41,16 @@ internal static class Issuance
     {
         var state = block.State;
         if (amount == 0 || Candidate.Read(state, key) is not { } candidate) return 0;
-        if (CandidateIndex.GetStatus(state, key, candidate, block.AllParameters.Governance) != CandidateStatus.Eligible) return 0;
+        if (CandidateIndex.GetStatus(state, key, candidate, block.AllParameters.Governance) != CandidateStatus.Eligible)
+        {
+            return 0;
+        }
 
         var commission = Ratio.TakePpm(amount, candidate.CommissionPpm);
         var owner = state.Credit(candidate.Operator, commission);
         (candidate with { Pool = candidate.Pool.Add(amount - commission) }).Write(state);
-        block.Emit(LedgerEventType.RewardsIssued, owner, Did.OfKey(key), default, new EventDetail(default, amount, commission));
+        block.Emit(
+            LedgerEventType.RewardsIssued, owner, Did.OfKey(key), default, new EventDetail(default, amount, commission));
         return amount;
     }
 }

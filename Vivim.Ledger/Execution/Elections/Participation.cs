@@ -31,7 +31,9 @@ public readonly record struct Participation(uint Signed, uint Counted, uint Cond
                 StateList.DecodeKey(ref reader), new Participation(reader.U32(), reader.U32(), reader.U32())))
         .ToDictionary();
 
-    /// <summary>Counts a block's parent. Blocks without transactions are not counted, so an idle chain's state rests.</summary>
+    /// <summary>
+    /// Counts a block's parent. Blocks without transactions are not counted, so an idle chain's state rests.
+    /// </summary>
     internal static void Count(BlockEffects block)
     {
         if (!block.HasTransactions || block.Height == 1) return;

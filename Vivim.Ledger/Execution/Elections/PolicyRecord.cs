@@ -16,7 +16,9 @@ public sealed record PolicyRecord(VotingPower Current, ulong SinceHeight, Policy
     /// <summary>That of a chain that has never had another one.</summary>
     public static readonly PolicyRecord Authority = new(VotingPower.Authority, SinceHeight: 1);
 
-    /// <summary>Whether stake or reputation has ever given the power, so that the set may have changed in every epoch.</summary>
+    /// <summary>
+    /// Whether stake or reputation has ever given the power, so that the set may have changed in every epoch.
+    /// </summary>
     public bool HasHadElections => Current != VotingPower.Authority || SinceHeight > 1;
 
     internal static PolicyRecord Read(IStateReader state)

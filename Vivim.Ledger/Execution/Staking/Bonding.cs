@@ -40,7 +40,8 @@ internal static class Bonding
         if (holder == candidate.Operator)
         {
             var own = holdings.GetShares(candidate.Key);
-            candidate = candidate with { OwnShares = own, IsListed = candidate.IsListed && own >= parameters.MinSelfStake };
+            candidate =
+                candidate with { OwnShares = own, IsListed = candidate.IsListed && own >= parameters.MinSelfStake };
             if (!candidate.IsListed) CandidateIndex.Remove(state, candidate.Key);
         }
 

@@ -30,7 +30,8 @@ public static class CandidateIndex
     }
 
     internal static IEnumerable<Candidate> ListEligible(IStateReader state, GovernanceParameters parameters) =>
-        List(state).Where(candidate => GetStatus(state, candidate.Key, candidate, parameters) == CandidateStatus.Eligible);
+        List(state).Where(
+            candidate => GetStatus(state, candidate.Key, candidate, parameters) == CandidateStatus.Eligible);
 
     /// <returns>False if the list is full.</returns>
     internal static bool TryAdd(WriteSet state, PublicKey key)

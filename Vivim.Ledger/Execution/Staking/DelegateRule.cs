@@ -15,7 +15,8 @@ internal sealed class DelegateRule : TokenRule<DelegateAction>
         var code = Bonding.Buy(block.State, candidate, sender, amount, block.AllParameters.Governance, out var held);
         if (code != ReceiptCode.Ok) return code;
         block.State.Debit(sender, amount);
-        block.Emit(LedgerEventType.Delegated, sender, Did.OfKey(candidate.Key), transaction.Id, new(default, amount, held));
+        block.Emit(
+            LedgerEventType.Delegated, sender, Did.OfKey(candidate.Key), transaction.Id, new(default, amount, held));
         return ReceiptCode.Ok;
     }
 

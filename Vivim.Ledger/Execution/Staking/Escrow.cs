@@ -50,5 +50,6 @@ public sealed record Escrow(PublicKey Validator, ulong ProposalId, long AppealEn
         state.WriteKeys(StakeKey.Escrows, ListOthers(state));
     }
 
-    private List<PublicKey> ListOthers(IStateReader state) => state.ReadKeys(StakeKey.Escrows).FindAll(key => key != Validator);
+    private List<PublicKey> ListOthers(IStateReader state) =>
+        state.ReadKeys(StakeKey.Escrows).FindAll(key => key != Validator);
 }

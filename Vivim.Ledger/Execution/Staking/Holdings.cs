@@ -67,7 +67,11 @@ public sealed record Holdings(IReadOnlyList<Delegation> Delegations, IReadOnlyLi
         var writer = new CanonicalWriter().U32((uint)Delegations.Count);
         foreach (var delegation in Delegations) writer.Raw(delegation.Validator.Bytes).U64(delegation.Shares);
         writer.U32((uint)Claims.Count);
-        foreach (var claim in Claims) writer.Raw(claim.Validator.Bytes).U64(claim.Epoch).U64(claim.Shares).I64(claim.ReleaseMs);
+        foreach (var claim in Claims)
+        {
+            writer.Raw(claim.Validator.Bytes).U64(claim.Epoch).U64(claim.Shares).I64(claim.ReleaseMs);
+        }
+
         state.Set(StakeKey.Holdings(did), Delegations.Count + Claims.Count == 0 ? null : writer.ToArray());
     }
 }

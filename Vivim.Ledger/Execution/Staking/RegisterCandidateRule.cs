@@ -21,13 +21,15 @@ internal sealed class RegisterCandidateRule : TokenRule<RegisterCandidateAction>
         if (action.Amount < parameters.MinSelfStake) return ReceiptCode.StakeTooLow;
 
         var detail = new EventDetail(default, action.CommissionPpm, 0);
-        block.Emit(LedgerEventType.CandidateRegistered, transaction.Sender, Did.OfKey(action.Validator), transaction.Id, detail);
+        block.Emit(
+            LedgerEventType.CandidateRegistered, transaction.Sender, Did.OfKey(action.Validator), transaction.Id, detail);
         var candidate = new Candidate(
             action.Validator, transaction.Sender, Pool: default, OwnShares: 0, action.CommissionPpm, block.Epoch);
         return DelegateRule.Bond(candidate, action.Amount, transaction, block);
     }
 
-    private static bool HasConsent(RegisterCandidateAction action, Transaction transaction) => action.Consent is { } consent
-        ? KeyEndorsement.Operator.Verifies(consent, action.Validator, transaction.Sender, transaction.ChainId)
-        : transaction.Sender == Did.OfKey(action.Validator);
+    private static bool HasConsent(RegisterCandidateAction action, Transaction transaction) =>
+        action.Consent is { } consent
+            ? KeyEndorsement.Operator.Verifies(consent, action.Validator, transaction.Sender, transaction.ChainId)
+            : transaction.Sender == Did.OfKey(action.Validator);
 }

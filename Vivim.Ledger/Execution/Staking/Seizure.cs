@@ -11,7 +11,9 @@ internal sealed record Seizure(ulong Bonded, IReadOnlyList<(ulong Epoch, ulong A
 
     public ulong Total => ByEpoch.Aggregate(Bonded, (sum, pool) => checked(sum + pool.Amount));
 
-    /// <summary>Takes a share of all stake that has backed a validator at a height or later. The caller books it.</summary>
+    /// <summary>
+    /// Takes a share of all stake that has backed a validator at a height or later. The caller books it.
+    /// </summary>
     public static Seizure Take(PublicKey validator, ulong ppm, ulong sinceHeight, BlockEffects block)
     {
         var state = block.State;

@@ -23,7 +23,8 @@ internal sealed class SetCommissionRule : TokenRule<SetCommissionAction>
         var epoch = action.CommissionPpm > candidate.CommissionPpm ? block.Epoch : candidate.CommissionEpoch;
         (candidate with { CommissionPpm = action.CommissionPpm, CommissionEpoch = epoch }).Write(block.State);
         var detail = new EventDetail(default, action.CommissionPpm, 0);
-        block.Emit(LedgerEventType.CommissionSet, transaction.Sender, Did.OfKey(action.Validator), transaction.Id, detail);
+        block.Emit(
+            LedgerEventType.CommissionSet, transaction.Sender, Did.OfKey(action.Validator), transaction.Id, detail);
         return ReceiptCode.Ok;
     }
 }

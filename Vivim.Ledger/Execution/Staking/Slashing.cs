@@ -16,7 +16,8 @@ internal static class Slashing
 {
     /// <summary>
     /// Slashes for a double signature. The tombstone makes any further evidence take nothing, so this reaches all stake
-    /// that any evidence could. Otherwise an offender could unbond, and shield that stake with a later offence of its own.
+    /// that any evidence could. Otherwise an offender could unbond, and shield that stake with a later offence of its
+    /// own.
     /// </summary>
     public static void Punish(Evidence evidence, BlockEffects block)
     {
@@ -41,10 +42,14 @@ internal static class Slashing
         var state = block.State;
         var validator = slash.Validator;
         var others = Escrow.List(state).ToLookup(escrow => escrow.Validator == validator);
-        if (others[true].Any(own => own.Amount > 0) || others[false].Count() == Escrow.MaxCount) return ReceiptCode.SlashPending;
+        if (others[true].Any(own => own.Amount > 0) || others[false].Count() == Escrow.MaxCount)
+        {
+            return ReceiptCode.SlashPending;
+        }
 
         var seizure = Seizure.Take(validator, slash.Ppm, proposal.ProposedHeight, block);
-        var isKnown = seizure.Total > 0 || block.Scheduled.IndexOf(validator) >= 0 || Candidate.Read(state, validator) is not null;
+        var isKnown = seizure.Total > 0 || block.Scheduled.IndexOf(validator) >= 0
+            || Candidate.Read(state, validator) is not null;
         if (!isKnown) return ReceiptCode.CandidateUnknown;
 
         new Escrow(validator, proposal.Id, block.TimeMs + proposal.GraceMs) { Seizure = seizure }.Write(state);

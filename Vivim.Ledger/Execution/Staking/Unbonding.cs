@@ -22,7 +22,8 @@ public static class Unbonding
 
     /// <summary>Whether a block may pay a claim.</summary>
     /// <param name="oldestEvidence">The lowest height whose votes that block can punish.</param>
-    public static bool IsReleased(UnbondingClaim claim, ulong oldestEvidence, long timeMs, GovernanceParameters parameters) =>
+    public static bool IsReleased(
+        UnbondingClaim claim, ulong oldestEvidence, long timeMs, GovernanceParameters parameters) =>
         GetLastBackedHeight(claim.Epoch, parameters) < oldestEvidence && timeMs >= claim.ReleaseMs;
 
     /// <summary>Returns the first epoch whose pool has backed a height.</summary>

@@ -29,7 +29,9 @@ internal sealed class UndelegateRule : TokenRule<UndelegateAction>
         return Bonding.Store(block.State, shrunk, sender, holdings, block.AllParameters.Governance);
     }
 
-    /// <summary>A slash that empties an unbonding pool empties the candidate's too, so no amount meets a worthless one.</summary>
+    /// <summary>
+    /// A slash that empties an unbonding pool empties the candidate's too, so no amount meets a worthless one.
+    /// </summary>
     private static Holdings Unbond(Holdings holdings, PublicKey validator, ulong amount, BlockEffects block)
     {
         if (amount == 0) return holdings;

@@ -5,7 +5,9 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution.Staking;
 
-/// <summary>A validator or its operator ends a jailing. It returns to the set by an election, or by the authorities.</summary>
+/// <summary>
+/// A validator or its operator ends a jailing. It returns to the set by an election, or by the authorities.
+/// </summary>
 internal sealed class UnjailRule : TokenRule<UnjailAction>
 {
     protected override ReceiptCode Execute(UnjailAction action, Transaction transaction, BlockEffects block)

@@ -15,7 +15,8 @@ internal sealed class WithdrawRule : TokenRule<WithdrawAction>
         var holdings = Holdings.Read(state, sender);
         if (holdings.Claims.Count == 0) return ReceiptCode.NothingToWithdraw;
         var released = holdings.Claims
-            .Where(claim => Unbonding.IsReleased(claim, block.OldestEvidence, block.TimeMs, block.AllParameters.Governance))
+            .Where(
+                claim => Unbonding.IsReleased(claim, block.OldestEvidence, block.TimeMs, block.AllParameters.Governance))
             .ToList();
         if (released.Count == 0) return ReceiptCode.StillUnbonding;
 
@@ -25,7 +26,8 @@ internal sealed class WithdrawRule : TokenRule<WithdrawAction>
             var amount = pool.GetValue(claim.Shares);
             Unbonding.Write(state, claim.Validator, claim.Epoch, pool.Remove(amount, claim.Shares));
             state.Credit(sender, amount);
-            block.Emit(LedgerEventType.Withdrawn, sender, Did.OfKey(claim.Validator), transaction.Id, new(default, amount, 0));
+            block.Emit(
+                LedgerEventType.Withdrawn, sender, Did.OfKey(claim.Validator), transaction.Id, new(default, amount, 0));
         }
 
         (holdings with { Claims = [.. holdings.Claims.Where(claim => !released.Contains(claim))] }).Write(state, sender);

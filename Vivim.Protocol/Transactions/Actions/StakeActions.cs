@@ -33,7 +33,8 @@ public sealed record DelegateAction(PublicKey Validator, ulong Amount) : Transac
     public override ulong Outlay => Amount;
 
     internal static Refusal? Decode(V1.Delegate message, out TransactionAction? action) => Fields.Read(
-        () => new DelegateAction(Fields.Key(message.Validator, "the validator"), Fields.Amount(message.Amount)), out action);
+        () => new DelegateAction(
+            Fields.Key(message.Validator, "the validator"), Fields.Amount(message.Amount)), out action);
 }
 
 /// <summary>The sender begins to unbond tokens. An <paramref name="Amount"/> of 0 means all.</summary>

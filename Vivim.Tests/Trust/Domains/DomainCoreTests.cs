@@ -20,7 +20,8 @@ public sealed class DomainCoreTests
     public void Each_kind_of_answer_gets_a_verdict_and_a_reason(string resolvers, bool? isSeen, string reason)
     {
         var answers = resolvers.Replace("ALICE", $"{Alice.Did}").Replace("BOB", $"{new Person("bob").Did}").Split('|')
-            .Select(records => records == "slow" ? new TxtAnswer([], "did not answer") : new TxtAnswer(records.Split(',')));
+            .Select(
+                records => records == "slow" ? new TxtAnswer([], "did not answer") : new TxtAnswer(records.Split(',')));
 
         var finding = DomainCore.Evaluate(Alice.Did, "alice.example", [.. answers]);
 
@@ -48,6 +49,8 @@ public sealed class DomainCoreTests
     [InlineData(400_000, 0, 100_000)]
     [InlineData(40_000_000, 0, 3_600_000)]
     [InlineData(1_000, 2_000, 3_600_000)]
-    public void A_pending_claim_is_checked_ever_less_often(long nowMs, long verifiedUntilMs, long pauseMs) => Assert.Equal(
-        pauseMs, DomainCore.GetPauseMs(new DomainClaim("alice.example", 0, verifiedUntilMs, []), nowMs, 3_600_000, 172_800_000));
+    public void A_pending_claim_is_checked_ever_less_often(long nowMs, long verifiedUntilMs, long pauseMs) =>
+        Assert.Equal(
+        pauseMs, DomainCore.GetPauseMs(
+            new DomainClaim("alice.example", 0, verifiedUntilMs, []), nowMs, 3_600_000, 172_800_000));
 }

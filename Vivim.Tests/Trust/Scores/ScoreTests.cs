@@ -18,7 +18,8 @@ public sealed class ScoreTests
         var next = new long[4];
 
         ScoreCore.Advance(
-            CreateGraph(4, [(0, 1), (0, 2), (1, 2)]), bases: [20_000, 0, 0, 300_000], scores: [1_001, 17, 0, 1_000_000], next);
+            CreateGraph(
+                4, [(0, 1), (0, 2), (1, 2)]), bases: [20_000, 0, 0, 300_000], scores: [1_001, 17, 0, 1_000_000], next);
 
         Assert.Equal([1_001 - 251 + 20_000, 17 - 5 + 62, 62 + 2, 1_000_000], next);
     }
@@ -42,15 +43,19 @@ public sealed class ScoreTests
         using var text = File.OpenText(SharedMaterial.PathOf("data/ego-facebook.txt"));
         var real = GraphFile.Parse(text);
         var people = real.People.Count;
-        var mutual = real.Follows.SelectMany((others, one) => others.SelectMany(other => new[] { (one, other), (other, one) })).ToList();
+        var mutual = real.Follows
+            .SelectMany((others, one) => others.SelectMany(other => new[] { (one, other), (other, one) }))
+            .ToList();
         var bases = Enumerable.Range(0, 40).ToDictionary(i => IdOf(i * 100), _ => Operator);
         foreach (var (degree, deceived) in new[] { (1, 10), (10, 10), (10, 100), (200, 100) })
         {
             var attack = Enumerable.Range(0, deceived).Select(i => (i * 40, people + (i % 7)));
-            var table = new ScoreTable(CreateGraph(people + 1_000, [.. mutual, .. Ring(people, 1_000, degree), .. attack]), bases);
+            var table = new ScoreTable(
+                CreateGraph(people + 1_000, [.. mutual, .. Ring(people, 1_000, degree), .. attack]), bases);
 
             var fakes = Enumerable.Range(people, 1_000).Select(IdOf).ToHashSet();
-            var inflow = fakes.SelectMany(table.ListSources).Where(source => !fakes.Contains(source.Follower)).Sum(source => source.Share);
+            var inflow = fakes.SelectMany(table.ListSources).Where(source => !fakes.Contains(source.Follower))
+                .Sum(source => source.Share);
             Assert.InRange(Sum(table, people, 1_000), inflow + 1, 8 * inflow);
         }
     }
@@ -66,7 +71,8 @@ public sealed class ScoreTests
         random.Shuffle(follows);
 
         Assert.Equal(first.Root, new ScoreTable(CreateGraph(0, follows), bases).Root);
-        Assert.NotEqual(first.Root, new ScoreTable(CreateGraph(0, follows.Where(follow => follow.Item1 != 3)), bases).Root);
+        Assert.NotEqual(
+            first.Root, new ScoreTable(CreateGraph(0, follows.Where(follow => follow.Item1 != 3)), bases).Root);
     }
 
     [Fact]
@@ -105,7 +111,8 @@ public sealed class ScoreTests
         {
             chain.Expect("OK", sender, body);
             var inputs = new ScoreInputs();
-            var rows = ScoreInputs.Prefixes.SelectMany(prefix => chain.Chain.Ledger.Range(prefix, prefix, 100, certified: false));
+            var rows = ScoreInputs.Prefixes.SelectMany(
+                prefix => chain.Chain.Ledger.Range(prefix, prefix, 100, certified: false));
             foreach (var (key, value) in rows) inputs.Copy(key, value);
             mirrors.Add((chain.Chain.NextHeight - (ulong)(mirrors.Count % 4), inputs));
         }
@@ -118,15 +125,19 @@ public sealed class ScoreTests
             foreach (var happened in StoredEvents.Decode(chain.Chain.Chain.ReadEvents(height)!)) inputs.Apply(happened);
         }
 
-        return new ScoreTable(inputs.Follows, inputs.ComputeBases(ValidatorFacts.Read(chain.State, chain.Chain.Ledger.Tip)));
+        return new ScoreTable(
+            inputs.Follows, inputs.ComputeBases(ValidatorFacts.Read(chain.State, chain.Chain.Ledger.Tip)));
     }
 
     private static Hash256 IdOf(int account) => Hash256.Of(BitConverter.GetBytes(account));
 
-    private static long Sum(ScoreTable table, int first, int count) => Enumerable.Range(first, count).Sum(i => table.GetScore(IdOf(i)));
+    private static long Sum(ScoreTable table, int first, int count) =>
+        Enumerable.Range(first, count).Sum(i => table.GetScore(IdOf(i)));
 
     private static IEnumerable<(int, int)> Ring(int first, int count, int degree) =>
-        from i in Enumerable.Range(0, count) from step in Enumerable.Range(1, degree) select (first + i, first + ((i + step) % count));
+        from i in Enumerable.Range(0, count)
+        from step in Enumerable.Range(1, degree)
+        select (first + i, first + ((i + step) % count));
 
     /// <param name="numbered">So many accounts get their own numbers in the graph.</param>
     private static FollowGraph CreateGraph(int numbered, IEnumerable<(int Follower, int Followee)> follows)

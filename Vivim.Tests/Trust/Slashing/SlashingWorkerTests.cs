@@ -25,7 +25,8 @@ public sealed class SlashingWorkerTests : IDisposable
         await using (var node = await StartAsync())
         {
             // After the first block the chain is idle, so that only the worker's journal has the evidence at the restart.
-            var status = await Eventually.ValueAsync(() => node.Client.GetStatusAsync(), now => now.Height > 0, _ => "no block");
+            var status = await Eventually.ValueAsync(
+                () => node.Client.GetStatusAsync(), now => now.Height > 0, _ => "no block");
             using var key = SigningKey.ReadFrom(folder.PathOf("data/keys/validator-2.key"));
             evidence = Equivocate(key, status.ChainId, height: 1);
             await RefusesAsync(node, Equivocate(key, "another-chain", height: 1), "does not verify");
@@ -55,7 +56,8 @@ public sealed class SlashingWorkerTests : IDisposable
         Assert.Equal(950 * TokenAmount.UnitsPerViv, punished.Stake);
         await RefusesAsync(restarted, evidence, "has punished");
         var tasks = await Eventually.ValueAsync(
-            () => restarted.Client.OperateWorkers(restarted.Gateway.OperatorKey).ListTasksAsync("slashing-0", V1.TaskPhase.Done, "", 10),
+            () => restarted.Client.OperateWorkers(restarted.Gateway.OperatorKey).ListTasksAsync(
+                "slashing-0", V1.TaskPhase.Done, "", 10),
             page => page.Tasks.Count > 0,
             _ => "no task is done");
         Assert.EndsWith($"has punished {offender} for it", Assert.Single(tasks.Tasks).Outcome);
@@ -77,7 +79,8 @@ public sealed class SlashingWorkerTests : IDisposable
     private static async Task<string> RefuseBytesAsync(CommunityNode node, ByteString bytes)
     {
         var stake = new V1.Stake.StakeClient(node.Gateway.Channel);
-        return (await Assert.ThrowsAsync<RpcException>(() => stake.SlashAsync(new() { Evidence = bytes }).ResponseAsync)).Status.Detail;
+        return (await Assert.ThrowsAsync<RpcException>(() => stake.SlashAsync(new() { Evidence = bytes }).ResponseAsync))
+            .Status.Detail;
     }
 
     private Task<CommunityNode> StartAsync() => CommunityNode.StartAsync(

@@ -71,7 +71,7 @@ public abstract partial record SyncMessage
             case Proof proof:
                 proof.Certificate.Encode(writer.U8(ProofTag));
                 proof.Validators.Encode(writer);
-                writer.Raw(proof.Path.Span);
+                if (!proof.Path.IsEmpty) writer.Bytes(proof.Path.Span);
                 break;
             case Snapshot snapshot:
                 EncodeSnapshot(snapshot, writer);
@@ -114,6 +114,8 @@ public abstract partial record SyncMessage
     private static Proof DecodeProof(ref CanonicalReader reader)
     {
         var proof = new Proof(CommitCertificate.Decode(ref reader), ValidatorSet.Decode(ref reader));
-        return reader.Remaining == 0 ? proof : proof with { Path = reader.Raw(reader.Remaining).ToArray() };
+        if (reader.Remaining == 0) return proof;
+        var path = reader.Bytes(limit: reader.Remaining);
+        return path.IsEmpty ? throw new MalformedException("an empty path is left out") : proof with { Path = path.ToArray() };
     }
 }

@@ -99,11 +99,8 @@ internal sealed class StakeTraffic(
         if (kind < 4)
         {
             var most = liars.Contains(target) ? Viv : random.Pick([3, 2_000 * Viv]);
-            return new() { Fee = Fee, Delegate = new()
-            {
-                Validator = NameOf(target),
-                Amount = (ulong)random.Between(1, most) },
-            };
+            var units = (ulong)random.Between(1, most);
+            return new() { Fee = Fee, Delegate = new() { Validator = NameOf(target), Amount = units } };
         }
 
         var held = validators.Where(key => Stake.FindPool(key)?[sender] > 0 && (key != sender || liars.Count == 0))

@@ -37,13 +37,10 @@ internal sealed class StakedChain(
     public static V1.TransactionBody Unjail(Person validator) =>
         new() { Unjail = new() { Validator = $"{validator.KeyDid}" } };
 
-    public static V1.TransactionBody Offer(Person validator, ulong amount = SelfStake, ulong commissionPpm = 0) =>
-        new() { RegisterCandidate = new()
-        {
-            Validator = $"{validator.KeyDid}",
-            Amount = amount,
-            CommissionPpm = commissionPpm },
-        };
+    public static V1.TransactionBody Offer(Person validator, ulong amount = SelfStake, ulong commissionPpm = 0) => new()
+    {
+        RegisterCandidate = new() { Validator = $"{validator.KeyDid}", Amount = amount, CommissionPpm = commissionPpm },
+    };
 
     public static V1.SubmitProposal Switch(V1.VotingPower policy, ulong height = 0) =>
         new() { SwitchVotingPower = new() { Policy = policy, Height = height } };

@@ -20,35 +20,46 @@ internal static class ScoreCore
     /// <summary>Computes what an account gives to each account that it follows.</summary>
     public static long ComputeShare(long score, int following) => following == 0 ? 0 : score / 8 / following;
 
-    /// <summary>Computes the scores after one more step. The order of the accounts does not affect them.</summary>
+    /// <summary>
+    /// Takes steps from zero until no score changes. The result depends on no earlier state, and not on the order of the
+    /// accounts.
+    /// </summary>
     /// <param name="bases">What each account gains in a step without any follower.</param>
-    public static void Advance(FollowGraph graph, ReadOnlySpan<long> bases, ReadOnlySpan<long> scores, Span<long> next)
-    {
-        for (var i = 0; i < next.Length; i++) next[i] = scores[i] - ComputeDecay(scores[i]) + bases[i];
-        for (var follower = 0; follower < next.Length; follower++)
-        {
-            if (scores[follower] == 0) continue;
-            var followees = CollectionsMarshal.AsSpan(graph.GetFollowees(follower));
-            var share = ComputeShare(scores[follower], followees.Length);
-            if (share == 0) continue;
-            foreach (var followee in followees) next[followee] += share;
-        }
-
-        foreach (ref var score in next) score = Math.Min(score, MaxScore);
-    }
-
-    /// <summary>Takes steps from zero until no score changes. The result depends on no earlier state.</summary>
     public static long[] Converge(FollowGraph graph, ReadOnlySpan<long> bases)
     {
+        var following = Enumerable.Range(0, graph.Count).Select(one => graph.GetFollowees(one)?.Count ?? 0).ToArray();
         var scores = new long[graph.Count];
-        var next = new long[graph.Count];
+        var shares = new long[graph.Count];
+        var gains = bases.ToArray();
+        var changed = new List<int>();
         for (var step = 0; step < MaxSteps; step++)
         {
-            Advance(graph, bases, scores, next);
-            if (next.AsSpan().SequenceEqual(scores)) break;
-            (scores, next) = (next, scores);
+            Advance(scores, gains, changed);
+            if (changed.Count == 0) break;
+
+            // Shares settle long before scores do, so passing on only their changes spares most visits of the follows.
+            foreach (var follower in changed)
+            {
+                var growth = ComputeShare(scores[follower], following[follower]) - shares[follower];
+                if (growth == 0) continue;
+                shares[follower] += growth;
+                foreach (var followee in CollectionsMarshal.AsSpan(graph.GetFollowees(follower))) gains[followee] += growth;
+            }
         }
 
         return scores;
+    }
+
+    /// <summary>Takes one step, and lists the accounts whose scores it has changed.</summary>
+    private static void Advance(long[] scores, long[] gains, List<int> changed)
+    {
+        changed.Clear();
+        for (var account = 0; account < scores.Length; account++)
+        {
+            var next = Math.Min(MaxScore, scores[account] - ComputeDecay(scores[account]) + gains[account]);
+            if (next == scores[account]) continue;
+            scores[account] = next;
+            changed.Add(account);
+        }
     }
 }

@@ -12,16 +12,30 @@ public sealed class ScoreTests
 {
     private static readonly ScoreBase Operator = new(ValidatorFacts.OperatorBase, 0, 0);
 
-    [Fact]
-    public void A_step_takes_a_quarter_and_passes_on_an_eighth_up_to_the_cap()
+    [SeededProperty(cases: 20)]
+    public void The_scores_are_those_of_repeating_the_formula_for_everybody(int seed)
     {
-        var next = new long[4];
+        const int people = 50;
+        var random = new Random(seed);
+        var follows = Enumerable.Range(0, 300)
+            .Select(_ => (From: random.Next(people), To: random.Next(people)))
+            .Distinct()
+            .ToList();
+        long[] bases = [300_000, 20_000, 400, 1, .. new long[people - 4]];
+        var following = follows.CountBy(follow => follow.From).ToDictionary();
+        var followers = follows.ToLookup(follow => follow.To, follow => follow.From);
 
-        ScoreCore.Advance(
-            CreateGraph(
-                4, [(0, 1), (0, 2), (1, 2)]), bases: [20_000, 0, 0, 300_000], scores: [1_001, 17, 0, 1_000_000], next);
+        var expected = new long[people];
+        for (var step = 0; step < 256; step++) expected = [.. expected.Select(Step)];
 
-        Assert.Equal([1_001 - 251 + 20_000, 17 - 5 + 62, 62 + 2, 1_000_000], next);
+        Assert.Equal(expected, ScoreCore.Converge(CreateGraph(people, follows), bases));
+        Assert.Equal(1_000_000, expected[0]);
+
+        long Step(long score, int person)
+        {
+            var shares = followers[person].Sum(follower => expected[follower] / 8 / following[follower]);
+            return Math.Min(1_000_000, score - (long)Math.Ceiling(score / 4.0) + bases[person] + shares);
+        }
     }
 
     [Theory]

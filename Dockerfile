@@ -19,6 +19,8 @@ COPY Vivim.Trust/Vivim.Trust.csproj Vivim.Trust/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Chats/Vivim.Chats.csproj Vivim.Chats/
 COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/
+COPY Vivim.Sync/Vivim.Sync.csproj Vivim.Sync/
+COPY Vivim.Replicas/Vivim.Replicas.csproj Vivim.Replicas/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
 COPY Vivim.Mcp/Vivim.Mcp.csproj Vivim.Mcp/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/

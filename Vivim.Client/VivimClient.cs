@@ -118,6 +118,9 @@ public sealed partial class VivimClient : IDisposable
     public IMessagingClient Messaging(SigningKey key) =>
         new MessagingClient(new TokenCalls(this, key, time), new V1.Messaging.MessagingClient(channel), time);
 
+    /// <summary>The operator's replica of a person's private logs, as that person.</summary>
+    public SyncClient Sync(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Sync.SyncClient(channel));
+
     /// <summary>Reaches a person's assistant, with the signing key or a device that may message.</summary>
     public ChatClient Chat(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Chat.ChatClient(channel), time);
 

@@ -8,6 +8,7 @@ using Vivim.Devices.Store;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -40,6 +41,9 @@ public sealed class MessageDevice : IDisposable
 
     /// <summary>The person for whom the device acts.</summary>
     public Did Person => options.Person;
+
+    /// <summary>The genesis that the device trusts.</summary>
+    public GenesisFile Genesis => options.Genesis;
 
     /// <summary>What the device has read so far.</summary>
     public MessageHistory History { get; }
@@ -229,6 +233,27 @@ public sealed class MessageDevice : IDisposable
 
     /// <summary>Closes the store.</summary>
     public void Dispose() => store.Dispose();
+
+    /// <summary>Synchronises, gives the archive's keys to the person's present devices, and returns them.</summary>
+    /// <param name="known">Archive keys from elsewhere, which the other devices get too.</param>
+    internal async Task<(ArchiveAccess Access, SyncReport Report)> ShareArchiveAsync(
+        MailboxClaim claim, IReadOnlyList<ByteString> known, CancellationToken cancellation)
+    {
+        ArchiveAccess? access = null;
+        var report = await RunAsync(
+            claim,
+            async (session, mailbox) =>
+            {
+                await SyncAsync(session, mailbox, cancellation);
+                access = await mailbox.Archive.ShareAsync(known, cancellation);
+            },
+            cancellation);
+        return (access!, report);
+    }
+
+    /// <summary>The archive keys that this device has so far. It calls no node.</summary>
+    internal IReadOnlyList<ByteString> ReadArchiveKeys() =>
+        new DeviceSession(options, store, opening).Installation.ArchiveKeys;
 
     internal async Task AddTranslationsAsync(
         string language, IEnumerable<(SocialMessage Message, string Text)> translations, CancellationToken cancellation)

@@ -13,8 +13,10 @@ using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
+using Vivim.Gateway.Syncing;
 using Vivim.Governance;
 using Vivim.Messaging;
+using Vivim.Replicas;
 using Vivim.Social;
 using Vivim.Transport;
 using Vivim.Trust;
@@ -35,6 +37,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new TrustPart(), MapTrust),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
+        new(new ReplicasPart(), SyncService.Map, SyncService.Configure),
         new(new AgentsPart(), AiServices.Map, AiServices.Configure),
         new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),

@@ -24,7 +24,8 @@ namespace Vivim.Social;
 /// Content and feeds, as a part of a node.
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
 /// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>,
-/// <see cref="IDiskRoom"/>, <see cref="IBlockList"/> and, before any feed is served, <see cref="IFollowedLabelers"/>.
+/// <see cref="IDiskRoom"/>, <see cref="IBlockList"/>, <see cref="IFollowProjection"/> and, before any feed is served,
+/// <see cref="IFollowedLabelers"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -99,6 +100,7 @@ public sealed class SocialPart : INodePart
         var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
+        node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
         node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.WorkerTypes.Add(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));

@@ -1,6 +1,7 @@
 using Vivim.Cli.Commands.Chats;
 using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
 
@@ -46,6 +47,15 @@ internal static class CommandGroups
             MessageCommands.List(runner),
             CircleCommands.Build(runner),
             ChatCommands.Build(runner),
+        ]),
+        new("Keep things on all your devices",
+        [
+            DraftCommands.Build(runner),
+            ListCommands.Build(runner),
+            BookmarkCommands.Build(runner),
+            UnreadCommand.Build(runner),
+            SyncCommands.Build(runner),
+            AccountCommands.Build(runner),
         ]),
         new("Find and follow people",
         [

@@ -21,6 +21,9 @@ internal static class WorkerCommands
 
     private static readonly Argument<string> Job = new("JOB") { Description = "The job, as 'vivim workers show' prints it" };
 
+    private static readonly Argument<string?> JobArgument =
+        new("ARGUMENT") { Description = "For a job that takes one", Arity = ArgumentArity.ZeroOrOne };
+
     public static Command Build(
         CommandRunner vivim) => new("workers", "The service workers of a cluster and their tasks, for its operators")
     {
@@ -61,14 +64,15 @@ internal static class WorkerCommands
             }),
         Operate(
             vivim,
-            new Command("run", "Have a worker run one of its jobs now, and print the outcome") { Worker, Job },
+            new Command("run", "Have a worker run one of its jobs now, and print the outcome") { Worker, Job, JobArgument },
             (operation, context, cancellationToken) => WorkerTask.RunAsync(
                 operation,
                 context.Terminal,
                 context.Arguments.GetRequiredValue(Worker),
                 context.Arguments.GetRequiredValue(Job),
                 "TASK_FAILED",
-                cancellationToken)),
+                cancellationToken,
+                argument: context.Arguments.GetValue(JobArgument) ?? "")),
         Scale(vivim),
         Tasks(vivim),
         Resolve(vivim),

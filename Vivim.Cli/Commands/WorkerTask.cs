@@ -18,14 +18,14 @@ internal static class WorkerTask
     /// <exception cref="CommandFailedException">An attempt has failed, or the worker cannot start.</exception>
     public static async Task RunAsync(
         WorkerOperator operation, Terminal terminal, string worker, string job, string failure, CancellationToken cancellationToken,
-        Action<Page, string>? print = null)
+        Action<Page, string>? print = null, string argument = "")
     {
         var id = $"{job}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
-        var task = (await operation.SubmitTaskAsync(worker, id, job, cancellationToken: cancellationToken)).Task;
+        var task = (await operation.SubmitTaskAsync(worker, id, job, argument, cancellationToken: cancellationToken)).Task;
         for (var waited = TimeSpan.Zero; task.Phase is V1.TaskPhase.Intended or V1.TaskPhase.Started; waited += Poll)
         {
             await Task.Delay(Poll, cancellationToken);
-            task = (await operation.SubmitTaskAsync(worker, id, job, cancellationToken: cancellationToken)).Task;
+            task = (await operation.SubmitTaskAsync(worker, id, job, argument, cancellationToken: cancellationToken)).Task;
             if (task.Phase != V1.TaskPhase.Intended) continue;
             // The node retries by itself, but the user learns of the failure at once.
             if (task.Outcome.Length > 0)

@@ -3,9 +3,18 @@ using Vivim.Client;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
+
+/// <summary>The keys with which a device reads and writes what is for its person alone.</summary>
+/// <param name="OwnKey">The archive key to write with. Only the person's present devices and rotation keys hold it.</param>
+/// <param name="Keys">All archive keys that the device knows.</param>
+/// <param name="Writers">The person's message keys that no AI uses.</param>
+/// <param name="HasSigningKey">Whether the device's key is the person's signing key.</param>
+internal sealed record ArchiveAccess(
+    ByteString OwnKey, IReadOnlyList<ByteString> Keys, IReadOnlySet<PublicKey> Writers, bool HasSigningKey);
 
 /// <summary>Keeps a person's history at their operator, encrypted for their own devices and their recovery key.</summary>
 internal sealed class Archive(DeviceSession session, LogReader reader, AudienceWriter audiences)
@@ -56,6 +65,35 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
             session.Store.StageRecord(UsageRecord, usage);
             throw;
         }
+    }
+
+    /// <summary>Lets new devices in, and returns the keys.</summary>
+    /// <param name="known">Archive keys from elsewhere.</param>
+    public async Task<ArchiveAccess> ShareAsync(IReadOnlyList<ByteString> known, CancellationToken cancellation)
+    {
+        if (session.IsAgent)
+        {
+            throw new VivimException(ErrorReason.SignerNotAuthorized.Name, "an AI's device may not use its person's archive");
+        }
+
+        if (known.Except(session.Installation.ArchiveKeys).Any())
+        {
+            session.Installation.AddArchiveKeys(known);
+            // Only a new own key goes to all devices again, and takes the other keys along.
+            foreach (var archive in session.ListCircles().Where(circle => circle.Kind == CircleKind.Archive))
+            {
+                archive.State.Audience = null;
+                session.Save(archive);
+            }
+        }
+
+        var shared = await audiences.ShareArchiveAsync(cancellation);
+        var self = session.Chain[session.Self];
+        return new ArchiveAccess(
+            shared.State.Audience.Key,
+            [.. session.Installation.ArchiveKeys],
+            self.Keys.Where(key => !key.Value.IsAgent).Select(key => key.Key).ToHashSet(),
+            self.Identity.Identity?.SigningKey == session.Options.Key.PublicKey);
     }
 
     private ArchiveUsage ReadUsage()

@@ -20,9 +20,6 @@ internal sealed class DeviceStore : IDisposable
     private static readonly Schema Schema =
         new(new Migration(1, Tables + EventTable.Schema), new Migration(2, TranslationTable.Schema));
 
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(20);
-
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;
     private readonly string path;
@@ -39,10 +36,8 @@ internal sealed class DeviceStore : IDisposable
     public static async Task<DeviceStore> OpenAsync(string path, CancellationToken cancellation)
     {
         path = Path.GetFullPath(path);
-        var folder = Path.GetDirectoryName(path)!;
-        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
-        else Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        using var turn = await TakeLockAsync(path, cancellation);
+        StoreFile.CreateFolder(path);
+        using var turn = await StoreFile.LockAsync(path, cancellation);
         return new DeviceStore(path);
     }
 
@@ -50,7 +45,7 @@ internal sealed class DeviceStore : IDisposable
     /// <exception cref="VivimException">DEVICE_BUSY.</exception>
     public async Task<IDisposable> LockAsync(CancellationToken cancellation)
     {
-        var turn = await TakeLockAsync(path, cancellation);
+        var turn = await StoreFile.LockAsync(path, cancellation);
         staged.Clear();
         return turn;
     }
@@ -98,26 +93,6 @@ internal sealed class DeviceStore : IDisposable
     }
 
     public void Dispose() => database.Dispose();
-
-    private static async Task<FileStream> TakeLockAsync(string path, CancellationToken cancellation)
-    {
-        const int WouldBlock = 11;
-        const int WouldBlockOnMac = 35;
-        const int SharingViolation = unchecked((int)0x80070020);
-        for (var waited = TimeSpan.Zero; waited < LockTimeout; waited += LockPoll)
-        {
-            try
-            {
-                return new FileStream(path + ".lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
-            }
-            catch (IOException e) when (e.HResult is WouldBlock or WouldBlockOnMac or SharingViolation)
-            {
-                await Task.Delay(LockPoll, cancellation);
-            }
-        }
-
-        throw new VivimException("DEVICE_BUSY", $"another program has been using {path} for two minutes: end it");
-    }
 
     private sealed class DeviceFile : FileDatabase
     {

@@ -334,6 +334,20 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "send the evidence to a node whose operator runs a validator");
     public static readonly ErrorReason DomainNotVerified =
         Row(StatusCode.NotFound, "its owner sets a TXT record and claims it: vivim domain claim");
+
+    // Sync
+    public static readonly ErrorReason OperationInvalid =
+        Row(StatusCode.InvalidArgument, "the message names the operation and its fault; nothing of the batch is stored");
+    public static readonly ErrorReason OperationInFuture =
+        Row(StatusCode.FailedPrecondition, "correct the wrong clock, or wait; nothing of the batch is stored");
+    public static readonly ErrorReason SyncQuotaExceeded =
+        Row(StatusCode.ResourceExhausted, "ask the operator for more; the changes stay on the device", "limit unit");
+    public static readonly ErrorReason SyncUnsupported =
+        Row(StatusCode.Unimplemented, "send one of the five messages, with version 1");
+    public static readonly ErrorReason SyncExpired =
+        Row(StatusCode.Aborted, "the peer has replaced its set of follows: begin again with head");
+    public static readonly ErrorReason SyncUnfinished =
+        Row(StatusCode.Aborted, "the peer does not come to an end; what has arrived is kept: try again, or use another node");
 #pragma warning restore CS1591
 
     /// <summary>All reasons, by name.</summary>

@@ -56,6 +56,9 @@ public sealed class SigningDomain
     /// <summary>For a key's word that a person holds it (docs/spec/trust.md).</summary>
     public static readonly SigningDomain KeyLink = new("vivim/key-link/v1");
 
+    /// <summary>For an operation of a person's private logs (docs/spec/sync.md).</summary>
+    public static readonly SigningDomain SyncOperation = new("vivim/sync-operation/v1");
+
     private SigningDomain(string name) => Name = name;
 
     /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>

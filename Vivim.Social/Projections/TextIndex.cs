@@ -36,8 +36,14 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <summary>After this time the worker begins no further batch of fresh posts, but looks for newer ones.</summary>
     private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a batch of the postponed documents is looked for in this node's own store.</summary>
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
+
     /// <summary>Retries outlast a round, so a slow outsider delays no other text. They only fetch, and a later round writes.</summary>
     private readonly Dictionary<long, (Reach Reach, Task<Action<FeedConnection>> Outcome)> retries = [];
+
+    private long lastSweep = clock.GetTimestamp();
+    private long sweptKey;
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -49,6 +55,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
             await store.Write(feeds => TextTables.Reindex(feeds, batchSize * BatchesAtOnce, GetWords), cancellation);
         }
 
+        if (clock.GetElapsedTime(lastSweep) >= SweepInterval) await Sweep(cancellation);
         var written = store.NextWrite;
         var (fresh, overdue) = await store.ReadForWorker(Due, cancellation);
         foreach (var missing in overdue)
@@ -85,6 +92,20 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
 
     private static Reach ReachOf(MissingText missing) => (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
+
+    /// <summary>An author who moves here uploads documents for which the node may have begun a pause of hours.</summary>
+    private async Task Sweep(CancellationToken cancellation)
+    {
+        lastSweep = clock.GetTimestamp();
+        var soonMs = NowMs + (long)SweepInterval.TotalMilliseconds;
+        var batch = await store.ReadForWorker(feeds => TextTables.Postponed(feeds, sweptKey, soonMs, batchSize), cancellation);
+        sweptKey = batch.Count == batchSize ? batch[^1].Key : 0;
+        if (batch.Count == 0) return;
+        var own = await content.ReadOwn([.. batch.Select(missing => missing.Revision.Files.Document)], cancellation);
+        var found = Enumerable.Range(0, batch.Count).Where(i => own[i] is not null);
+        var outcomes = await Task.WhenAll(found.Select(i => Fetch(batch[i], own[i], cancellation)));
+        if (outcomes.Length > 0) await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+    }
 
     private async Task FetchFresh(List<MissingText> fresh, CancellationToken cancellation)
     {

@@ -65,6 +65,14 @@ internal static class TextTables
     public static List<MissingText> Overdue(FeedConnection feeds, long nowMs, int limit) =>
         feeds.Query($"{Missing} WHERE due_at_ms BETWEEN 1 AND $0 ORDER BY due_at_ms LIMIT $1", Read, nowMs, limit);
 
+    /// <summary>The documents after a key whose next attempt comes after a time, by key. Invalid ones have none.</summary>
+    public static List<MissingText> Postponed(FeedConnection feeds, long afterKey, long afterMs, int limit) => feeds.Query(
+        $"{Missing} WHERE missing.cursor > $0 AND +due_at_ms > $1 AND due_at_ms < {long.MaxValue} ORDER BY missing.cursor LIMIT $2",
+        Read,
+        afterKey,
+        afterMs,
+        limit);
+
     /// <summary>Stores and indexes a document, unless it was replaced or deleted since it was due.</summary>
     /// <param name="words">The text to index, with a space between its tokens.</param>
     public static void Store(FeedConnection feeds, MissingText text, byte[] document, string words)

@@ -35,7 +35,7 @@ public sealed class ArchitectureTests
         var above = project switch
         {
             "Vivim.Cli" =>
-                ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices"],
+                ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices"],
             "Vivim.Mls" => [],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
@@ -59,6 +59,7 @@ public sealed class ArchitectureTests
     [InlineData("Vivim.Protocol")]
     [InlineData("Vivim.Ledger")]
     [InlineData("Vivim.Client")]
+    [InlineData("Vivim.Sync")]
     [InlineData("Vivim.Devices")]
     [InlineData("Vivim.Cli")]
     [InlineData("Vivim.Faults")]

@@ -10,9 +10,10 @@ internal static class CompiledCode
     /// <summary>From the top: a project may reference only those above it.</summary>
     public static readonly string[] Layers =
     [
-        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Devices", "Vivim.Actors",
-        "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust", "Vivim.Social", "Vivim.Messaging", "Vivim.Agents",
-        "Vivim.Chats", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
+        "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust", "Vivim.Social", "Vivim.Messaging",
+        "Vivim.Replicas", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator",
+        "Vivim.Faults",
     ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")

@@ -56,7 +56,7 @@ internal sealed class HostileNode : IAsyncDisposable
         AiReflection.Descriptor, AgentsReflection.Descriptor, ReputationReflection.Descriptor, GrantsReflection.Descriptor,
         MessagingReflection.Descriptor,
         ChatReflection.Descriptor,
-        GovernanceReflection.Descriptor, StakeReflection.Descriptor, TrustReflection.Descriptor,
+        GovernanceReflection.Descriptor, StakeReflection.Descriptor, TrustReflection.Descriptor, SyncReflection.Descriptor,
     ];
 
     private static readonly Dictionary<string, MethodDescriptor> Methods =

@@ -15,6 +15,7 @@ public sealed class HostileNodeTests : IDisposable
     private const string Address = "akka.tcp://vivim@127.0.0.1:4053";
     private const string Cid = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
     private const string CodeFile = "CODE-FILE";
+    private const string ExportFolder = "EXPORT-FOLDER";
     private const string Id = "0101010101010101010101010101010101010101010101010101010101010101";
     private const string Peer = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
@@ -30,6 +31,8 @@ public sealed class HostileNodeTests : IDisposable
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
         "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
         "node", "config", "mcp stdio",
+        "draft set", "draft show", "draft list", "draft remove", "list add", "list remove", "list show", "bookmark list",
+        "bookmark remove", "sync status", "sync conflicts", "account import",
     ];
 
     /// <summary>Every other command, with what it needs.</summary>
@@ -69,6 +72,9 @@ public sealed class HostileNodeTests : IDisposable
         ["messages save"] = [Id, "-o", "unused"],
         ["messages restore"] = ["--recovery", CodeFile],
         ["messages move"] = [],
+        ["bookmark add"] = [Id[..8]],
+        ["unread"] = [],
+        ["account export"] = [ExportFolder],
         ["chat ask"] = ["hello"],
         ["chat list"] = [],
         ["chat show"] = [],
@@ -289,7 +295,7 @@ public sealed class HostileNodeTests : IDisposable
         {
             string[] line =
             [
-                .. command.Split(' '), .. Arguments[command].Select(word => word == CodeFile ? code.FullName : word),
+                .. command.Split(' '), .. Arguments[command].Select(Expand),
                 "--key", "me", "--node", node.Address, .. json ? (string[])["--json"] : [],
             ];
             var ends = hostility == Hostility.Refusing || (hostility == Hostility.Plausible && Showing.Contains(command));
@@ -302,6 +308,13 @@ public sealed class HostileNodeTests : IDisposable
             if (hostility == Hostility.Plausible && Showing.Contains(command))
                 Assert.True(Shows(output, json), $"{command} shows nothing of what the node says: {output}{error}");
         });
+
+        string Expand(string word) => word switch
+        {
+            CodeFile => code.FullName,
+            ExportFolder => folder.PathOf("export"),
+            _ => word,
+        };
     }
 
     [Theory]

@@ -1,9 +1,11 @@
 using Npgsql;
 using Vivim.Faults.Network;
+using Vivim.Replicas.Logs;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
 using Vivim.Tests.Cli;
+using Vivim.Tests.Sync;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -70,7 +72,7 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         var calls = await QueryAsync("SELECT * FROM ai_call");
         await QueryAsync("DROP TABLE ai_key, ai_call, ai_batch, ai_job, ai_note; UPDATE preference SET name = 'cy'");
         var exports = Directory.GetFiles(Directory.GetDirectories(backups).Max()!, "*.export.db");
-        Assert.Equal(5, exports.Length);
+        Assert.Equal(6, exports.Length);
         foreach (var export in exports) File.Copy(export, Path.Combine(files.Data, Path.GetFileName(export)));
 
         await using var refilled = await NodeProcess.StartAsync(start);
@@ -81,6 +83,26 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         var shown = await cli.RunAsync(refilled, $"keys show app --key {keyFile}");
         Assert.Contains("it was restored", shown.ToJsonString(), StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(files.Data, "*.export.db*"));
+    }
+
+    [PostgresFact]
+    public async Task Logs_with_a_fork_are_reconciled_through_the_tables_that_init_has_made()
+    {
+        using var rig = new ReplicaRig();
+        var home = rig.OpenOperator(new SharedDatabase(prepared.Settings.ConnectionString, LogData.SharedSchema));
+        var laptop = await rig.OpenDevice("laptop");
+        laptop.Draft("a", "shared");
+        await laptop.Sync(home);
+        var copy = await rig.CopyDevice("laptop", "copy");
+        laptop.Draft("b", "by the laptop");
+        copy.Draft("c", "by the copy");
+        copy.Begin().SignPending();
+        var phone = await rig.OpenDevice("phone");
+
+        foreach (var device in new[] { laptop, copy, phone }) Assert.True((await device.Sync(home)).IsEqual);
+
+        Assert.Equal(copy.Show(), phone.Show());
+        Assert.Equal(["3"], await QueryAsync("SELECT operations FROM sync_summary"));
     }
 
     private Task<IReadOnlyList<string>> QueryAsync(string sql) => prepared.Server.QueryAsync(sql, CancellationToken.None);

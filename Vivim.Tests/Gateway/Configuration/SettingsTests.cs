@@ -17,6 +17,7 @@ using Vivim.Gateway.Node;
 using Vivim.Governance.Workers;
 using Vivim.Messaging;
 using Vivim.Protocol.Keys;
+using Vivim.Replicas;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
@@ -76,6 +77,7 @@ public sealed class SettingsTests : IDisposable
         ["messages.daily-bytes"] = "1GiB",
         ["messages.daily-operator-bytes"] = "1GiB",
         ["messages.max-archive-bytes"] = "1GiB",
+        ["sync.max-bytes"] = "1GiB",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["grpc.host"] = "127.0.0.2",
@@ -424,6 +426,7 @@ public sealed class SettingsTests : IDisposable
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
+            + Describe(ReplicaSettings.From(reader))
             + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",

@@ -235,6 +235,24 @@ public sealed class ProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_text_that_its_author_uploads_late_shows_without_the_long_pause()
+    {
+        var clock = new SetTime(DateTimeOffset.UnixEpoch);
+        using var moved = new FeedNode(folder.PathOf("moved.db"), chain, clock);
+        chain.Post(Ann, "brought along");
+        await moved.Posts.Advance(default);
+        var text = (await moved.Store.Write(feeds => TextTables.Fresh(feeds, 1), default))[0];
+        await moved.Store.Write(feeds => TextTables.Postpone(feeds, text, "nobody has it", TimeSpan.MillisecondsPerDay), default);
+        chain.Post(Ann, "fresh");
+        await moved.Posts.Advance(default);
+
+        clock.Now += TimeSpan.FromSeconds(10);
+        await moved.Texts.Advance(default);
+
+        Assert.Equal(["fresh", "brought along"], (await moved.Read(Bob, Public)).Select(post => post.Document?.Text));
+    }
+
+    [Fact]
     public async Task A_slow_outsider_delays_no_other_text()
     {
         var slow = new TaskCompletionSource();

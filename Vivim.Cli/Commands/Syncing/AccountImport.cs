@@ -1,0 +1,115 @@
+using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Devices;
+using Vivim.Devices.Replicas;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Keys;
+
+namespace Vivim.Cli.Commands.Syncing;
+
+/// <summary>
+/// Brings an exported account to the called operator. It checks the whole folder before it sends anything, and moves the
+/// mailbox only once the files are there. It can be repeated after an interruption.
+/// </summary>
+internal static class AccountImport
+{
+    public static async Task RunAsync(CommandContext context, AccountFolder folder, CancellationToken cancellationToken)
+    {
+        var manifest = folder.ReadManifest();
+        using var key = context.OpenKey();
+        using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
+        var logs = ReadLogs(folder, manifest, device);
+        var identity = await context.Client.GetIdentityAsync(device.Person, cancellationToken);
+        if (identity.SigningKey != $"{Did.OfKey(key.PublicKey)}")
+        {
+            throw new CommandFailedException("SIGNER_NOT_AUTHORIZED", "only your signing key can move your account");
+        }
+
+        var published = await PublishedFiles.ProveAsync(
+            context.Client, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), cancellationToken);
+        var files = ChooseFiles(folder, manifest, published);
+
+        await UploadAsync(context, context.Client.Content(key), folder, files, cancellationToken);
+        var feeds = context.Client.Feeds(key);
+        foreach (var preference in manifest.Preferences)
+        {
+            await feeds.PreferAsync(preference.Kind, preference.Name, preference.Value, cancellationToken);
+        }
+
+        using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
+        var report = await replica.ImportAsync(device, logs, cancellationToken);
+        var status = replica.ReadStatus();
+        var missing = published.Files.Keys.Except(files.Keys).ToList();
+        new MovedAccount(published.Posts.Count, files.Count, manifest.Preferences.Count, status, missing)
+            .Show(context.Terminal);
+        if (!logs.HasKeys && status.Locked > 0)
+        {
+            context.Terminal.Warn("another key has made this export: to open all changes, import it with that key too");
+        }
+
+        SyncCommands.Warn(context.Terminal, report, status);
+        context.Terminal.Remark($"Your mailbox is at this operator now. Point your other devices to it.");
+    }
+
+    private static LogExport ReadLogs(AccountFolder folder, AccountManifest manifest, MessageDevice device)
+    {
+        if (manifest.Genesis != $"{device.Genesis.Hash}")
+        {
+            throw AccountFolder.Invalid($"the export is of the genesis {manifest.Genesis}, and this node has another");
+        }
+
+        if (manifest.Person != $"{device.Person}")
+        {
+            throw AccountFolder.Invalid($"the export is of {manifest.Person}, and this key is of {device.Person}");
+        }
+
+        try
+        {
+            return LogExport.Read(folder.ReadLogs(manifest), device);
+        }
+        catch (MalformedException e)
+        {
+            throw AccountFolder.Invalid($"logs.bin is refused: {e.Message}");
+        }
+    }
+
+    /// <summary>
+    /// Leaves out the files of the posts that have been deleted since the export.
+    /// </summary>
+    private static Dictionary<Cid, string> ChooseFiles(
+        AccountFolder folder, AccountManifest manifest, PublishedFiles published)
+    {
+        Dictionary<Cid, string> chosen = [];
+        foreach (var file in manifest.Files)
+        {
+            var cid = Cid.Parse(file.Cid);
+            if (file is { IsPublished: true, Reason: PostFiles.PinReason } && !published.Files.ContainsKey(cid)) continue;
+            chosen[cid] = folder.IsIntact(cid)
+                ? file.Reason
+                : throw AccountFolder.Invalid($"{folder.FileOf(cid)} is missing or damaged, so nothing is imported");
+        }
+
+        return chosen;
+    }
+
+    private static Task<bool> UploadAsync(
+        CommandContext context,
+        ContentClient content,
+        AccountFolder folder,
+        Dictionary<Cid, string> files,
+        CancellationToken cancellationToken) =>
+        ProgressBars.RunAsync(context.Terminal, async report =>
+        {
+            foreach (var (number, (cid, reason)) in files.Index())
+            {
+                await using var bytes = RegularFile.Open(folder.FileOf(cid).FullName);
+                await content.PutAsync(bytes, key: $"{cid}", resume: true, reason, cancellationToken: cancellationToken);
+                report("files", number + 1, files.Count);
+            }
+
+            return true;
+        });
+}

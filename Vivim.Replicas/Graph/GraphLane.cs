@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Vivim.Actors.Peers;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+using PeerId = Vivim.Protocol.Peers.PeerId;
+
+namespace Vivim.Replicas.Graph;
+
+/// <summary>Requests and their answers on the peer channel <c>graph</c>. Thread-safe.</summary>
+internal sealed class GraphLane
+{
+    /// <summary>The largest message is a proof of 100 follows, with the changes of the validators.</summary>
+    private static readonly PeerLane Lane = new("graph", 2 << 20) { MessagesPerSecond = 50, Concurrency = 4 };
+
+    /// <summary>A peer may first have to read all its follows.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<(PeerId Peer, ulong Id), TaskCompletionSource<SyncFrame>> pending = new();
+    private readonly PeerChannel<SyncFrame> channel;
+    private readonly TimeProvider clock;
+    private int strangersServed;
+
+    /// <summary>Declares the channel, so it must run by the stage Cluster.</summary>
+    public GraphLane(PeerRouter router, TimeProvider clock)
+    {
+        this.clock = clock;
+        channel = new PeerChannel<SyncFrame>(
+            router, Lane, frame => frame.ToByteArray(), bytes => CircleFields.Parse(SyncFrame.Parser, bytes));
+    }
+
+    /// <summary>Begins to take frames.</summary>
+    /// <param name="answer">Answers a request, or throws <see cref="CallRefusedException"/>.</param>
+    public void Listen(Func<SyncPacket, Task<SyncPacket>> answer) => channel.ListenAndHold(async (from, frame) =>
+    {
+        if (frame.Request is not { } request)
+        {
+            if (pending.TryGetValue((from, frame.Id), out var call)) call.TrySetResult(frame);
+            return;
+        }
+
+        var reply = new SyncFrame { Id = frame.Id };
+        try
+        {
+            reply.Answer = await (channel.IsStranger(from) ? AnswerStranger(answer, request) : answer(request));
+        }
+        catch (CallRefusedException refusal)
+        {
+            reply.Refusal = refusal.Reason.Name;
+        }
+
+        channel.Send(from, reply);
+    });
+
+    /// <exception cref="CallRefusedException">The peer's reason, or SYNC_UNFINISHED if it stays silent.</exception>
+    public async Task<SyncPacket> Ask(PeerId peer, SyncPacket request, CancellationToken cancellation)
+    {
+        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        var call = new TaskCompletionSource<SyncFrame>(TaskCreationOptions.RunContinuationsAsynchronously);
+        pending[(peer, id)] = call;
+        try
+        {
+            channel.Send(peer, new SyncFrame { Id = id, Request = request });
+            var frame = await call.Task.WaitAsync(AnswerTimeout, clock, cancellation);
+            if (frame.Answer is { } answer) return answer;
+            var reason = ErrorReason.All.GetValueOrDefault(frame.Refusal, ErrorReason.SyncUnsupported);
+            throw reason.Because("the peer has refused");
+        }
+        catch (TimeoutException)
+        {
+            throw ErrorReason.SyncUnfinished.Because("the peer does not answer, and may run an earlier release");
+        }
+        finally
+        {
+            pending.TryRemove((peer, id), out _);
+        }
+    }
+
+    public void Penalize(PeerId peer, string reason) => channel.Penalize(peer, Penalty.Major, reason);
+
+    /// <summary>Anybody can make strangers, so all of them together get one request at a time.</summary>
+    private async Task<SyncPacket> AnswerStranger(Func<SyncPacket, Task<SyncPacket>> answer, SyncPacket request)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref strangersServed) > 1) throw ErrorReason.NotReady.Because();
+            return await answer(request);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref strangersServed);
+        }
+    }
+}

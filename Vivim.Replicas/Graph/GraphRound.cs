@@ -1,0 +1,118 @@
+using Vivim.Chain.Queries;
+using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Proofs;
+using Vivim.Protocol.State;
+using Vivim.Protocol.V1;
+using Vivim.Social.Projections;
+using Vivim.Sync.Sessions;
+
+namespace Vivim.Replicas.Graph;
+
+/// <summary>The outcome of one comparison.</summary>
+/// <param name="Digest">Of this node's follows at the height, before any repair.</param>
+/// <param name="Repaired">The follows that were wrong here. The other differences are the peer's to repair.</param>
+/// <param name="Bytes">Of all messages in both directions.</param>
+internal sealed record GraphOutcome(
+    ulong Height, Hash256 Digest, int Differences, IReadOnlyList<SocialFact.Edge> Repaired, long Bytes);
+
+/// <summary>Compares this node's follows with one peer's, and repairs its own (docs/spec/sync.md#the-graph).</summary>
+internal sealed class GraphRound(FollowReader reader, IFollowProjection projection, IChain chain, TimeProvider clock)
+{
+    private const int MaxDifferences = 20_000;
+
+    /// <summary>Going back to a peer's height reads all events since.</summary>
+    private const ulong MaxPeerLag = 10_000;
+
+    private const int RepairAttempts = 5;
+    private const int CatchUpPolls = 50;
+
+    private static readonly TimeSpan CatchUpPoll = TimeSpan.FromMilliseconds(100);
+
+    /// <exception cref="CallRefusedException">One of the two nodes cannot compare now.</exception>
+    /// <exception cref="MalformedException">The peer has sent what no honest one sends.</exception>
+    public async Task<GraphOutcome> Run(Exchange exchange, CancellationToken cancellation)
+    {
+        var height = 0UL;
+        var peer = new PeerSession((request, token) => exchange(new SyncPacket(request) { Height = height }, token));
+        var head = (await peer.AskAsync(SyncMessages.Head(new StateExchange()), cancellation)).Head;
+        height = head.Height;
+        await Reach(height, cancellation);
+        var own = await reader.Read(height, cancellation);
+        var digest = own.Items.Digest;
+        if (head.Digest.Span.SequenceEqual(digest.Bytes))
+        {
+            return new GraphOutcome(height, digest, 0, [], peer.SentBytes + peer.ReceivedBytes);
+        }
+
+        var found = await peer.FindDifferencesAsync(own.Items, MaxDifferences, cancellation);
+        List<SocialFact.Edge> repaired = [];
+        foreach (var ids in found.Need.Take(MaxDifferences).Chunk(GraphServer.MaxProvenFollows))
+        {
+            var answer = await peer.AskAsync(SyncMessages.Get(ids), cancellation);
+            repaired.AddRange(await Repair(ListProven(answer.Object, ids), cancellation));
+        }
+
+        var surplus = found.Have.Take(MaxDifferences).Select(item => own.Find(item.Id)).OfType<FollowEdge>();
+        foreach (var keys in surplus.Select(FollowSet.KeyOf).Chunk(GraphServer.MaxProvenFollows))
+        {
+            repaired.AddRange(await Repair(keys, cancellation));
+        }
+
+        return new GraphOutcome(height, digest, found.Count, repaired, peer.SentBytes + peer.ReceivedBytes);
+    }
+
+    /// <summary>Waits a little for a peer that is a few blocks ahead.</summary>
+    private async Task Reach(ulong height, CancellationToken cancellation)
+    {
+        for (var poll = 0; reader.CertifiedHeight is not { } reached || reached < height; poll++)
+        {
+            if (poll == CatchUpPolls)
+            {
+                throw ErrorReason.FeedBehind.Because($"this node has not reached the peer's height {height}");
+            }
+
+            await Task.Delay(CatchUpPoll, clock, cancellation);
+        }
+
+        if (reader.CertifiedHeight > height + MaxPeerLag)
+        {
+            throw ErrorReason.SyncExpired.Because($"the peer is only at height {height}");
+        }
+    }
+
+    /// <summary>Returns the state keys of those asked-for follows that the peer proves to exist.</summary>
+    private List<byte[]> ListProven(SyncObject answer, Hash256[] asked)
+    {
+        if (answer.Proof.IsEmpty) return [];
+        try
+        {
+            var facts = ProofFile.FromBytes(answer.Proof.Span).Verify(chain.Genesis);
+            return
+            [
+                .. facts.File.Entries.OfType<ProofEntry.State>()
+                    .Where(entry => entry.Proof is StateProof.Existence)
+                    .Select(entry => entry.Proof.Key.ToArray())
+                    .Where(key => StateKey.IsEdge(key) && asked.Contains(Hash256.Of(key))),
+            ];
+        }
+        catch (ProofException e)
+        {
+            throw new MalformedException($"its proof of follows is invalid: {e.Message}");
+        }
+    }
+
+    /// <summary>A proof may be older than the projection, so the value to write comes from the latest state.</summary>
+    private async Task<IReadOnlyList<SocialFact.Edge>> Repair(IReadOnlyList<byte[]> keys, CancellationToken cancellation)
+    {
+        for (var attempt = 0; attempt < RepairAttempts && keys.Count > 0; attempt++)
+        {
+            var state = await chain.State.Get(FollowReader.Caller, keys, cancellation);
+            var edges = keys.Zip(state.Value, SocialFact.Of).Cast<SocialFact.Edge>().ToList();
+            if (await projection.TryRepair(edges, state.Height, cancellation) is { } wrong) return wrong;
+        }
+
+        return [];
+    }
+}

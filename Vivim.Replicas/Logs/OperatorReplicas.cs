@@ -1,0 +1,164 @@
+using Vivim.Actors.Stores;
+using Vivim.Chain.Queries;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Content;
+using Vivim.Storage.Tables;
+using Vivim.Sync.Logs;
+using Vivim.Sync.Sessions;
+
+namespace Vivim.Replicas.Logs;
+
+/// <summary>A person who calls for their own logs.</summary>
+/// <param name="HasSigningKey">False for a device.</param>
+/// <param name="Origin">Whose turn a read of the chain takes.</param>
+public sealed record LogOwner(Did Person, bool HasSigningKey, string Origin);
+
+/// <summary>What one person may store.</summary>
+internal sealed record LogQuota(long MaxBytes, int MaxLogs);
+
+/// <summary>
+/// The operator's replica of each person's logs. sync.proto documents the calls, which throw
+/// <see cref="CallRefusedException"/>. A set needs no order, so any node writes it without an entity. Thread-safe.
+/// </summary>
+public sealed class OperatorReplicas
+{
+    private readonly TableStore store;
+    private readonly LogScanner scanner;
+    private readonly SqlDatabase database;
+    private readonly IChain chain;
+    private readonly IDiskRoom? disk;
+    private readonly LogQuota quota;
+    private readonly TimeProvider clock;
+
+    /// <param name="disk">Null if the logs are in PostgreSQL.</param>
+    internal OperatorReplicas(
+        TableStore store,
+        LogScanner scanner,
+        SqlDatabase database,
+        IChain chain,
+        IDiskRoom? disk,
+        LogQuota quota,
+        TimeProvider clock)
+    {
+        this.store = store;
+        this.scanner = scanner;
+        this.database = database;
+        this.chain = chain;
+        this.disk = disk;
+        this.quota = quota;
+        this.clock = clock;
+    }
+
+    /// <summary>Compares digests.</summary>
+    public Task<StateExchange> ExchangeState(
+        LogOwner owner, ExchangeStateRequest request, CancellationToken cancellation) =>
+        Read(owner, table => table.Compare(request.Digest), cancellation);
+
+    /// <summary>Reads a page of the operations that a vector clock does not cover.</summary>
+    public Task<ChangeSet> GetChanges(LogOwner owner, GetChangesRequest request, CancellationToken cancellation) =>
+        Read(owner, table => table.ReadChanges(request), cancellation);
+
+    /// <summary>Stores a batch durably, or nothing of it.</summary>
+    public Task<ApplyChangesResponse> ApplyChanges(LogOwner owner, ChangeSet changes, CancellationToken cancellation) =>
+        Store(owner, Verify(owner, changes.Operations), cancellation);
+
+    /// <summary>Decides conflicts, and lists the forks.</summary>
+    public Task<ResolveConflictsResponse> ResolveConflicts(
+        LogOwner owner, ResolveConflictsRequest request, CancellationToken cancellation) =>
+        scanner.Resolve(owner.Person, request, cancellation);
+
+    /// <summary>Stores a peer's operations of one document, and reads a page of all of them.</summary>
+    public async Task<CrdtState> MergeCrdt(LogOwner owner, MergeCrdtRequest request, CancellationToken cancellation)
+    {
+        if (!Operation.IsDocumentName(request.Document))
+        {
+            throw ErrorReason.InvalidArgument.Because("document must be a name such as drafts");
+        }
+
+        var operations = Verify(owner, request.PeerState?.Operations ?? []);
+        if (operations.Find(operation => operation.Body.Document != request.Document) is { } other)
+        {
+            throw ErrorReason.OperationInvalid.Because(
+                $"an operation is of {other.Body.Document}, not of {request.Document}");
+        }
+
+        if (operations.Count > 0) await Store(owner, operations, cancellation);
+        var all = new GetChangesRequest { PageToken = request.PageToken };
+        var page = await Read(owner, table => table.ReadChanges(all, request.Document), cancellation);
+        return new CrdtState { Operations = { page.Operations }, NextPageToken = page.NextPageToken };
+    }
+
+    /// <summary>Answers one of the five messages.</summary>
+    public async Task<SyncPacket> Exchange(LogOwner owner, SyncPacket message, CancellationToken cancellation)
+    {
+        SyncMessages.RequireSupported(message);
+        if (message.Have is { } have) return await scanner.AnswerHave(owner.Person, have, cancellation);
+        return message.Object is { } sent
+            ? SyncMessages.Head((await ApplyChanges(owner, sent.Changes ?? new ChangeSet(), cancellation)).State)
+            : await Read(owner, table => table.Answer(message), cancellation);
+    }
+
+    private Task<T> Read<T>(LogOwner owner, Func<OperationTable, T> read, CancellationToken cancellation) =>
+        store.Read(sql => read(new OperationTable(sql, owner.Person.ToString())), cancellation);
+
+    private List<Operation> Verify(LogOwner owner, IReadOnlyList<SignedOperation> batch) =>
+        Batch.Verify(batch, owner.Person.ToString(), chain.Genesis.ChainId, clock.GetUtcNow());
+
+    private async Task<ApplyChangesResponse> Store(
+        LogOwner owner, List<Operation> operations, CancellationToken cancellation)
+    {
+        if (!owner.HasSigningKey) await RequirePresentKeys(owner, operations, cancellation);
+        disk?.RequireRoom(operations.Sum(operation => operation.Message.CalculateSize()));
+        return await store.Write(
+            sql =>
+            {
+                database.Exclude(sql, $"sync {owner.Person}");
+                var table = new OperationTable(sql, owner.Person.ToString());
+                var stored = table.Add(operations);
+                if (stored.Added.Count > 0) RequireQuota(table);
+                return new ApplyChangesResponse
+                {
+                    Added = (uint)stored.Added.Count,
+                    Repeated = (uint)(operations.Count - stored.Added.Count),
+                    Early = (uint)stored.Early,
+                    State = table.Describe(),
+                };
+            },
+            cancellation);
+    }
+
+    /// <summary>The state has no former keys. Their logs must still move, so the signing key vouches for them.</summary>
+    private async Task RequirePresentKeys(LogOwner owner, List<Operation> operations, CancellationToken cancellation)
+    {
+        var (identity, height, _) = await chain.Identities.Find(owner.Origin, owner.Person, prove: false, cancellation);
+        var keys = identity.Devices
+            .Where(device => device is { UsesMessages: true, IsAgent: false } && device.IsValidAt(height + 1))
+            .Select(device => device.Key)
+            .ToHashSet();
+        if (identity.Record is { } record) keys.Add(record.SigningKey);
+        if (operations.Find(operation => !keys.Contains(operation.Key)) is { } other)
+        {
+            throw ErrorReason.SignerNotAuthorized.Because(
+                $"{other.Body.Key} is no message key of {owner.Person}: only the signing key may upload its operations");
+        }
+    }
+
+    private void RequireQuota(OperationTable table)
+    {
+        if (table.ReadSummary().Bytes > quota.MaxBytes)
+        {
+            throw ErrorReason.SyncQuotaExceeded.Because(
+                $"a person's logs may have {quota.MaxBytes} bytes here: ask the operator to raise sync.max-bytes",
+                ErrorMetadata.OfLimit(quota.MaxBytes, "bytes"));
+        }
+
+        if (table.ReadClock().Logs.Count > quota.MaxLogs)
+        {
+            throw ErrorReason.SyncQuotaExceeded.Because(
+                $"a person may have {quota.MaxLogs} logs here: ask the operator to raise sync.max-logs",
+                ErrorMetadata.OfLimit(quota.MaxLogs, "logs"));
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Vivim.Actors.Settings;
+using Vivim.Actors.Tasks;
+using Vivim.Actors.Workers;
+using Vivim.Replicas.Graph;
+using Vivim.Replicas.Logs;
+
+namespace Vivim.Replicas;
+
+/// <summary>The sections <c>sync</c> and <c>workers.graphsync</c> of hocon/vivim.conf.</summary>
+internal sealed record ReplicaSettings(LogQuota Quota, WorkerConfig GraphSync, Schedule GraphSchedule)
+{
+    /// <summary>A comparison by ranges holds all of one person's ids in memory.</summary>
+    private const long MaxBytes = 1L << 30;
+
+    /// <summary>A vector clock must fit one message.</summary>
+    private const int MaxLogs = 10_000;
+
+    /// <exception cref="SettingsException">A value is invalid.</exception>
+    public static ReplicaSettings From(SettingsReader reader)
+    {
+        var worker = new WorkerSection(reader, GraphSyncWorker.TypeName);
+        return new ReplicaSettings(
+            new LogQuota(reader.Bytes("sync.max-bytes", 0, MaxBytes), (int)reader.Number("sync.max-logs", 1, MaxLogs)),
+            worker.ReadConfig(),
+            worker.ReadSchedule(GraphSyncWorker.JobName));
+    }
+}

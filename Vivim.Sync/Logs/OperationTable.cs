@@ -1,0 +1,190 @@
+using Google.Protobuf;
+using Vivim.Protocol;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
+using Vivim.Sync.Ranges;
+
+namespace Vivim.Sync.Logs;
+
+/// <summary>The totals of one person's operations.</summary>
+public sealed record ReplicaSummary(long Count, long Bytes, IdSum Sum)
+{
+    /// <summary>Equal on replicas with the same operations.</summary>
+    public Hash256 Digest => Sum.ToDigest(Count);
+}
+
+/// <summary>What a batch has changed.</summary>
+/// <param name="Added">The operations that were new.</param>
+/// <param name="Early">How many of those lie behind a gap in their log.</param>
+public sealed record StoredBatch(IReadOnlyList<Operation> Added, int Early);
+
+/// <summary>One person's operations, in SQLite or PostgreSQL. Devices and operators use the same tables.</summary>
+/// <param name="sql">Must be a transaction for <see cref="Add"/>.</param>
+public sealed class OperationTable(Sql sql, string person)
+{
+    /// <summary>
+    /// A log's <c>complete</c> is its entry in the vector clock, and <c>highest</c> may lie behind a gap.
+    /// </summary>
+    public const string Schema = """
+        CREATE TABLE IF NOT EXISTS sync_summary (
+          person TEXT PRIMARY KEY, operations BIGINT NOT NULL, bytes BIGINT NOT NULL, id_sum BYTEA NOT NULL);
+        CREATE TABLE IF NOT EXISTS sync_log (
+          person TEXT NOT NULL, log TEXT NOT NULL, complete BIGINT NOT NULL, highest BIGINT NOT NULL,
+          PRIMARY KEY (person, log));
+        CREATE TABLE IF NOT EXISTS sync_operation (
+          person TEXT NOT NULL, id BYTEA NOT NULL, log TEXT NOT NULL, sequence BIGINT NOT NULL, clock BIGINT NOT NULL,
+          document TEXT NOT NULL, signed BYTEA NOT NULL, PRIMARY KEY (person, id));
+        CREATE INDEX IF NOT EXISTS sync_operation_by_clock ON sync_operation (person, clock, id);
+        CREATE INDEX IF NOT EXISTS sync_operation_by_log ON sync_operation (person, log, sequence, clock);
+        """;
+
+    private const int MaxForks = 100;
+
+    /// <summary>Reads the totals from one row.</summary>
+    public ReplicaSummary ReadSummary() => sql.Query(
+        "SELECT operations, bytes, id_sum FROM sync_summary WHERE person = @p0",
+        row => new ReplicaSummary(row.GetInt64(0), row.GetInt64(1), IdSum.FromBytes((byte[])row[2])),
+        person).SingleOrDefault() ?? new ReplicaSummary(0, 0, default);
+
+    /// <summary>Reads how far each log is there without a gap.</summary>
+    public VectorClock ReadClock() =>
+        new() { Logs = { ListLogs().ToDictionary(log => log.Name, log => (ulong)log.Complete) } };
+
+    /// <summary>Counts the operations of one log, forks included.</summary>
+    public long CountInLog(string log) =>
+        sql.Number("SELECT count(*) FROM sync_operation WHERE person = @p0 AND log = @p1", person, log);
+
+    /// <summary>Reads an operation, or null.</summary>
+    public Operation? Find(Hash256 id) => sql.Query(
+        "SELECT signed FROM sync_operation WHERE person = @p0 AND id = @p1",
+        row => Operation.Decode(SignedOperation.Parser.ParseFrom((byte[])row[0])),
+        person,
+        id.ToArray()).SingleOrDefault();
+
+    /// <summary>Reads an operation's clock, or null.</summary>
+    public ulong? FindClock(Hash256 id) => sql.Query(
+        "SELECT clock FROM sync_operation WHERE person = @p0 AND id = @p1",
+        row => (ulong?)row.GetInt64(0),
+        person,
+        id.ToArray()).SingleOrDefault();
+
+    /// <summary>Reads all ids, for a reconciliation by ranges.</summary>
+    public RangeSet ReadRangeSet() => RangeSet.Of(sql.Query(
+        "SELECT clock, id FROM sync_operation WHERE person = @p0",
+        row => new RangeItem((ulong)row.GetInt64(0) / 1_000_000, new Hash256((byte[])row[1])),
+        person));
+
+    /// <summary>Lists the first places that have several operations.</summary>
+    public List<LogFork> ListForks() => sql.Query(
+        $"""
+        SELECT log, sequence, count(*) FROM sync_operation WHERE person = @p0
+        GROUP BY log, sequence HAVING count(*) > 1 ORDER BY log, sequence LIMIT {MaxForks}
+        """,
+        row =>
+            new LogFork { Log = row.GetString(0), Sequence = (ulong)row.GetInt64(1), Operations = (uint)row.GetInt64(2) },
+        person);
+
+    /// <summary>Stores verified operations of this person, and skips those that are there.</summary>
+    public StoredBatch Add(IEnumerable<Operation> operations)
+    {
+        var added = operations.Where(TryInsert).ToList();
+        if (added.Count == 0) return new StoredBatch(added, 0);
+
+        var before = ReadSummary();
+        sql.Execute(
+            """
+            INSERT INTO sync_summary VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person)
+            DO UPDATE SET operations = excluded.operations, bytes = excluded.bytes, id_sum = excluded.id_sum
+            """,
+            person,
+            before.Count + added.Count,
+            before.Bytes + added.Sum(operation => (long)operation.Message.CalculateSize()),
+            added.Aggregate(before.Sum, (sum, operation) => sum.Add(operation.Id)).ToBytes());
+
+        var logs = ListLogs().ToDictionary(log => log.Name);
+        var early = 0;
+        foreach (var group in added.GroupBy(operation => operation.Log))
+        {
+            var sequences = group.Select(operation => (long)operation.Body.Sequence).ToList();
+            var complete = Advance(logs.GetValueOrDefault(group.Key) ?? new LogRow(group.Key, 0, 0), sequences.Max());
+            early += sequences.Count(sequence => sequence > complete);
+        }
+
+        return new StoredBatch(added, early);
+    }
+
+    /// <summary>The lowest clock of the operations that a vector clock does not cover, or null if there are none.</summary>
+    internal long? FindFirstClockAfter(VectorClock since) => ListLogs()
+        .Where(log => since.Logs.GetValueOrDefault(log.Name) < (ulong)log.Highest)
+        .Min(log => (long?)sql.Number(
+            "SELECT min(clock) FROM sync_operation WHERE person = @p0 AND log = @p1 AND sequence > @p2",
+            person,
+            log.Name,
+            (long)since.Logs.GetValueOrDefault(log.Name)));
+
+    /// <summary>Lists the operations after a clock and an id, in that order.</summary>
+    internal List<OperationRow> ListAfter(long clock, Hash256 id, int limit) => sql.Query(
+        """
+        SELECT clock, id, log, sequence, document FROM sync_operation WHERE person = @p0 AND (clock, id) > (@p1, @p2)
+        ORDER BY clock, id LIMIT @p3
+        """,
+        row => new OperationRow(
+            row.GetInt64(0), new Hash256((byte[])row[1]), row.GetString(2), (ulong)row.GetInt64(3), row.GetString(4)),
+        person,
+        clock,
+        id.ToArray(),
+        limit);
+
+    private List<LogRow> ListLogs() => sql.Query(
+        "SELECT log, complete, highest FROM sync_log WHERE person = @p0",
+        row => new LogRow(row.GetString(0), row.GetInt64(1), row.GetInt64(2)),
+        person);
+
+    private bool TryInsert(Operation operation) => sql.ExecuteEach(
+        "INSERT INTO sync_operation VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING",
+        [
+            [
+                person, operation.Id.ToArray(), operation.Log, (long)operation.Body.Sequence, (long)operation.Body.Clock,
+                operation.Body.Document, operation.Message.ToByteArray(),
+            ],
+        ]) > 0;
+
+    /// <summary>Moves a log's entry in the vector clock up to its next gap, and returns it.</summary>
+    private long Advance(LogRow log, long highestAdded)
+    {
+        var complete = log.Complete;
+        long before;
+        do
+        {
+            before = complete;
+            var following = sql.Query(
+                """
+                SELECT DISTINCT sequence FROM sync_operation WHERE person = @p0 AND log = @p1 AND sequence > @p2
+                ORDER BY sequence LIMIT @p3
+                """,
+                row => row.GetInt64(0),
+                person,
+                log.Name,
+                complete,
+                Batch.MaxCount);
+            complete += following.TakeWhile((sequence, i) => sequence == before + i + 1).Count();
+        }
+        while (complete == before + Batch.MaxCount);
+
+        sql.Execute(
+            """
+            INSERT INTO sync_log VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person, log)
+            DO UPDATE SET complete = excluded.complete, highest = excluded.highest
+            """,
+            person,
+            log.Name,
+            complete,
+            Math.Max(log.Highest, highestAdded));
+        return complete;
+    }
+
+    private sealed record LogRow(string Name, long Complete, long Highest);
+}
+
+/// <summary>An operation without its bytes.</summary>
+internal sealed record OperationRow(long Clock, Hash256 Id, string Log, ulong Sequence, string Document);

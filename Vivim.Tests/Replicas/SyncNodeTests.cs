@@ -1,0 +1,205 @@
+using System.Text;
+using Google.Protobuf;
+using Vivim.Client;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+using Vivim.Social.Projections;
+using Vivim.Sync.Logs;
+using Vivim.Sync.Sessions;
+
+namespace Vivim.Tests.Replicas;
+
+/// <summary>Devices, accounts and projections at two real operators.</summary>
+[SystemTest(SystemPart.Messages)]
+public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperators>
+{
+    [Fact]
+    public async Task Two_devices_that_have_edited_apart_end_with_one_digest_and_a_removed_one_is_shut_out()
+    {
+        await net.Register("alice");
+        await net.AddDevice("alice", "phone");
+        var post = (await net.Run("post hello --key alice"))["transactionId"];
+        await net.Run("draft set trip secret-by-laptop --key alice");
+        await net.Run("list add shop milk eggs --key alice");
+        await net.Run("draft set trip secret-by-phone --key phone");
+        await net.Run("list add shop tea --key phone");
+        await net.Run($"bookmark add {post} --note later --key phone");
+        Assert.Single((await net.Run("unread --key alice"))["posts"]!.AsArray());
+
+        foreach (var key in (string[])["alice", "phone", "alice"]) await net.Run($"sync --key {key}");
+
+        foreach (var command in (string[])["draft list", "list show", "bookmark list", "sync conflicts"])
+        {
+            Assert.Equal($"{await net.Run($"{command} --key alice")}", $"{await net.Run($"{command} --key phone")}");
+        }
+
+        Assert.Equal(await DigestOf("alice"), await DigestOf("phone"));
+        Assert.Equal("secret-by-phone", $"{(await net.Run("draft show trip --key alice"))["text"]}");
+        Assert.Equal(3, (await net.Run("list show shop --key alice"))["lists"]![0]!["items"]!.AsArray().Count);
+        Assert.Contains("| secret-by-laptop", (await net.Invoke("sync conflicts --accept --key phone"))
+            .Output, StringComparison.Ordinal);
+        Assert.Empty((await net.Run("unread --key phone"))["posts"]!.AsArray());
+        await net.Run("sync --key phone");
+        await net.Run("device remove phone --key alice");
+        await net.Run("list remove shop --all --key alice");
+        Assert.Equal(0, (int)(await net.Run("sync --key alice"))["conflicts"]!);
+        Assert.NotEqual(0, (await net.Invoke("sync --key phone")).ExitCode);
+        using var signer = net.Keys.Open("alice");
+        var stored = await net.Clients[0].Sync(signer).GetChangesAsync(new());
+        Assert.DoesNotContain("secret-by", stored.ToByteString().ToString(Encoding.Latin1), StringComparison.Ordinal);
+        var bodies = stored.Operations.Select(one => Operation.Decode(one).Body).ToList();
+        Assert.DoesNotContain(bodies[^1].KeyId, bodies.SkipLast(3).Select(body => body.KeyId));
+        Assert.Equal("LIST_UNKNOWN", await net.Reason("list show shop --key alice"));
+    }
+
+    [Fact]
+    public async Task The_five_calls_store_whole_batches_and_name_what_they_refuse()
+    {
+        var did = await net.Register("bob");
+        await net.AddDevice("bob", "tablet");
+        await net.AddDevice("bob", "robot", "--allow message --purpose agent");
+        using var key = net.Keys.Open("tablet");
+        using var robot = net.Keys.Open("robot");
+        var chainId = (await net.Clients[0].GetGenesisAsync()).ChainId;
+        var sync = net.Clients[0].Sync(key);
+        Operation[] log = [Sign(key, 1), Sign(key, 2), Sign(key, 3, document: "lists")];
+
+        var early = await sync.ApplyChangesAsync(Batch(log[1]));
+        var whole = await sync.ApplyChangesAsync(Batch(log));
+        Assert.Equal((1u, 1u, 2u, 1u, 0u), (early.Added, early.Early, whole.Added, whole.Repeated, whole.Early));
+        Assert.Equal(whole.State, (await sync.ApplyChangesAsync(Batch(log))).State);
+        Assert.Null((await sync.ExchangeStateAsync(new() { Digest = whole.State.Digest })).Clock);
+        Assert.Equal(3UL, (await sync.ExchangeStateAsync(new())).Clock.Logs[log[0].Log]);
+        Assert.Equal(Batch(log[1..]), await sync.GetChangesAsync(new() { Since = new() { Logs = { [log[0].Log] = 1 } } }));
+
+        var fork = Sign(key, 2, clock: 9);
+        var merged = await sync.MergeCrdtAsync(
+            new() { Document = "drafts", PeerState = new() { Operations = { fork.Message } } });
+        Assert.Equal(Batch(log[0], log[1], fork).Operations, merged.Operations);
+        var conflict =
+            new Conflict { Candidates = { Candidate(fork, isRemoval: true), Candidate(log[0], isRemoval: false) } };
+        var resolved = await sync.ResolveConflictsAsync(new() { Conflicts = { conflict } });
+        Assert.Equal(
+            (SyncMessages.ToCid(log[0].Id), 2UL), (resolved.Resolutions.Single().Winner, resolved.Forks.Single().Sequence));
+        Assert.Equal(Batch(fork), (await sync.ExchangeAsync(SyncMessages.Get([fork.Id]))).Object.Changes);
+
+        var before = await sync.ExchangeStateAsync(new());
+        await Refused("SIGNER_NOT_AUTHORIZED", sync.ApplyChangesAsync(Batch(Sign(key, 4), Sign(robot, 1))));
+        await Refused("SIGNER_NOT_AUTHORIZED", net.Clients[0].Sync(robot).GetChangesAsync(new()));
+        await Refused("OPERATION_IN_FUTURE", sync.ApplyChangesAsync(Batch(Sign(key, 4), Sign(key, 5, clock: 1UL << 60))));
+        var logs = Enumerable.Range(1, SyncOperators.MaxLogs).Select(n => Sign(key, 1, salt: n));
+        await Refused("SYNC_QUOTA_EXCEEDED", sync.ApplyChangesAsync(Batch([.. logs])));
+        await Refused("SYNC_UNSUPPORTED", sync.ExchangeAsync(new SyncPacket { Version = 2, Head = new() }));
+        await Refused("SYNC_UNSUPPORTED", sync.ExchangeAsync(new SyncPacket { Version = 1 }));
+        await Refused("INVALID_ARGUMENT", sync.ExchangeAsync(SyncMessages.Have([0x61, 0, 99])));
+        await Refused("INVALID_ARGUMENT", sync.GetChangesAsync(new() { PageToken = "x" }));
+        Assert.Equal(before, await sync.ExchangeStateAsync(new()));
+
+        Operation Sign(
+            SigningKey signer, ulong sequence, string document = "drafts", ulong? clock = null, int salt = 0) =>
+                Operation.Sign(
+            new OperationBody
+            {
+                Person = $"{did}",
+                Key = $"{Did.OfKey(signer.PublicKey)}",
+                Salt = ByteString.CopyFromUtf8($"{salt:D16}"),
+                Sequence = sequence,
+                Clock = clock ?? sequence,
+                Document = document,
+                KeyId = ByteString.CopyFrom(new byte[8]),
+            },
+            signer,
+            chainId);
+
+        static ChangeSet Batch(params Operation[] operations) =>
+            new() { Operations = { operations.Select(one => one.Message) } };
+
+        static ConflictCandidate Candidate(Operation operation, bool isRemoval) =>
+            new() { Cid = SyncMessages.ToCid(operation.Id), IsRemoval = isRemoval };
+
+        static async Task Refused(string reason, Task call) =>
+            Assert.Equal(reason, (await Assert.ThrowsAsync<VivimException>(() => call)).Reason);
+    }
+
+    [Fact]
+    public async Task An_account_moves_to_a_new_machine_and_operator_with_its_posts_and_without_a_deleted_one()
+    {
+        await net.Register("carol");
+        var export = net.Folder.PathOf("export");
+        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var kept = (await net.Run("post first --key carol"))["transactionId"];
+        await net.Run($"edit {kept} second --attach {photo} --key carol");
+        var deleted = (await net.Run("post regretted --key carol"))["transactionId"];
+        await net.Run("preferences label spam hide --key carol");
+        await net.Run("draft set plan moving --key carol");
+
+        var exported = await net.Run($"account export {export} --key carol");
+        Assert.Equal((2, 4, 1), ((int)exported["posts"]!, (int)exported["files"]!, (int)exported["operations"]!));
+        Assert.Equal("FILE_EXISTS", await net.Reason($"account export {export} --key carol"));
+        await net.Run($"delete {deleted} --key carol");
+        await net.CatchUp();
+        var largest = new DirectoryInfo($"{export}/files").GetFiles().MaxBy(file => file.Length)!.FullName;
+        var bytes = await File.ReadAllBytesAsync(largest);
+        await File.WriteAllBytesAsync(largest, bytes[1..]);
+        Assert.Equal("EXPORT_INVALID", await net.Reason($"account import {export} --key carol", node: 1));
+        Assert.Empty((await net.Run("content pins --key carol", node: 1))["pins"]!.AsArray());
+        await File.WriteAllBytesAsync(largest, bytes);
+
+        var key = Directory.GetFiles(net.Keys.Folder, "carol*").Single();
+        for (var repeat = 0; repeat < 2; repeat++)
+        {
+            var imported = await net.Run($"account import {export} --key {key}", node: 1, keys: "new-machine");
+            Assert.Equal((1, 3), ((int)imported["posts"]!, (int)imported["files"]!));
+            Assert.Equal($"{exported["digest"]}", $"{imported["digest"]}");
+        }
+
+        Assert.Equal("moving", $"{(await net.Run($"draft show plan --key {key}", node: 1, keys: "new-machine"))["text"]}");
+        Assert.Equal(3, (await net.Run("content pins --key carol", node: 1))["pins"]!.AsArray().Count);
+        Assert.Single((await net.Run("preferences list --key carol", node: 1))["preferences"]!.AsArray());
+        Assert.Equal("second", $"{(await net.Run("feed carol --key carol", node: 1))["posts"]![0]!["text"]}");
+        Assert.True((bool)(await net.Run("sync --key carol", node: 1))["isEqual"]!);
+        await Eventually.Async(async () =>
+            (await net.Invoke("sync --key carol")).Error.Contains("another operator", StringComparison.Ordinal));
+        Assert.Equal(1, (int)(await net.Run($"account export {export}-late --key carol"))["operations"]!);
+    }
+
+    [Fact]
+    public async Task Follows_that_one_projection_has_lost_come_back_and_an_invented_one_goes()
+    {
+        var dave = await net.Register("dave");
+        var erin = await net.Register("erin");
+        var fred = await net.Register("fred");
+        await net.Run("follow erin --key dave");
+        await net.Run("follow fred --key dave");
+        await net.CatchUp();
+        var projection = net.Nodes[1].Node.Offers.Require<IFollowProjection>();
+        await Eventually.ValueAsync(Following, count => count == 2, count => $"{count}");
+        SocialFact.Edge[] damage = [new(dave, erin, null), new(dave, fred, null), new(fred, erin, default(EventCursor))];
+        Assert.Equal(damage, await projection.TryRepair(damage, long.MaxValue, default));
+        Assert.Equal(0, await Following());
+
+        Assert.EndsWith(
+            "3 follows differed; restored 0 and removed 0 here", await Compare(node: 0), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "3 follows differed; restored 2 and removed 1 here", await Compare(node: 1), StringComparison.Ordinal);
+
+        Assert.Equal(2, await Following());
+        await net.Run("unfollow erin --key dave");
+        Assert.Contains("equal, with the digest", await Compare(node: 1), StringComparison.Ordinal);
+        Assert.Contains("is named nobody", await Compare(node: 1, "nobody "), StringComparison.Ordinal);
+
+        async Task<int> Following() =>
+            (await projection.ReadAll(default).ToListAsync()).SelectMany(page => page)
+                .Count(follow => follow.Follower == dave);
+    }
+
+    private async Task<string> Compare(int node, string peer = "")
+    {
+        var key = net.Folder.PathOf($"node{node}/keys/operator.key");
+        return $"{(await net.Run($"workers run graphsync-local sync {peer}--key {key}", node))["outcome"]}";
+    }
+
+    private async Task<string> DigestOf(string key) => $"{(await net.Run($"sync status --key {key}"))["digest"]}";
+}

@@ -11,6 +11,7 @@ import { queryClient } from "./node/query-client.ts";
 import { retry } from "./node/retry.ts";
 import { trackOutbox } from "./outbox/pending.ts";
 import { startSender } from "./outbox/sender.ts";
+import { startSync } from "./sync/summary.ts";
 import { ErrorAlert } from "./ui/alert.tsx";
 import { preloadMenus } from "./ui/dropdown-menu.tsx";
 import { Screen } from "./ui/screen.tsx";
@@ -38,6 +39,7 @@ async function start(): Promise<void> {
   // A signed-in person can react and delete while the node is down, and that needs the menus.
   if (getViewer()) preloadMenus();
   if (getViewer()) startMessages().catch(console.warn);
+  if (getViewer()) startSync().catch(console.warn);
   startRefreshing();
   watchChain();
   watchNavigation();

@@ -1,5 +1,6 @@
 import {
   Bell,
+  Bookmark,
   CircleUserRound,
   Globe,
   House,
@@ -50,6 +51,7 @@ export function NavBar(): ReactNode {
             <NavLink href="/notifications" icon={Bell} label="Notifications" unread={unread} />
             <NavLink href="/chat" icon={MessageCircle} label="Chat" unread={chats > 0 ? `${chats}` : ""} />
             <NavLink href="/friends" icon={UsersRound} label="Friends" />
+            <NavLink href="/bookmarks" icon={Bookmark} label="Bookmarks" />
             <NavLink href={`/profile/${viewer}`} icon={CircleUserRound} label="Profile" />
           </>
         )}

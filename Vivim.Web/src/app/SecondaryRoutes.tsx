@@ -17,6 +17,7 @@ import { Page } from "./Page.tsx";
 import { SettingsPage } from "./SettingsPage.tsx";
 import { AccountLinks } from "./SignInPrompt.tsx";
 
+const BookmarksPage = lazy(() => import("../sync/BookmarksPage.tsx").catch(throwLoadError));
 const ChatPage = lazy(() => import("../chat/ChatPage.tsx").catch(throwLoadError));
 const GovernPage = lazy(() => import("../govern/GovernPage.tsx").catch(throwLoadError));
 
@@ -32,6 +33,7 @@ export default function SecondaryRoutes(): ReactNode {
       <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
       <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>
       <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
+      <Route path="/bookmarks">{requireAccount(<BookmarksPage />)}</Route>
       <Route path="/chat/:target?">{({ target }) => requireAccount(<ChatPage segment={target} />)}</Route>
       <Route path="/govern/:segment?">{({ segment }) => <GovernPage segment={segment} />}</Route>
       <Route path="/settings" component={SettingsPage} />

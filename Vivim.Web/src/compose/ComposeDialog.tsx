@@ -14,19 +14,21 @@ import { Button } from "../ui/button.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { DraftPictures } from "./DraftPictures.tsx";
-import { type DraftState, storePicture, useDraft } from "./drafts.ts";
+import { type DraftState, storePicture } from "./drafts.ts";
 import { LengthCounter } from "./LengthCounter.tsx";
 import { MentionTextarea } from "./MentionTextarea.tsx";
+import { OtherVersions } from "./OtherVersions.tsx";
 import {
   type ComposeTarget,
-  createDraft,
   getDraftKey,
   getFinalText,
   isEmptyPost,
+  NO_AUDIENCE,
   type PostDraft,
   submitDraft,
   validateDraft,
 } from "./post-draft.ts";
+import { useSharedDraft } from "./useSharedDraft.ts";
 
 const TEXTS = {
   new: { title: "New post", placeholder: "Share something", submit: "Post" },
@@ -44,20 +46,25 @@ export default function ComposeDialog(props: Props): ReactNode {
 
 function DraftDialog({ target, onClose }: Props): ReactNode {
   const draftKey = getDraftKey(target);
-  const { draft, update, discard } = useDraft(draftKey, () => createDraft(target));
+  const { draft, update, discard, hold, ...versions } = useSharedDraft(target);
   const [isDiscarding, setDiscarding] = useState(false);
   const attach = useMutation({
     mutationFn: (files: File[]) => addPictures(files, draftKey, update),
     scope: { id: draftKey },
   });
-  const submit = useMutation({ mutationFn: (current: PostDraft) => submitDraft(target, current), onSuccess: finish });
+  const submit = useMutation({
+    mutationFn: (current: PostDraft) => submitDraft(target, current),
+    onMutate: hold,
+    onSuccess: finish,
+  });
 
   const texts = TEXTS[target.kind];
   const text = getFinalText(draft);
   const problem = validateDraft(draft);
   const isEmpty = isEmptyPost(target, draft);
   const hasInput = draft.text !== "" || draft.pictures.length > 0;
-  const canSubmit = !isEmpty && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
+  const hasAudience = draft.audience !== NO_AUDIENCE;
+  const canSubmit = !isEmpty && hasAudience && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
     discard();
@@ -98,13 +105,18 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
           aria-label="Audience"
           className="h-9 w-fit max-w-full rounded-full text-sm"
           value={draft.audience}
+          prompt={hasAudience ? undefined : "Choose an audience"}
           onChange={(audience) => update({ audience })}
         />
       )}
+      <OtherVersions {...versions} />
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
       <div role="status" className="text-xs text-muted-foreground">
         {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text or a picture.</p>}
-        {draft.audience !== "public" && <p>This post is encrypted. Only its present audience can read it.</p>}
+        {!hasAudience && <p>This draft comes from another device. Choose who can read it.</p>}
+        {hasAudience && draft.audience !== "public" && (
+          <p>This post is encrypted. Only its present audience can read it.</p>
+        )}
         {attach.isPending && <p>Preparing pictures…</p>}
         {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
         {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}

@@ -12,10 +12,12 @@ type Change<T> = Partial<T> | ((current: T) => Partial<T>);
 /** A form's state, with the functions that change it and delete it. */
 export type DraftState<T> = { draft: T; update: (change: Change<T>) => void; discard: () => void };
 
+const PREFIX = "draft/";
+
 /** State that is saved on every change, and comes back the next time that the form opens. */
 export function useDraft<T extends object>(key: string, createInitial: () => T): DraftState<T> {
-  const item = `draft/${key}`;
-  const [draft, setDraft] = useState<T>(() => ({ ...createInitial(), ...read(item) }));
+  const item = PREFIX + key;
+  const [draft, setDraft] = useState<T>(() => ({ ...createInitial(), ...readDraft(key) }));
   // A picture is added after its conversion, during which the user may have typed on.
   const latest = useRef(draft);
 
@@ -62,9 +64,15 @@ async function deletePictures(draftKey: string): Promise<void> {
   await database.delete("pictures", IDBKeyRange.bound(`${draftKey}/`, `${draftKey}/\uffff`));
 }
 
-function read(item: string): object {
+/** The keys of all stored drafts. */
+export function listDraftKeys(): string[] {
+  return Object.keys(localStorage).flatMap((item) => (item.startsWith(PREFIX) ? item.slice(PREFIX.length) : []));
+}
+
+/** The stored fields of a draft, if any. */
+export function readDraft(key: string): object {
   try {
-    return JSON.parse(localStorage.getItem(item) ?? "{}") as object;
+    return JSON.parse(localStorage.getItem(PREFIX + key) ?? "{}") as object;
   } catch {
     return {};
   }

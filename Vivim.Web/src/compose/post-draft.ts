@@ -21,6 +21,9 @@ export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"
 /** A post as it is being written. Its audience is "public", "friends", or a circle's conversation. */
 export type PostDraft = EditableText & { pictures: DraftPicture[]; audience: string };
 
+/** The audience of a text from another device, until the user chooses one. */
+export const NO_AUDIENCE = "none";
+
 const MAX_MENTIONS = 16;
 
 /** Each target has a draft of its own, so a reply never ends up below another post. */

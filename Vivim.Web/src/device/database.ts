@@ -43,6 +43,9 @@ export const DURABLE = { durability: "strict" } as const;
 /** Each key keeps its private messages in a database of its own. */
 export const getMessagesName = (publicKey: Uint8Array): string => `vivim-messages/${toHex(publicKey)}`;
 
+/** Each key also keeps its replica of drafts and bookmarks apart. */
+export const getReplicaName = (publicKey: Uint8Array): string => `vivim-replica/${toHex(publicKey)}`;
+
 let connection: Promise<IDBPDatabase<Schema>> | undefined;
 
 /** Returns the tab's one connection. */

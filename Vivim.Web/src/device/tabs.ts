@@ -31,6 +31,8 @@ type Messages = {
   messagesChanged: null;
   /** Why the device has refused entries, and what it could not do. */
   messageWarnings: string[];
+  /** The replica of drafts and bookmarks has changed. */
+  replicaChanged: null;
 };
 
 const channel = new BroadcastChannel("vivim");

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { requireSession } from "../device/device.ts";
 import { AiClients } from "../grants/AiClients.tsx";
+import { SyncSettings } from "../sync/SyncSettings.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -9,7 +10,7 @@ import { useAccess } from "./access.ts";
 import { Devices } from "./Devices.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
-/** The account's part of the settings: its DID, its devices and its AI clients. */
+/** The account's part of the settings: its DID, its devices, its replica and its AI clients. */
 export default function AccountSettings(): ReactNode {
   const access = useAccess();
   const role = access.data?.role;
@@ -31,6 +32,7 @@ export default function AccountSettings(): ReactNode {
         {access.data && <Devices access={access.data} />}
         <ErrorAlert error={access.error} />
       </Card>
+      <SyncSettings />
       <AiClients role={role} />
     </div>
   );

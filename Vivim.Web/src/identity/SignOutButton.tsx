@@ -10,7 +10,7 @@ export function SignOutButton({ label, warning }: { label: string; warning: stri
   const unsent = useOutbox().length;
   const description = (
     <>
-      This deletes your key and your drafts from this browser. {warning}
+      This deletes your key, your drafts and your bookmarks from this browser. {warning}
       {unsent > 0 && (
         <strong className="mt-2 block">
           {unsent} unsent {unsent === 1 ? "action" : "actions"} will be lost.

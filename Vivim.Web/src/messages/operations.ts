@@ -8,6 +8,7 @@ import { didKey } from "../protocol/did.ts";
 import { Invalid } from "../protocol/encoding.ts";
 import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
 import { randomBytes } from "./bytes.ts";
+import { shareArchive } from "./circles/audience-writer.ts";
 import { SALT_BYTES, validateTerms } from "./circles/entry.ts";
 import { openCircle } from "./circles/log-writer.ts";
 import { type Claim, connect, synchronize } from "./circles/mailbox.ts";
@@ -31,12 +32,40 @@ export type Sent = { id: string; isDelivered: boolean };
 /** A named circle that is to be created. */
 export type CircleDraft = { kind: CircleKind; name: string; description: string; members: string[] };
 
+/** The keys with which a device reads and writes what is for its person alone. */
+export type ArchiveAccess = {
+  /** The archive key to write with. Only the person's present devices and rotation keys hold it. */
+  ownKey: Uint8Array | undefined;
+  keys: Uint8Array[];
+  /** The person's message keys that no AI uses. */
+  writers: string[];
+  hasSigningKey: boolean;
+};
+
 const LOCK = "messages";
 
 /** Receives all new messages, sends those that wait, erases the expired ones, and updates the archive. */
 export async function sync(claim: Claim = "none"): Promise<void> {
   await eraseExpired();
   await run(claim, synchronize);
+}
+
+/** Synchronises, which lets new devices in, and returns the archive's keys. Only a writer gets `ownKey`. */
+export function accessArchive(isWriting: boolean): Promise<ArchiveAccess> {
+  return run("none", async (session) => {
+    if (session.chain.get(session.self).keys.get(session.key)?.isAgent) {
+      throw new Refusal("SIGNER_NOT_AUTHORIZED", "An AI's device may not use its person's archive.");
+    }
+    await synchronize(session);
+    const ownKey = isWriting ? (await shareArchive(session)).key : undefined;
+    const { keys, signingKey } = session.chain.get(session.self);
+    return {
+      ownKey,
+      keys: session.installation.state.archiveKeys,
+      writers: [...keys].filter(([, { isAgent }]) => !isAgent).map(([key]) => key),
+      hasSigningKey: signingKey === session.key,
+    };
+  });
 }
 
 /** Uploads the files, and sends a message or a post. A refused one leaves no file behind. */

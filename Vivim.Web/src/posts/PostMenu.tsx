@@ -7,6 +7,7 @@ import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
 import { enqueue } from "../outbox/outbox.ts";
 import { fromHex } from "../protocol/encoding.ts";
+import { BookmarkItem } from "../sync/BookmarkItem.tsx";
 import { excerpt, isolate } from "../text/plain.ts";
 import { copyText } from "../ui/clipboard.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
@@ -34,6 +35,7 @@ export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
           <Link />
           Copy link
         </DropdownMenuItem>
+        {getViewer() && <BookmarkItem post={post.id} />}
         {canAct && post.author === getViewer() && (
           <>
             <DropdownMenuItem disabled={!canEdit} onSelect={() => openComposer({ kind: "edit", post })}>

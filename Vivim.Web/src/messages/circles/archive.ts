@@ -39,7 +39,7 @@ export async function updateArchive(session: Session): Promise<void> {
   let events = usage.isFull ? [] : await takeSegment(session, usage);
   if (events.length === 0 && session.installation.state.archiveKeys.length === 0) return;
   try {
-    const write = await shareArchive(session);
+    const { write } = await shareArchive(session);
     for (; events.length > 0; events = await takeSegment(session, usage)) {
       stageUsage();
       const segment = toBinary(ArchiveSegmentSchema, create(ArchiveSegmentSchema, { events }));

@@ -14,8 +14,11 @@ import type { LocalCircle } from "./local-circle.ts";
 import { append, openCircle } from "./log-writer.ts";
 import type { Session } from "./session.ts";
 
-/** Appends bytes under the audience's present key. */
-export type AudienceWriter = (plaintext: Uint8Array, effects: Effects, expiresMs?: bigint) => Promise<void>;
+/** The audience's present key, and a function that appends bytes under it. */
+export type AudienceWriter = {
+  key: Uint8Array;
+  write: (plaintext: Uint8Array, effects: Effects, expiresMs?: bigint) => Promise<void>;
+};
 
 /** An installation, or a key of the chain, that may hold the key. */
 type Target = { id: string; person: string; chainKey: string; sealingKey: Uint8Array };
@@ -28,7 +31,7 @@ const FRIENDS_KEY_AGE_MS = 7 * 86_400_000;
 /** Sends an event to the person's present friends. */
 export async function postToFriends(session: Session, circle: LocalCircle, record: ReceivedEvent): Promise<void> {
   const readers = await loadAddressees(session.chain, [session.self, ...(await proveFriends(session.self))]);
-  const write = await grant(session, circle, readers);
+  const { write } = await grant(session, circle, readers);
   await write(record.event, { event: record }, decodeEvent(record).expiresMs);
 }
 
@@ -74,7 +77,7 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
     await session.save(circle);
   }
 
-  return async (bytes, effects, expiresMs) => {
+  const write: AudienceWriter["write"] = async (bytes, effects, expiresMs) => {
     const payload = { keyed: await lock(context, bytes, audience.key) };
     await append(session, circle, () => ({
       body: { content: { case: "packet", value: {} }, expiresMs },
@@ -82,6 +85,7 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
       effects,
     }));
   };
+  return { key: audience.key, write };
 }
 
 /** Returns the present key, or makes a new one if a holder may no longer have it. */

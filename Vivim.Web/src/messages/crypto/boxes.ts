@@ -12,8 +12,8 @@ import { concat, equal, Invalid, sha256, text } from "../../protocol/encoding.ts
 import { randomBytes } from "../bytes.ts";
 import type { Opener } from "../database.ts";
 
-/** The entry that a box belongs to. */
-export type Context = { circle: string; sender: string };
+/** The entry that a box belongs to, or the encoded context of a box outside circles. */
+export type Context = { circle: string; sender: string } | Uint8Array;
 
 /** The size of a symmetric key, in bytes. */
 export const KEY_BYTES = 32;
@@ -22,8 +22,13 @@ const NONCE_BYTES = 12;
 
 const hpke = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes128Gcm() });
 
-const identify = (key: Uint8Array) => sha256(key).slice(0, 8);
-const encodeContext = ({ circle, sender }: Context) => concat(text("vivim/box/v1"), text(circle), text(sender));
+/** The id by which a box names its key. */
+export const identify = (key: Uint8Array): Uint8Array => sha256(key).slice(0, 8);
+
+const encodeContext = (context: Context) =>
+  context instanceof Uint8Array
+    ? concat(context)
+    : concat(text("vivim/box/v1"), text(context.circle), text(context.sender));
 const toBuffer = (bytes: Uint8Array) => concat(bytes).buffer;
 
 /** Imports a key for AES-256-GCM. */

@@ -1,0 +1,109 @@
+// The composer's draft, whose text also lives on the user's other devices.
+import { useEffect, useEffectEvent, useRef, useState } from "react";
+import { subscribe } from "../device/tabs.ts";
+import { getCachedName } from "../people/queries.ts";
+import { requestSync } from "../sync/background.ts";
+import { followDraft, isShared, saveDraft, toSharedText, type Versions } from "../sync/drafts.ts";
+import { decodeMentions, type EditableText } from "../text/mentions.ts";
+import { type DraftState, readDraft, useDraft } from "./drafts.ts";
+import { type ComposeTarget, createDraft, getDraftKey, NO_AUDIENCE, type PostDraft } from "./post-draft.ts";
+
+/** `others` are the texts that compete with the draft's own. */
+export type SharedDraft = DraftState<PostDraft> & {
+  others: string[];
+  take: (text: string) => void;
+  dismiss: (text: string) => void;
+  /** From now on, no other device's text takes the place of this one. Typing does the same. */
+  hold: () => void;
+};
+
+/** Nothing compacts a log, so only a real pause makes an operation. */
+const PAUSE_MS = 5_000;
+
+/** As `useDraft`. It synchronises when the composer opens and closes, and after a pause in typing. */
+export function useSharedDraft(target: ComposeTarget): SharedDraft {
+  const key = getDraftKey(target);
+  const { draft, update, discard } = useDraft(key, () => createDraft(target));
+  const [rivals, setRivals] = useState<string[]>([]);
+  // The text that `take` has replaced, so that a slip can be undone.
+  const [displaced, setDisplaced] = useState<string>();
+  const isHeld = useRef(false);
+  const pause = useRef<number>(undefined);
+  const text = toSharedText(draft);
+  const others = [...new Set([...rivals, displaced ?? ""])].filter((other) => other && other !== text);
+
+  /** Only the text travels, so nothing says for whom it is meant. */
+  function toFields(shared: string, current: PostDraft): Partial<PostDraft> {
+    const isBlank = !shared && current.pictures.length === 0;
+    const kept = isBlank && current.audience === NO_AUDIENCE ? "public" : current.audience;
+    return { ...toEditable(shared), audience: shared && target.kind === "new" ? NO_AUDIENCE : kept };
+  }
+
+  const follow = useEffectEvent(({ texts, base, isCurrent }: Versions) => {
+    const [winner = ""] = texts;
+    const follows = isCurrent && !isHeld.current;
+    if (follows && (winner !== text || winner !== base)) {
+      // Another tab may have written it, and then its audience is known.
+      const stored = { ...createDraft(target), ...readDraft(key) };
+      update(winner === base ? stored : (current) => toFields(winner, current));
+    }
+    setRivals(texts.filter((other) => other !== (follows ? winner : base)));
+  });
+
+  useEffect(() => {
+    if (!isShared(key)) return;
+    let isOpen = true;
+    const refresh = () => followDraft(key, (versions) => isOpen && follow(versions)).catch(console.warn);
+    const unsubscribe = subscribe("replicaChanged", refresh);
+    share(key);
+    void refresh();
+    return () => {
+      isOpen = false;
+      unsubscribe();
+      clearTimeout(pause.current);
+      share(key);
+    };
+  }, [key]);
+
+  return {
+    draft,
+    others,
+    update(change) {
+      update(change);
+      if (!("text" in change) || !isShared(key)) return;
+      isHeld.current = true;
+      clearTimeout(pause.current);
+      pause.current = window.setTimeout(() => share(key), PAUSE_MS);
+    },
+    discard() {
+      isHeld.current = true;
+      discard();
+      if (isShared(key)) share(key, rivals);
+    },
+    take(other) {
+      isHeld.current = true;
+      setDisplaced(text);
+      update((current) => toFields(other, current));
+      share(key, [other]);
+    },
+    dismiss(other) {
+      if (other === displaced) setDisplaced(undefined);
+      share(key, [other]);
+    },
+    hold() {
+      isHeld.current = true;
+    },
+  };
+}
+
+/** Saves at once, since a synchronisation may have to wait for an earlier one. */
+function share(key: string, dropped?: string[]): void {
+  saveDraft(key, dropped).catch(console.warn);
+  void requestSync();
+}
+
+/** Shows mentions by name, unless that would change the text and so count as an edit. */
+function toEditable(shared: string): EditableText {
+  const named = decodeMentions(shared, getCachedName);
+  return toSharedText(named) === shared ? named : { text: shared, mentions: {} };
+}

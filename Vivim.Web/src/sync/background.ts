@@ -1,0 +1,72 @@
+// Decides when the replica synchronises, and keeps this tab's views current.
+import { subscribe } from "../device/tabs.ts";
+import { isPassing } from "../messages/failures.ts";
+import { describeError, throwLoadError } from "../node/errors.ts";
+import { queryClient } from "../node/query-client.ts";
+import { listBookmarks, writeBookmark } from "./bookmarks.ts";
+import { saveDrafts } from "./drafts.ts";
+import { noteOutcome } from "./replica.ts";
+import { bookmarkedPosts } from "./summary.ts";
+
+const RETRY_MS = 30_000;
+const UNEQUAL = "The operator's digest still differs. Changes by a former key move only with your signing key.";
+
+// The composer must not wait for the code of private messages.
+const loadSession = () => import("./session.ts").catch(throwLoadError);
+
+/** The synchronisation that has yet to begin. It serves all who ask until then. */
+let waiting: Promise<void> | undefined;
+let retryTimer: number | undefined;
+
+/** Synchronises now, when the tab gets the focus, and when the node is back. */
+export function watchReplica(): void {
+  subscribe("replicaChanged", refresh);
+  subscribe("messagesChanged", () =>
+    loadSession()
+      .then((session) => session.unlockOperations())
+      .catch(console.warn),
+  );
+  let wasDown = false;
+  subscribe("connection", (connection) => {
+    if (wasDown && connection === "up") void requestSync();
+    wasDown = connection === "down";
+  });
+  addEventListener("focus", () => void requestSync());
+  refresh();
+  void requestSync();
+}
+
+/** Saves the drafts and synchronises, in one tab at a time. It never rejects: Settings shows a failure. */
+export function requestSync(): Promise<void> {
+  waiting ??= takeTurn().catch(console.warn);
+  return waiting;
+}
+
+/** Adds or removes a bookmark. It does not wait for the node. */
+export async function setBookmark(post: string, isBookmarked: boolean): Promise<void> {
+  await writeBookmark(post, isBookmarked);
+  void requestSync();
+}
+
+async function takeTurn(): Promise<void> {
+  await navigator.locks.request("sync", async () => {
+    waiting = undefined;
+    clearTimeout(retryTimer);
+    try {
+      const unsaved = await saveDrafts();
+      const isEqual = await (await loadSession()).synchronizeReplica();
+      const failure = unsaved ? describeError(unsaved) : undefined;
+      await noteOutcome(isEqual ? { syncedMs: Date.now(), failure } : { failure: UNEQUAL });
+    } catch (error) {
+      if (isPassing(error)) retryTimer = window.setTimeout(requestSync, RETRY_MS);
+      await noteOutcome({ failure: describeError(error) });
+    }
+  });
+}
+
+function refresh(): void {
+  // Invalidating alone would let a first read finish, which may predate the change.
+  const filter = { queryKey: ["replica"] };
+  void queryClient.cancelQueries(filter).then(() => queryClient.invalidateQueries(filter));
+  listBookmarks().then((bookmarks) => bookmarkedPosts.set(new Set(bookmarks.map(({ post }) => post))), console.warn);
+}

@@ -48,15 +48,7 @@ internal static class CommandGroups
             CircleCommands.Build(runner),
             ChatCommands.Build(runner),
         ]),
-        new("Keep things on all your devices",
-        [
-            DraftCommands.Build(runner),
-            ListCommands.Build(runner),
-            BookmarkCommands.Build(runner),
-            UnreadCommand.Build(runner),
-            SyncCommands.Build(runner),
-            AccountCommands.Build(runner),
-        ]),
+        BuildForSync(runner),
         new("Find and follow people",
         [
             PeopleCommand.Build(runner),
@@ -80,6 +72,16 @@ internal static class CommandGroups
         new("Let devices and programs act for you",
             [DeviceCommands.Build(runner), McpCommands.Build(runner), TokenCommand.Build(runner)]),
     ];
+
+    private static CommandGroup BuildForSync(CommandRunner runner) => new("Keep things on all your devices",
+    [
+        DraftCommands.Build(runner),
+        ListCommands.Build(runner),
+        BookmarkCommands.Build(runner),
+        UnreadCommand.Build(runner),
+        SyncCommands.Build(runner),
+        AccountCommands.Build(runner),
+    ]);
 
     private static CommandGroup[] BuildForOperators(CommandRunner runner) =>
     [

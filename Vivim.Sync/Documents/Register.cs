@@ -44,10 +44,10 @@ public sealed class Register
                 reader.Hash(), reader.U64(), reader.U8() == 0 ? null : Encoding.UTF8.GetString(reader.Bytes(bytes.Length)));
         }
 
-        var replaced = new Hash256[reader.Count(int.MaxValue, Hash256.Size)];
-        for (var i = 0; i < replaced.Length; i++) replaced[i] = reader.Hash();
+        var ids = new Hash256[reader.Count(int.MaxValue, Hash256.Size)];
+        for (var i = 0; i < ids.Length; i++) ids[i] = reader.Hash();
         reader.End();
-        return new Register(writes, replaced);
+        return new Register(writes, ids);
     }
 
     /// <summary>Equal states have equal bytes.</summary>

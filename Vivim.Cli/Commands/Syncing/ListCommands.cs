@@ -13,8 +13,8 @@ internal static class ListCommands
     private static Command Add(CommandRunner vivim)
     {
         var name = new Argument<string>("NAME") { Description = "The list's name" };
-        var items = new Argument<string[]>(
-            "ITEM") { Description = "Any text, such as a DID", Arity = ArgumentArity.OneOrMore };
+        var items =
+            new Argument<string[]>("ITEM") { Description = "Any text, such as a DID", Arity = ArgumentArity.OneOrMore };
         var command = new Command("add", "Add items to a list, which begins with its first") { name, items };
         return vivim.UseReplica(command, (replica, context) =>
         {
@@ -29,8 +29,8 @@ internal static class ListCommands
     private static Command Remove(CommandRunner vivim)
     {
         var name = new Argument<string>("NAME") { Description = "The list's name" };
-        var items = new Argument<string[]>(
-            "ITEM") { Description = "The items to remove", Arity = ArgumentArity.ZeroOrMore };
+        var items =
+            new Argument<string[]>("ITEM") { Description = "The items to remove", Arity = ArgumentArity.ZeroOrMore };
         var all = new Option<bool>("--all") { Description = "Remove the whole list" };
         var command = new Command("remove", "Remove items from a list") { name, items, all };
         command.Validators.Add(result =>
@@ -42,8 +42,9 @@ internal static class ListCommands
         {
             var list = context.Arguments.GetRequiredValue(name);
             var present = Find(replica, list);
-            var removed = context.Arguments.GetValue(
-                all) ? present : [.. (context.Arguments.GetValue(items) ?? []).Distinct()];
+            var removed = context.Arguments.GetValue(all)
+                ? present
+                : [.. (context.Arguments.GetValue(items) ?? []).Distinct()];
             if (removed.Except(present).FirstOrDefault() is { } unknown)
             {
                 throw new CommandFailedException(

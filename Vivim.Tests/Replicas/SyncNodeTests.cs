@@ -1,10 +1,13 @@
 using System.Text;
 using Google.Protobuf;
+using Vivim.Chain.Queries;
 using Vivim.Client;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Replicas.Graph;
 using Vivim.Social.Projections;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
@@ -178,6 +181,7 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         await Eventually.ValueAsync(Following, count => count == 2, count => $"{count}");
         SocialFact.Edge[] damage = [new(dave, erin, null), new(dave, fred, null), new(fred, erin, default(EventCursor))];
         Assert.Equal(damage, await projection.TryRepair(damage, long.MaxValue, default));
+        await Assert.ThrowsAsync<MalformedException>(CompareWithAlteredProofs);
         Assert.Equal(0, await Following());
 
         Assert.EndsWith(
@@ -193,6 +197,26 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         async Task<int> Following() =>
             (await projection.ReadAll(default).ToListAsync()).SelectMany(page => page)
                 .Count(follow => follow.Follower == dave);
+    }
+
+    /// <summary>Runs a round of the second node against the first, which changes one bit of each proof.</summary>
+    private Task<GraphOutcome> CompareWithAlteredProofs()
+    {
+        var chains = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IChain>());
+        var follows = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IFollowProjection>());
+        var server = new GraphServer(new FollowReader(follows[0], chains[0]), chains[0], TimeProvider.System, default);
+        var round = new GraphRound(new FollowReader(follows[1], chains[1]), follows[1], chains[1], TimeProvider.System);
+        return round.Run(
+            async (request, _) =>
+            {
+                var answer = await server.Answer(request);
+                if (answer.Object is not { } proven) return answer;
+                var bytes = proven.Proof.ToByteArray();
+                bytes[^1] ^= 1;
+                proven.Proof = ByteString.CopyFrom(bytes);
+                return answer;
+            },
+            default);
     }
 
     private async Task<string> Compare(int node, string peer = "")

@@ -33,7 +33,7 @@ public sealed class PeerOperator
         calls.CallAsync(o => peers.ShowPeerAsync(new() { PeerId = peer.Value }, o), cancellationToken);
 
     /// <summary>Lifts a peer's ban and dials it now. After a success, the node redials it until the node stops.</summary>
-    /// <param name="addresses">At most 8. Empty means the addresses at which the peer is already wanted.</param>
+    /// <param name="addresses">At most 8. Empty means those at which the peer is already wanted, or else a lookup.</param>
     /// <exception cref="VivimException">PEER_UNREACHABLE: the message names each address with its own cause.</exception>
     public Task<V1.ConnectPeerResponse> ConnectAsync(
         PeerId peer, IEnumerable<Multiaddr> addresses, CancellationToken cancellationToken = default)

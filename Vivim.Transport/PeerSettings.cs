@@ -18,6 +18,14 @@ internal sealed record PeerSettings(
     string Network,
     WorkerConfig Worker)
 {
+    public required OverlaySettings Overlay { get; init; }
+
+    public required WorkerConfig DiscoveryWorker { get; init; }
+
+    public required WorkerConfig RelayWorker { get; init; }
+
+    public required WorkerConfig NatWorker { get; init; }
+
     /// <exception cref="SettingsException">A value is invalid.</exception>
     public static PeerSettings From(SettingsReader reader)
     {
@@ -33,18 +41,27 @@ internal sealed record PeerSettings(
             + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http",
             TransportSettings.CanListenOn);
         var announce = Addresses(reader, "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
+        var transports = TransportSettings.From(reader, listen, announce);
         return new PeerSettings(
             listen,
             announce,
             Addresses(reader, "peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
-            TransportSettings.From(reader, listen, announce),
+            transports,
             reader.Number("peers.high-water", 0, 100_000) is > 0 and var highWater ? limits with { HighWater = (int)highWater } : limits,
             reader.Flag("peers.perf"),
             reader.Text("network") is { Length: > 0 } network ? network : reader.Text("data"),
-            new WorkerSection(reader, P2PConnectWorker.TypeName).ReadConfig());
+            new WorkerSection(reader, P2PConnectWorker.TypeName).ReadConfig())
+        {
+            Overlay = OverlaySettings.From(reader, transports.Preferences),
+            DiscoveryWorker = new WorkerSection(reader, Workers.DiscoveryWorker.TypeName).ReadConfig(),
+            RelayWorker = new WorkerSection(reader, Workers.RelayWorker.TypeName).ReadConfig(),
+            NatWorker = new WorkerSection(reader, NatTraversalWorker.TypeName).ReadConfig(),
+        };
     }
 
-    private static List<Multiaddr> Addresses(SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
+    /// <summary>Reads a list of multiaddrs.</summary>
+    /// <exception cref="SettingsException">One is malformed, or does not fit.</exception>
+    public static List<Multiaddr> Addresses(SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
     {
         try
         {

@@ -9,6 +9,7 @@ using Vivim.Actors.Workers;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
+using Vivim.Transport.Discovery;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Queries;
 using Vivim.Transport.Scores;
@@ -17,7 +18,7 @@ using Vivim.Transport.Workers;
 namespace Vivim.Transport;
 
 /// <summary>
-/// The link to other operators, as a part of a node. It is off unless the node listens, has peers or uses Tor.
+/// The link to other operators, as a part of a node. It is off unless the node listens, has or seeks peers, or uses Tor.
 /// It offers <see cref="NodePeers"/> and <see cref="TransportDoctor"/>.
 /// It must come before the parts that use it, and one of them must offer a <see cref="PeerGreeting"/> by the stage Cluster.
 /// </summary>
@@ -39,8 +40,9 @@ public sealed class TransportPart : INodePart
         yield return NodeStage.Stores;
         node.Backup.LeaveOut("the file peers and the folder banned-peers, which you can copy");
         var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
-        List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers()];
-        if (settings.Listen.Count == 0 && configured.Count == 0 && settings.Transports.Tor is { Socks: null, Control: null })
+        List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers(), .. settings.Overlay.Relays];
+        var hasPeers = configured.Count > 0 || settings.Overlay.Discovers;
+        if (settings.Listen.Count == 0 && !hasPeers && settings.Transports.Tor is { Socks: null, Control: null })
         {
             var unused = node.OwnAsync(CreateTransports(settings, onion: null, node.Clock, log));
             node.Offers.Add(new TransportDoctor(unused, running: null, node.Clock));
@@ -56,23 +58,30 @@ public sealed class TransportPart : INodePart
         var transport = node.OwnAsync(new MultiTransport(key, transports, settings.Limits, book, node.Clock, log));
         var bridge = new PeerBridge(transport, book, (peer, reason) => Report(node, book, log, peer, reason));
         node.Peers.ConnectOutsiders(bridge);
+        node.Peers.Gossip = transport.Gossip;
+        var overlay = node.Own(new Overlay(transport, key, settings.Overlay));
 
         yield return NodeStage.Sync;
         book.OnBan((peer, ban) => Publish(node, book, SupervisionKind.PeerBanned, peer, ban.Reason));
         bridge.Start(
             node.Offers.Require<PeerGreeting>(), new BridgeContext(node.Peers, book, node.System.Materializer(), StallLimit, node.Clock));
         if (settings.ServesPerf) transport.Handle(Perf.ProtocolId, maxPerConnection: 4, Perf.Answer);
-        await Listen(transport, settings, onion, log);
+        overlay.Serve();
+        await Listen(overlay, settings, onion, new KnownPeersFile(Path.Combine(node.Folder.FullPath, KnownPeersFile.Name), log), log);
         var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
         node.Own(node.Stopping.Register(wanted.Dispose));
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
             wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
-        node.Offers.Add(new NodePeers(transport, book, wanted, bans, node.Clock) { Limits = settings.Limits });
-        node.Offers.Add(new TransportDoctor(transports, transport, node.Clock));
+        node.Offers.Add(new NodePeers(overlay, wanted, bans) { Limits = settings.Limits });
+        node.Offers.Add(new TransportDoctor(transports, overlay, node.Clock));
         TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
+        OverlayMetrics.Watch(node.Meter, overlay);
 
         yield return NodeStage.Workers;
-        node.WorkerTypes.Add(new WorkerType(settings.Worker, 0, _ => new P2PConnectWorker(wanted, transport, book)));
+        node.WorkerTypes.Add(new WorkerType(settings.Worker, 0, _ => new P2PConnectWorker(wanted, overlay)));
+        node.WorkerTypes.Add(new WorkerType(settings.DiscoveryWorker, 0, _ => new DiscoveryWorker(overlay)));
+        node.WorkerTypes.Add(new WorkerType(settings.RelayWorker, 0, _ => new RelayWorker(overlay)));
+        node.WorkerTypes.Add(new WorkerType(settings.NatWorker, 0, _ => new NatTraversalWorker(overlay)));
     }
 
     private static OnionKey DeriveOnionKey(SigningKey peerKey)
@@ -99,13 +108,15 @@ public sealed class TransportPart : INodePart
         }
     }
 
-    private static async Task Listen(MultiTransport transport, PeerSettings settings, OnionKey? onion, ILogger log)
+    private static async Task Listen(Overlay overlay, PeerSettings settings, OnionKey? onion, KnownPeersFile known, ILogger log)
     {
+        var transport = overlay.Transport;
         Multiaddr[] hidden = onion is null ? [] : [onion.Address];
         Multiaddr[] announced = settings.Announce.Count > 0 ? [.. settings.Announce.Union(hidden)] : [];
         try
         {
             await transport.Listen([.. settings.Listen, .. hidden], announced);
+            overlay.Join(known);
         }
         catch (IOException e)
         {

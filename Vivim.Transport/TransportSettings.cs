@@ -6,6 +6,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Relay;
 using Vivim.Transport.Tor;
 using Vivim.Transport.WebSockets;
 
@@ -65,6 +66,7 @@ internal sealed record TransportSettings
             new WebSocketTransport(tls, TrustedProxies),
             new Http3Transport(tls, Http3Proxy, TrustedProxies),
             new TorTransport(Tor, onion, clock, log),
+            new RelayTransport(),
         ];
         return new TransportSet(transports, Preferences);
     }

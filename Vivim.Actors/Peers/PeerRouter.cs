@@ -32,6 +32,9 @@ public sealed class PeerRouter(ILogger? log = null)
     /// <summary>The link beyond the cluster, or null if the node has none.</summary>
     public IPeerLink? Outsiders => outsiders;
 
+    /// <summary>The topics that reach beyond the connected peers, or null if the node's link has none.</summary>
+    public IGossip? Gossip { get; set; }
+
     /// <summary>The lanes of all channels.</summary>
     public IReadOnlyList<PeerLane> Lanes => [.. lanes.Values];
 

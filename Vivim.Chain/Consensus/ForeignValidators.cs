@@ -97,6 +97,14 @@ internal sealed class ForeignValidators(
         foreach (var route in Routes(Validators())) Send(channel, route.Key, message);
     }
 
+    /// <summary>Whether this cluster's validators and those that <see cref="SendToAll"/> reaches make up a quorum.</summary>
+    public bool ReachesQuorum()
+    {
+        var all = tip().Validators;
+        var reached = Routes(Validators()).SelectMany(route => route).Union(ownKeys).Select(all.IndexOf).Where(index => index >= 0);
+        return all.IsQuorum(reached.Aggregate(0UL, (power, index) => power + all[index].Power));
+    }
+
     /// <summary>Whether a peer speaks for any validator.</summary>
     public bool IsSpeaker(PeerId peer) => With(now => core.SpeaksForAny(peer, now));
 

@@ -13,7 +13,8 @@ namespace Vivim.Chain.Gossip;
 
 /// <summary>
 /// Brings waiting transactions to the operators that run validators, so that they commit whoever proposes (docs/spec/operators.md).
-/// A node announces ids, the other pulls the transactions that it lacks, and admits them as a client's. Thread-safe.
+/// A node announces ids, the other pulls the transactions that it lacks, and admits them as a client's.
+/// A node that is not connected to a quorum also announces by gossip, and each node on the way does the same. Thread-safe.
 /// </summary>
 internal sealed class PoolGossip : IDisposable
 {
@@ -21,6 +22,9 @@ internal sealed class PoolGossip : IDisposable
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long an announcement by gossip waits for its transactions before it goes no further.</summary>
+    private static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>An admission waits for the journal, so several messages of a peer are under way at once.</summary>
     private static readonly PeerLane Lane = new("pool", PoolMessage.MaxSize) { MessagesPerSecond = 400, Concurrency = 8 };
@@ -31,28 +35,40 @@ internal sealed class PoolGossip : IDisposable
     /// <summary>Strangers take turns, because their questions share the partitions' mailboxes with the block makers'.</summary>
     private readonly CallerTurns strangers = new(atOnce: 1);
 
+    /// <summary>The pulls for gossip that wait for an answer, each with the ids that it has asked for.</summary>
+    private readonly List<PendingPull> pulls = [];
+
     private readonly PeerChannel<PoolMessage> peers;
+    private readonly AnnouncementTopic? topic;
+    private readonly TimeProvider clock;
     private readonly ForeignValidators foreign;
     private readonly PoolRoute pool;
     private readonly ITimer timer;
 
-    public PoolGossip(PeerRouter router, ForeignValidators foreign, PoolRoute pool, TimeProvider clock)
+    public PoolGossip(PeerRouter router, ForeignValidators foreign, PoolRoute pool, string chainId, TimeProvider clock)
     {
-        (this.foreign, this.pool) = (foreign, pool);
+        this.foreign = foreign;
+        this.pool = pool;
+        this.clock = clock;
+        topic = router.Gossip is { } gossip ? new AnnouncementTopic(gossip, chainId, clock) : null;
         peers = new PeerChannel<PoolMessage>(router, Lane, static message => message.ToBytes(), PoolMessage.FromBytes);
         timer = clock.CreateTimer(_ => Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Begins to answer peers.</summary>
-    public void Listen(Submissions submissions) => peers.ListenAndHold((from, message) => message switch
+    public void Listen(Submissions submissions)
     {
-        PoolMessage.Announce announce when peers.IsStranger(from) => PullInTurn(from, announce.Entries),
-        PoolMessage.Announce announce => PullUnknown(from, announce.Entries),
-        // Only speakers get announcements, and nobody else may have the pool copied.
-        PoolMessage.Pull pull when foreign.IsSpeaker(from) => Answer(from, pull.Entries),
-        PoolMessage.Bodies bodies => Admit(from, bodies.Transactions, submissions),
-        _ => Task.CompletedTask,
-    });
+        peers.ListenAndHold((from, message) => message switch
+        {
+            PoolMessage.Announce announce => PullUnknown(from, announce.Entries),
+            PoolMessage.Pull pull when foreign.IsSpeaker(from) => Answer(from, pull.Entries),
+            // Nobody else may have the pool copied, beyond what this node has announced by gossip.
+            PoolMessage.Pull pull when topic is not null => AnswerInTurn(from, [.. pull.Entries.Where(topic.WasAnnounced)]),
+            PoolMessage.Bodies bodies => Admit(from, bodies.Transactions, submissions),
+            _ => Task.CompletedTask,
+        });
+        topic?.Subscribe(Fetch);
+    }
 
     /// <inheritdoc cref="PoolSettings.Announce"/>
     public void Announce(int partition, IEnumerable<Hash256> ids)
@@ -87,22 +103,48 @@ internal sealed class PoolGossip : IDisposable
         }
 
         foreach (var entries in messages) foreign.SendToAll(peers, new PoolMessage.Announce(entries));
-    }
-
-    private async Task PullInTurn(PeerId from, IReadOnlyList<PoolEntry> entries)
-    {
-        using var turn = await strangers.Next(from.Value, CancellationToken.None);
-        await PullUnknown(from, entries);
+        if (topic is not null && !foreign.ReachesQuorum()) topic.Publish(messages.SelectMany(entries => entries));
     }
 
     private async Task PullUnknown(PeerId from, IReadOnlyList<PoolEntry> entries)
     {
-        var unknown = await ByPartition(entries, async (partition, ids) =>
+        var wanted = await Select(from, entries, IsWanted);
+        if (wanted.Count > 0) peers.Send(from, new PoolMessage.Pull(wanted));
+    }
+
+    /// <summary>Pulls the unknown transactions of an announcement by gossip, and waits for their admission.</summary>
+    /// <returns>The entries that wait in the pool then.</returns>
+    private async Task<List<PoolEntry>> Fetch(PeerId from, IReadOnlyList<PoolEntry> entries)
+    {
+        if (await Select(from, entries, IsWanted) is { Count: > 0 } wanted)
+        {
+            var pull = new PendingPull(from, [.. wanted.Select(entry => entry.Id)]);
+            lock (gate) pulls.Add(pull);
+            peers.Send(from, new PoolMessage.Pull(wanted));
+            await pull.Answered.Task.WaitAsync(PullTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (gate) pulls.Remove(pull);
+        }
+
+        return await Select(from, entries, known => known.State == PoolState.Pending);
+    }
+
+    /// <summary>Asks the partitions for a peer, and returns the entries whose state fits.</summary>
+    private async Task<List<PoolEntry>> Select(PeerId from, IReadOnlyList<PoolEntry> entries, Func<PoolTransactionState, bool> fits)
+    {
+        using var turn = peers.IsStranger(from) ? await strangers.Next(from.Value, CancellationToken.None) : null;
+        var selected = await ByPartition(entries, async (partition, ids) =>
         {
             var found = await pool.Region.Ask<TransactionsFound>(new FindTransactions(partition, ids), AskLimit);
-            return ids.Where((_, i) => IsWanted(found.States[i])).Select(id => new PoolEntry((byte)partition, id));
+            return ids.Where((_, i) => fits(found.States[i])).Select(id => new PoolEntry((byte)partition, id));
         });
-        if (unknown.SelectMany(some => some).ToList() is { Count: > 0 } wanted) peers.Send(from, new PoolMessage.Pull(wanted));
+        return [.. selected.SelectMany(some => some)];
+    }
+
+    private async Task AnswerInTurn(PeerId to, List<PoolEntry> entries)
+    {
+        if (entries.Count == 0) return;
+        using var turn = await strangers.Next(to.Value, CancellationToken.None);
+        await Answer(to, entries);
     }
 
     private async Task Answer(PeerId to, IReadOnlyList<PoolEntry> entries)
@@ -118,5 +160,15 @@ internal sealed class PoolGossip : IDisposable
         var outcomes = await submissions.Submit(origin, transactions, trace: "", CancellationToken.None);
         if (outcomes.Any(outcome => outcome?.Refusal?.Reason == RefusalReason.BadSignature))
             peers.Penalize(from, Penalty.Major, "sent a transaction with a wrong signature");
+        List<Hash256> ids = [.. outcomes.OfType<SubmitOutcome>().Select(outcome => outcome.TransactionId)];
+        lock (gate)
+        {
+            foreach (var pull in pulls.Where(pull => pull.From == from && pull.Ids.Overlaps(ids))) pull.Answered.TrySetResult();
+        }
+    }
+
+    private sealed record PendingPull(PeerId From, HashSet<Hash256> Ids)
+    {
+        public TaskCompletionSource Answered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

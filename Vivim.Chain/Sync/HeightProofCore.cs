@@ -81,6 +81,13 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         return Proven > tip.Height + 1 ? [] : [.. over.Where(one => one.Value.Claim > tip.Height + 1).Select(one => one.Key)];
     }
 
+    /// <summary>Whether a correct validator that this node knows has signed a certificate. It changes nothing.</summary>
+    /// <returns>Null if a known validator's signature is wrong.</returns>
+    public bool? IsVouchedFor(SyncMessage.Proof proof, ChainTip tip) =>
+        KnownPower(proof.Certificate, proof.Validators, tip.Validators, tip.ChainId) is { } power
+            ? tip.Validators.IsOneCorrect(power)
+            : null;
+
     private static List<ValidatorSetChange>? DecodePath(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);

@@ -18,6 +18,9 @@ namespace Vivim.Chain.Sync;
 /// <summary>A message from another node.</summary>
 public sealed record SyncReceived(PeerId From, SyncMessage Message) : INoSerializationVerificationNeeded;
 
+/// <summary>Gossip has brought a certificate of this height, perhaps from beyond the connected peers.</summary>
+public sealed record TipHeard(ulong Height) : INoSerializationVerificationNeeded;
+
 /// <summary>How far behind its peers is this node? Answered by <see cref="SyncProgress"/>.</summary>
 public sealed record ReadSyncProgress : INoSerializationVerificationNeeded;
 
@@ -40,6 +43,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private readonly IActorRef stateSync;
     private readonly KnownHeights known;
     private ChainTip? tip;
+    private ulong heard;
     private Hash256 pathEnd;
     private byte[] path = [];
 
@@ -61,7 +65,8 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         Receive<StateSyncEnded>(_ => Feed(new SyncInput.Hold(false)));
         Receive<SyncReceived>(OnReceived);
         Receive<SyncInput.Tick>(OnTick);
-        Receive<ReadSyncProgress>(_ => Sender.Tell(core.Progress));
+        Receive<TipHeard>(OnTipHeard);
+        Receive<ReadSyncProgress>(_ => Sender.Tell(ReadProgress()));
         Receive<TipUnread>(unread => throw unread.Cause);
         Receive<Served>(served =>
         {
@@ -106,6 +111,19 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     {
         if (tip is null || reached.Height > tip.Height) tip = reached;
         Feed(new SyncInput.TipReached(reached));
+    }
+
+    private void OnTipHeard(TipHeard proven)
+    {
+        heard = Math.Max(heard, proven.Height);
+        Feed(new SyncInput.Proven(proven.Height));
+    }
+
+    /// <summary>A node whose peers all lag, or withhold blocks, still learns that it is behind.</summary>
+    private SyncProgress ReadProgress()
+    {
+        var progress = core.Progress;
+        return heard > Math.Max(progress.NetworkHeight, progress.Height + 1) ? progress with { NetworkHeight = heard } : progress;
     }
 
     private void OnReceived(SyncReceived received)

@@ -13,14 +13,14 @@ internal static class NetCommands
     private static Command Doctor(CommandRunner vivim)
     {
         var command = new Command(
-            "doctor", "Test each transport, and say what to install or open. Exits with 1 if one is failing");
+            "doctor", "Test each transport and whether peers reach the node. Exits with 1 if a transport is failing");
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             using var key = context.OpenOperatorKey();
             using var client = context.ConnectAsOperator();
-            var checks = (await client.OperatePeers(key).CheckTransportsAsync(cancellationToken)).Transports;
+            var checks = await client.OperatePeers(key).CheckTransportsAsync(cancellationToken);
             TransportOutput.ShowChecks(context.Terminal, checks);
-            return checks.Any(check => check.Health == V1.TransportHealth.Failing)
+            return checks.Transports.Any(check => check.Health == V1.TransportHealth.Failing)
                 ? ExitCodes.Failure
                 : ExitCodes.Success;
         });

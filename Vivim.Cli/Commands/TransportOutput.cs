@@ -38,23 +38,52 @@ internal static class TransportOutput
         });
     }
 
-    public static void ShowChecks(Terminal terminal, IEnumerable<V1.TransportCheck> checks)
+    public static void ShowChecks(Terminal terminal, V1.CheckTransportsResponse checks)
     {
-        var transports = checks.Select(check => new
+        var transports = checks.Transports.Select(check => new
         {
             transport = GetName(check.Transport),
             health = KebabCase.Of(check.Health.ToString()),
             check.Addresses,
             check.Detail,
         }).ToList();
-        terminal.Show(new { transports }, page =>
+        var network = checks.Network is { } check ? new NetworkView(check) : null;
+        terminal.Show(new { transports, network }, page =>
         {
             // Lines and not a table, so that a narrow terminal does not break an address.
-            foreach (var one in transports)
+            foreach (var one in transports) Show(one.transport ?? "unknown", one.health, one.Detail, one.Addresses);
+            if (network is null) return;
+            Show("discovery", network.Discovery.State, network.Discovery.Detail, []);
+            Show("nat", network.Nat.State, network.Nat.Detail, []);
+            Show("relays", network.Relays.State, network.Relays.Detail, network.CircuitAddresses);
+            foreach (var peer in network.RelayedPeers) Show("peer", peer.State, peer.Detail, [peer.PeerId]);
+
+            void Show(string subject, string state, string detail, IEnumerable<string> more)
             {
-                page.Line($"{(one.transport ?? "unknown").PadRight(10)} {one.health.PadRight(13)} {one.Detail}");
-                foreach (var address in one.Addresses) page.Line($"                         {address}");
+                page.Line($"{subject.PadRight(10)} {state.PadRight(13)} {detail}");
+                foreach (var line in more) page.Line($"                         {line}");
             }
         });
+    }
+
+    private sealed record FindingView(string State, string Detail);
+
+    private sealed record RelayedPeerView(string PeerId, string State, string Detail);
+
+    private sealed class NetworkView(V1.NetworkCheck check)
+    {
+        public FindingView Discovery => Describe(check.Discovery);
+
+        public FindingView Nat => Describe(check.Nat) with { State = KebabCase.Of(check.Reachability.ToString()) };
+
+        public FindingView Relays => Describe(check.Relays);
+
+        public IReadOnlyList<string> CircuitAddresses => check.CircuitAddresses;
+
+        public IEnumerable<RelayedPeerView> RelayedPeers =>
+            check.RelayedPeers.Select(peer => new RelayedPeerView(peer.PeerId, peer.IsDirect ? "direct" : "relayed", peer.Detail));
+
+        private static FindingView Describe(V1.NetworkFinding? finding) =>
+            new(finding?.IsDegraded == true ? "degraded" : "ok", finding?.Detail ?? "");
     }
 }

@@ -93,8 +93,14 @@ internal sealed class PeersService(Offers offers, ILogger<PeersService> log) : V
     public override async Task<V1.CheckTransportsResponse> CheckTransports(
         V1.CheckTransportsRequest request, ServerCallContext context)
     {
-        var checks = await offers.Require<TransportDoctor>().Check(context.CancellationToken);
-        return new V1.CheckTransportsResponse { Transports = { checks.Select(TransportMapper.Map) } };
+        var doctor = offers.Require<TransportDoctor>();
+        var network = doctor.CheckNetwork(context.CancellationToken);
+        var checks = await doctor.Check(context.CancellationToken);
+        return new V1.CheckTransportsResponse
+        {
+            Transports = { checks.Select(TransportMapper.Map) },
+            Network = await network is { } report ? TransportMapper.Map(report) : null,
+        };
     }
 
     private static PeerId ReadPeer(string text) =>

@@ -24,6 +24,21 @@ internal static class TransportMapper
         Detail = check.Detail,
     };
 
+    public static V1.NetworkCheck Map(NetworkReport report) => new()
+    {
+        Discovery = Map(report.Discovery),
+        Reachability = (V1.NodeReachability)report.Reachability,
+        Nat = Map(report.Nat),
+        Relays = Map(report.Relays),
+        CircuitAddresses = { report.CircuitAddresses.Select(address => address.ToString()) },
+        RelayedPeers =
+        {
+            report.Punches.Select(one => new V1.RelayedPeer { PeerId = one.Peer.Value, IsDirect = one.IsDirect, Detail = one.Detail }),
+        },
+    };
+
+    private static V1.NetworkFinding Map(Finding finding) => new() { Detail = finding.Detail, IsDegraded = finding.IsDegraded };
+
     private static V1.PeerRoute Map(RankedRoute route, bool isInUse)
     {
         var message = new V1.PeerRoute

@@ -15,12 +15,12 @@ namespace Vivim.Transport.Bridge;
 /// <param name="report">Receives each peer that has joined (without a reason) or left (with one). It must not block.</param>
 internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<PeerId, string?> report) : IPeerLink
 {
-    private static readonly string HelloProtocol = BridgeContext.ProtocolOf("hello");
+    public static readonly string HelloProtocol = BridgeContext.ProtocolOf("hello");
 
     private readonly Lock gate = new();
     private readonly OrderedDictionary<IConnection, PeerSession> sessions = [];
 
-    /// <summary>The newest greeted session of each peer.</summary>
+    /// <summary>The newest greeted session of each peer. A relayed one counts only without a direct one.</summary>
     private volatile ImmutableDictionary<PeerId, PeerSession> routes = [];
 
     public PeerId Self => transport.Self;
@@ -109,7 +109,8 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
     {
         lock (gate)
         {
-            var newest = sessions.LastOrDefault(one => one.Key.Peer == peer && one.Value.IsGreeted).Value;
+            var newest = sessions.Where(one => one.Key.Peer == peer && one.Value.IsGreeted)
+                .OrderBy(one => one.Key.Transport != TransportType.Relay).LastOrDefault().Value;
             var wasThere = routes.ContainsKey(peer);
             routes = newest is null ? routes.Remove(peer) : routes.SetItem(peer, newest);
             if (wasThere != (newest is not null)) report(peer, wasThere ? reason ?? "the connection has ended" : null);

@@ -34,6 +34,9 @@ public enum DialCause
 
     /// <summary>The Tor daemon or the HTTP/3 proxy of this node has failed.</summary>
     Proxy,
+
+    /// <summary>The relay cannot be reached, or has refused the circuit.</summary>
+    Relay,
 }
 
 /// <summary>The outcome of one address of a failed dial.</summary>

@@ -4,7 +4,14 @@ namespace Vivim.Transport.Connections;
 
 /// <summary>What a peer says of itself (libp2p/specs, identify). Nothing of it is proven, except that the peer has said it.</summary>
 /// <param name="Agent">The peer's program and version.</param>
-public sealed record PeerDescription(string Agent, IReadOnlyList<string> Protocols, IReadOnlyList<Multiaddr> Addresses);
+public sealed record PeerDescription(string Agent, IReadOnlyList<string> Protocols, IReadOnlyList<Multiaddr> Addresses)
+{
+    /// <summary>The envelope in which the peer has signed these addresses. Empty if it has not.</summary>
+    public ReadOnlyMemory<byte> SignedRecord { get; init; }
+
+    /// <summary>The address from which the peer sees this node come, or null.</summary>
+    public Multiaddr? Observed { get; init; }
+}
 
 /// <summary>What a connection has carried so far.</summary>
 /// <param name="RoundTrip">Of the last keep-alive ping, or null before the first answer.</param>

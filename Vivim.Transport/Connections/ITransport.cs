@@ -1,3 +1,4 @@
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Connections;
@@ -48,10 +49,17 @@ public interface ITransport : IAsyncDisposable
     /// <summary>Sends a message to its peer. It never dials. A peer gets its messages in order, each once.</summary>
     Task<SendResult> Send(TransportMessage message, CancellationToken cancellation);
 
-    /// <summary>Sends a message to every connected peer. Peers do not pass it on.</summary>
+    /// <summary>The topics that this node subscribes to.</summary>
+    IGossip Gossip { get; }
+
+    /// <summary>
+    /// Publishes by <see cref="Gossip"/> if this node subscribes to the topic, so that the message reaches every subscriber.
+    /// Any other topic has no validator, so the message goes to each connected peer as by <see cref="Send"/>, and no further.
+    /// </summary>
+    /// <returns>What has become of the message at each peer that this node has sent it to.</returns>
     Task<IReadOnlyDictionary<PeerId, SendResult>> Broadcast(string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellation);
 
-    /// <summary>Opens a stream on the newest connection to a peer. It never dials.</summary>
+    /// <summary>Opens a stream on the newest connection to a peer, a direct one first. It never dials.</summary>
     /// <exception cref="IOException">The peer is not connected.</exception>
     Task<PeerStream> OpenStream(PeerId peer, string protocol, CancellationToken cancellation);
 

@@ -6,11 +6,15 @@ namespace Vivim.Transport.Connections;
 
 /// <summary>What counts when connections compete for places.</summary>
 /// <param name="Origin">See <see cref="PlacesCore.OriginOf"/>.</param>
-internal sealed record Place(PeerId Peer, string Origin, TimeSpan Age, bool IsProtected, bool IsActive);
+internal sealed record Place(PeerId Peer, string Origin, TimeSpan Age, bool IsProtected, bool IsActive)
+{
+    /// <summary>Whether this node has dialled. Such a connection outlasts inbound ones, which anybody can make in any number.</summary>
+    public bool IsOutbound { get; init; }
+}
 
 /// <summary>
 /// Decides which connections must go. A newcomer always gets in, because it may be a validator's peer that has yet to prove that.
-/// Passive strangers go first, then those of the most crowded address, then the oldest. A deterministic core.
+/// Passive strangers go first, then inbound ones, then those of the most crowded address, then the oldest. A deterministic core.
 /// </summary>
 internal static class PlacesCore
 {
@@ -50,6 +54,7 @@ internal static class PlacesCore
             // The n-th newest connection of an address goes before the first n - 1 of every other address.
             var leaving = rivals.GroupBy(index => places[index].Origin).SelectMany(crowd => crowd.Reverse().Index())
                 .OrderBy(one => places[one.Item].IsActive || places[one.Item].Age < Grace)
+                .ThenBy(one => places[one.Item].IsOutbound)
                 .ThenByDescending(one => one.Index).ThenBy(one => one.Item);
             foreach (var (_, index) in leaving.Take(rivals.Count - keep)) surplus[index] = reason;
         }

@@ -7,6 +7,9 @@ public enum TransportType
     WebSocket,
     Http3,
     Tor,
+
+    /// <summary>A stream of another node, which itself is reached over one of the transports above.</summary>
+    Relay,
 }
 
 /// <summary>How much a node lets peers and the network learn of where it is.</summary>
@@ -30,7 +33,8 @@ public sealed record TransportPreferences(IReadOnlyList<TransportType> Order, Pr
 {
     /// <summary>All transports, the leanest first.</summary>
     public static TransportPreferences Default { get; } = new(
-        [TransportType.Tcp, TransportType.Http3, TransportType.WebSocket, TransportType.Tor], Privacy.Any);
+        [TransportType.Tcp, TransportType.Http3, TransportType.WebSocket, TransportType.Tor, TransportType.Relay],
+        Privacy.Any);
 
     /// <summary>Names the setting that forbids dials over a transport, or returns null if they are allowed.</summary>
     public string? Forbid(TransportType type)
@@ -43,6 +47,6 @@ public sealed record TransportPreferences(IReadOnlyList<TransportType> Order, Pr
 /// <summary>The words for transports in settings and messages.</summary>
 public static class TransportNames
 {
-    /// <summary>Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c> or <c>tor</c>.</summary>
+    /// <summary>Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c>, <c>tor</c> or <c>relay</c>.</summary>
     public static string ToName(this TransportType type) => type.ToString().ToLowerInvariant();
 }

@@ -29,13 +29,7 @@ public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multi
             Seq = sequence,
             Addresses = { addresses.Select(one => new V1.PeerRecord.Types.AddressInfo { Multiaddr = ByteString.CopyFrom(one.ToBytes()) }) },
         }.ToByteString();
-        return new V1.SignedEnvelope
-        {
-            PublicKey = PeerKey.Of(key.PublicKey).Bytes,
-            PayloadType = ByteString.CopyFrom(PayloadType),
-            Payload = payload,
-            Signature = ByteString.CopyFrom(key.Sign(Signed(payload)).Bytes),
-        }.ToByteArray();
+        return Envelopes.Seal(key, Domain, PayloadType, payload);
     }
 
     /// <summary>Verifies and reads an envelope.</summary>
@@ -62,6 +56,5 @@ public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multi
             .OfType<Multiaddr>().Take(MaxAddresses),
     ];
 
-    private static byte[] Signed(ByteString payload) =>
-        [.. Varint.Prefixed(Domain), .. Varint.Prefixed(PayloadType), .. Varint.Prefixed(payload.Span)];
+    private static byte[] Signed(ByteString payload) => Envelopes.GetSignedBytes(Domain, PayloadType, payload);
 }

@@ -64,7 +64,7 @@ internal sealed class Connector(TransportSet transports, Upgrader upgrader, Conn
         RawConnection? raw = null;
         try
         {
-            raw = await transport.Dial(address.WithoutPeer(), deadline.Token);
+            raw = await transport.Dial(peer, address.WithoutPeer(), deadline.Token);
             var begun = context.Clock.GetTimestamp();
             return await handshake(raw, () => NoteProven(begun), deadline.Token);
         }

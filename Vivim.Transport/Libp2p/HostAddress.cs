@@ -14,6 +14,14 @@ internal sealed record HostAddress(string HostProtocol, string Host, string Netw
     /// <summary>The end point, or null if the host is a name.</summary>
     public IPEndPoint? EndPoint => HostProtocol is "ip4" or "ip6" ? new IPEndPoint(IPAddress.Parse(Host), Port) : null;
 
+    /// <summary>The IP version that a name must resolve to, or <see cref="AddressFamily.Unspecified"/> for any.</summary>
+    public AddressFamily Family => HostProtocol[^1] switch
+    {
+        '4' => AddressFamily.InterNetwork,
+        '6' => AddressFamily.InterNetworkV6,
+        _ => AddressFamily.Unspecified,
+    };
+
     /// <summary>The host and the port as a URL writes them.</summary>
     public string Authority => HostProtocol == "ip6" ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 
@@ -9,7 +10,14 @@ namespace Vivim.Transport.Libp2p;
 /// </param>
 /// <param name="Address">The address that this node has dialled, or that the other end has come from.</param>
 /// <param name="Origin">See <see cref="PlacesCore.OriginOf"/>.</param>
-internal sealed record RawConnection(Stream Stream, TransportType Transport, Multiaddr Address, string Origin);
+internal sealed record RawConnection(Stream Stream, TransportType Transport, Multiaddr Address, string Origin)
+{
+    /// <summary>The IP address at the other end of a plain TCP socket. Null for every other transport.</summary>
+    public IPAddress? RemoteIp { get; init; }
+
+    /// <summary>Whether the socket is bound to the <see cref="Nat.PunchPort"/>, so that the peer sees that port's mapping.</summary>
+    public bool IsFromPunchPort { get; init; }
+}
 
 /// <summary>
 /// Supplies byte streams, and nothing else. <see cref="MultiTransport"/> runs Noise, yamux and the limits over them.
@@ -33,6 +41,15 @@ internal interface IStreamTransport : IAsyncDisposable
 
     /// <exception cref="AttemptException">The connection has failed.</exception>
     Task<RawConnection> Dial(Multiaddr address, CancellationToken cancellation);
+
+    /// <summary>Dials for a transport that must know whom it is looking for.</summary>
+    /// <exception cref="AttemptException">The connection has failed.</exception>
+    Task<RawConnection> Dial(PeerId peer, Multiaddr address, CancellationToken cancellation) => Dial(address, cancellation);
+
+    /// <summary>Called once, before any dial, for a transport that runs over the node's other connections.</summary>
+    void Attach(MultiTransport node)
+    {
+    }
 
     /// <summary>Hands each connection at an address to the listener.</summary>
     /// <returns>The addresses that peers can dial.</returns>

@@ -41,10 +41,15 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
             throw new MalformedException("the description is that of another peer");
         List<string> protocols = [.. message.Protocols.Take(MaxProtocols).Select(name => PrintableText.Of(name, MaxNameLength))];
         var addresses = signed?.Addresses ?? PeerRecord.KnownAddresses(message.ListenAddrs);
+        var kept = addresses.Count == 0 ? before : null;
         return new PeerDescription(
             message.AgentVersion.Length > 0 ? PrintableText.Of(message.AgentVersion, MaxNameLength) : before?.Agent ?? "",
             protocols.Count > 0 ? protocols : before?.Protocols ?? [],
-            addresses.Count > 0 || signed is not null ? addresses : before?.Addresses ?? []);
+            addresses.Count > 0 || signed is not null ? addresses : before?.Addresses ?? [])
+        {
+            SignedRecord = signed is not null ? message.SignedPeerRecord.Memory : kept?.SignedRecord ?? default,
+            Observed = PeerRecord.KnownAddresses([message.ObservedAddr]).FirstOrDefault() ?? before?.Observed,
+        };
     }
 
     /// <summary>Answers <see cref="ProtocolId"/>.</summary>
@@ -89,7 +94,7 @@ internal sealed class Identify(SigningKey key, Func<PeerDescription> describe, T
         connection.Description = Read(connection.Peer, [.. merged], connection.Description);
     }
 
-    /// <summary>One record serves all peers. The addresses change only while the node's listeners start.</summary>
+    /// <summary>One record serves all peers. It is signed again when the addresses change.</summary>
     private ByteString GetRecord(IReadOnlyList<Multiaddr> addresses)
     {
         lock (gate)

@@ -1,11 +1,16 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Text;
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Peers;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
+using Vivim.Transport.Bridge;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Discovery.Kademlia;
 using Vivim.Transport.Multistream;
 using Vivim.Transport.Noise;
 using Vivim.Transport.Scores;
@@ -38,6 +43,7 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     private static readonly TimeSpan GoodbyeLimit = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, int> served = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource introduced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConnectionContext context;
     private readonly YamuxSession session;
     private readonly NoiseStream secured;
@@ -54,6 +60,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         Address = raw.Address;
         Transport = raw.Transport;
         Origin = raw.Origin;
+        Subnet = Subnet.OfOrigin(raw.Origin);
+        RemoteIp = raw.RemoteIp;
+        IsFromPunchPort = raw.IsFromPunchPort;
         IsInbound = isInbound;
         opened = context.Clock.GetTimestamp();
         session = new YamuxSession(
@@ -70,6 +79,23 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     /// <summary>See <see cref="PlacesCore.OriginOf"/>.</summary>
     public string Origin { get; }
 
+    /// <summary>Where the peer is. For a relayed connection, that is where the relay is.</summary>
+    public Subnet Subnet { get; }
+
+    /// <inheritdoc cref="RawConnection.RemoteIp"/>
+    public IPAddress? RemoteIp { get; }
+
+    /// <inheritdoc cref="RawConnection.IsFromPunchPort"/>
+    public bool IsFromPunchPort { get; }
+
+    public bool IsRelayed => Transport == TransportType.Relay;
+
+    /// <summary>Whether a hole punch has opened the connection, so that its address cannot be dialled.</summary>
+    public bool IsPunched { get; init; }
+
+    /// <summary>Whether the connection has replaced a relayed one that the peer had dialled, and so is the peer's to end.</summary>
+    public bool IsTakenOver { get; set; }
+
     public bool IsInbound { get; }
 
     public TimeSpan Age => context.Clock.GetElapsedTime(opened);
@@ -83,9 +109,33 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         }
     }
 
-    public PeerDescription? Description { get; set; }
+    public PeerDescription? Description
+    {
+        get;
+        set
+        {
+            field = value;
+            if (!Speaks(PeerBridge.HelloProtocol) || !context.Handlers.ContainsKey(PeerBridge.HelloProtocol)) introduced.TrySetResult();
+        }
+    }
 
-    public bool IsActive { get; set; }
+    public bool IsActive
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value) introduced.TrySetResult();
+        }
+    }
+
+    /// <summary>Ends when the peer's hello is accepted, or identify has shown that none will come. It may never end.</summary>
+    public Task Introduced => introduced.Task;
+
+    /// <summary>The peer's signed record, if it takes part in discovery and so agrees to be passed on. Otherwise empty.</summary>
+    public ByteString SharedRecord => Speaks(KademliaService.ProtocolId)
+        ? UnsafeByteOperations.UnsafeWrap(Description?.SignedRecord ?? default)
+        : ByteString.Empty;
 
     public Task<string> Closed { get; }
 
@@ -93,6 +143,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     public bool IsOpen => Volatile.Read(ref closing) is null && !session.Ended.IsCompleted;
 
     public bool IsBusyStranger => session.SpentBytes > ConnectionLimits.BusyBytesPerSecond && !context.Book.IsProtected(Peer);
+
+    /// <summary>Whether the peer has listed a protocol in identify.</summary>
+    public bool Speaks(string protocol) => Description?.Protocols.Contains(protocol, StringComparer.Ordinal) == true;
 
     /// <summary>Serves the peer until the connection has ended and its socket is closed.</summary>
     /// <inheritdoc cref="Tick" path="/param"/>

@@ -5,6 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Gossip;
 using Vivim.Transport.Messages;
 using Vivim.Transport.Scores;
 using Vivim.Transport.Selection;
@@ -21,7 +22,7 @@ public sealed record TransportTotals(long BytesReceived, long BytesSent, long Fa
 /// (docs/spec/transport.md). The transports share one identity, one set of limits and one queue of messages, so a message
 /// that one transport has failed to deliver goes out on the next under the same id.
 /// </summary>
-public sealed class MultiTransport : ITransport
+public sealed partial class MultiTransport : ITransport
 {
     private const int QueuedEvents = 4_096;
     private const int QueuedMessages = 256;
@@ -65,6 +66,8 @@ public sealed class MultiTransport : ITransport
         listener = new Listener(upgrader, context, Admit, stopping);
         identify = new Identify(key, Describe, clock);
         messenger = new Messenger(this, messages, clock);
+        Router = new GossipRouter(this, key, context, stopping);
+        foreach (var transport in transports.All) transport.Attach(this);
         Handle(Identify.ProtocolId, 4, identify.Tell);
         Handle(Identify.PushProtocolId, 8, identify.HearPush);
         Handle(Ping.ProtocolId, 4, Ping.Answer);
@@ -77,7 +80,12 @@ public sealed class MultiTransport : ITransport
 
     public PeerId Self { get; }
 
-    public IReadOnlyList<Multiaddr> Addresses { get; private set; } = [];
+    public IReadOnlyList<Multiaddr> Addresses => [.. confirmedAddresses.Union(ConfiguredAddresses).Union(circuitAddresses)];
+
+    /// <summary>The announced addresses, or else the listeners' own.</summary>
+    public IReadOnlyList<Multiaddr> ConfiguredAddresses { get; private set; } = [];
+
+    public IGossip Gossip => Router;
 
     /// <summary>The listeners' own addresses, whatever the node announces.</summary>
     public IReadOnlyList<Multiaddr> BoundAddresses { get; private set; } = [];
@@ -107,18 +115,18 @@ public sealed class MultiTransport : ITransport
     /// <exception cref="IOException">The node cannot listen on an address. The message names it and the cause.</exception>
     public async Task Listen(IEnumerable<Multiaddr> addresses, IReadOnlyList<Multiaddr> announced)
     {
-        Addresses = announced;
+        ConfiguredAddresses = announced;
         foreach (var address in addresses)
         {
             BoundAddresses = [.. BoundAddresses, .. await ListenOn(address)];
-            if (announced.Count == 0) Addresses = BoundAddresses;
+            if (announced.Count == 0) ConfiguredAddresses = BoundAddresses;
         }
     }
 
     public async Task<IConnection> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation)
     {
         if (addresses.Count > 0) routes.SetAddresses(peer, addresses);
-        if (Newest(peer) is { } open) return open;
+        if (FindConnection(peer) is { } open) return open;
         return await dialer.Dial(peer, addresses, cancellation);
     }
 
@@ -128,14 +136,19 @@ public sealed class MultiTransport : ITransport
     /// <summary>Says in one sentence which transport carries a peer's traffic, and why.</summary>
     public string ExplainChoice(PeerId peer)
     {
-        if (Newest(peer) is not { } connection)
+        if (FindConnection(peer) is not { } connection)
         {
             return $"not connected: {context.Book.StandingOf(peer).LastError ?? "no dial of this peer has ended yet"}";
         }
 
-        var reason = connection.IsInbound
-            ? "the peer has dialled, and has chosen it"
-            : routes.Select(peer).Explain(connection.Address);
+        var reason = connection switch
+        {
+            { IsRelayed: true } => "no direct connection has opened; `vivim net doctor` says why",
+            { IsPunched: true } => "a hole punch has replaced the relayed connection",
+            { IsInbound: true } => "the peer has dialled, and has chosen it",
+            _ when RankRoutes(peer).Count == 0 => "the node has learned that address from other peers",
+            _ => routes.Select(peer).Explain(connection.Address),
+        };
         return $"connected over {connection.Transport.ToName()}, because {reason}";
     }
 
@@ -153,7 +166,7 @@ public sealed class MultiTransport : ITransport
     }
 
     public ConnectionState StateOf(PeerId peer) =>
-        dialer.IsDialing(peer) is var isDialing && Newest(peer) is not null ? ConnectionState.Connected
+        dialer.IsDialing(peer) is var isDialing && FindConnection(peer) is not null ? ConnectionState.Connected
         : isDialing ? ConnectionState.Connecting
         : ConnectionState.Disconnected;
 
@@ -163,18 +176,20 @@ public sealed class MultiTransport : ITransport
     public async Task<IReadOnlyDictionary<PeerId, SendResult>> Broadcast(
         string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellation)
     {
+        if (Router.IsSubscribed(topic)) return await Router.Broadcast(topic, payload, cancellation);
         var peers = Open().Select(connection => connection.Peer).Distinct().ToList();
         var results = await Task.WhenAll(peers.Select(peer => Send(new TransportMessage(peer, topic, payload), cancellation)));
         return peers.Zip(results).ToDictionary();
     }
 
     public Task<PeerStream> OpenStream(PeerId peer, string protocol, CancellationToken cancellation) =>
-        Newest(peer)?.OpenStream(protocol, cancellation) ?? Task.FromException<PeerStream>(new IOException($"{peer} is not connected"));
+        FindConnection(peer)?.OpenStream(protocol, cancellation)
+        ?? Task.FromException<PeerStream>(new IOException($"{peer} is not connected"));
 
     public void Handle(string protocol, int maxPerConnection, Func<PeerStream, CancellationToken, Task> handler)
     {
         context.Handlers[protocol] = new ProtocolHandler(maxPerConnection, handler);
-        foreach (var connection in Open()) _ = Exchange(connection, Identify.PushProtocolId, identify.Tell);
+        PushDescription();
     }
 
     public void OnMessage(Func<TransportMessage, Task> handler) => messages.Add(handler);
@@ -221,9 +236,9 @@ public sealed class MultiTransport : ITransport
         lock (gate) return [.. connections.Keys.Where(connection => connection.IsOpen)];
     }
 
-    private Libp2pConnection? Newest(PeerId peer)
+    private void PushDescription()
     {
-        lock (gate) return connections.Keys.LastOrDefault(connection => connection.Peer == peer && connection.IsOpen);
+        foreach (var connection in Open()) _ = Exchange(connection, Identify.PushProtocolId, identify.Tell);
     }
 
     private void Admit(Libp2pConnection connection)
@@ -251,7 +266,10 @@ public sealed class MultiTransport : ITransport
     }
 
     private Place PlaceOf(Libp2pConnection connection) =>
-        new(connection.Peer, connection.Origin, connection.Age, context.Book.IsProtected(connection.Peer), connection.IsActive);
+        new(connection.Peer, connection.Origin, connection.Age, context.Book.IsProtected(connection.Peer), connection.IsActive)
+        {
+            IsOutbound = !connection.IsInbound,
+        };
 
     private async Task Run(Libp2pConnection connection, bool isAdmitted)
     {

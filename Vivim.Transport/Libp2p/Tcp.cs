@@ -48,31 +48,35 @@ internal static class Tcp
     /// <exception cref="AttemptException">The address is not one of TCP, or the connection has failed.</exception>
     public static async Task<Socket> Connect(Multiaddr address, CancellationToken cancellation)
     {
-        if (address.WithoutPeer().Parts is not [("ip4" or "ip6" or "dns" or "dns4" or "dns6", var host) first, ("tcp", var port)])
+        if (HostAddress.Parse(address) is not { Network: "tcp", Suffix: "" } target)
             throw new AttemptException(DialCause.Unsupported, "this node dials only an IP address or a name with /tcp");
-        var family = first.Protocol[^1] switch
-        {
-            '4' => AddressFamily.InterNetwork,
-            '6' => AddressFamily.InterNetworkV6,
-            _ => AddressFamily.Unspecified,
-        };
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            var ips = IPAddress.TryParse(host, out var ip) ? [ip] : await Dns.GetHostAddressesAsync(host, family, cancellation);
-            if (ips.Length == 0) throw new SocketException((int)SocketError.NoData);
-            await socket.ConnectAsync(ips, int.Parse(port), cancellation);
+            await socket.ConnectAsync(await Resolve(target, cancellation), target.Port, cancellation);
             return socket;
         }
         catch (Exception e)
         {
             socket.Dispose();
             if (e is not SocketException failure) throw;
-            throw failure.SocketErrorCode == SocketError.ConnectionRefused
-                ? new AttemptException(DialCause.Refused, "connection refused")
-                : new AttemptException(DialCause.Unreachable, $"unreachable: {new SocketException((int)failure.SocketErrorCode).Message}");
+            throw Explain(failure);
         }
     }
+
+    /// <summary>The IP addresses of a host. There is at least one.</summary>
+    /// <exception cref="SocketException">The name does not resolve.</exception>
+    public static async Task<IPAddress[]> Resolve(HostAddress target, CancellationToken cancellation)
+    {
+        if (IPAddress.TryParse(target.Host, out var ip)) return [ip];
+        var ips = await Dns.GetHostAddressesAsync(target.Host, target.Family, cancellation);
+        return ips.Length > 0 ? ips : throw new SocketException((int)SocketError.NoData);
+    }
+
+    /// <summary>Names the cause of a failed connect.</summary>
+    public static AttemptException Explain(SocketException failure) => failure.SocketErrorCode == SocketError.ConnectionRefused
+        ? new AttemptException(DialCause.Refused, "connection refused")
+        : new AttemptException(DialCause.Unreachable, $"unreachable: {new SocketException((int)failure.SocketErrorCode).Message}");
 
     /// <summary>Tunes a connected socket for low latency. The stream owns the socket.</summary>
     public static NetworkStream StreamOf(Socket socket)

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Nat;
 
 namespace Vivim.Transport.Libp2p;
 
@@ -12,14 +13,17 @@ internal sealed class TcpTransport(TimeProvider clock, ILogger log) : IStreamTra
 
     public TransportType Type => TransportType.Tcp;
 
+    /// <summary>The port that dials leave from where they can, or null if the node punches no holes.</summary>
+    public PunchPort? PunchPort { get; set; }
+
     public bool Matches(Multiaddr address) => HostAddress.Parse(address) is { Network: "tcp", Suffix: "" };
 
     public bool CanListenOn(Multiaddr address) => Tcp.EndPointOf(address) is not null;
 
     public async Task<RawConnection> Dial(Multiaddr address, CancellationToken cancellation)
     {
-        var socket = await Tcp.Connect(address, cancellation);
-        return new RawConnection(Tcp.StreamOf(socket), Type, address, PlacesCore.OriginOf(Tcp.RemoteOf(socket).Address));
+        if (PunchPort is { } port && await port.TryConnect(address, cancellation) is { } raw) return raw;
+        return Wrap(await Tcp.Connect(address, cancellation), address);
     }
 
     public Task<IReadOnlyList<Multiaddr>> Listen(Multiaddr address, Listener listener)
@@ -28,7 +32,7 @@ internal sealed class TcpTransport(TimeProvider clock, ILogger log) : IStreamTra
         {
             var socket = Tcp.Listen(
                 Tcp.EndPointOf(address) ?? throw new IOException("it is no IP address with a TCP port"));
-            loops.Start(socket, listener, Wrap);
+            loops.Start(socket, listener, WrapAccepted);
             return Task.FromResult<IReadOnlyList<Multiaddr>>([.. Tcp.AddressesOf(socket)]);
         }
         catch (SocketException e)
@@ -39,10 +43,19 @@ internal sealed class TcpTransport(TimeProvider clock, ILogger log) : IStreamTra
 
     public ValueTask DisposeAsync() => loops.DisposeAsync();
 
-    private RawConnection Wrap(Socket socket)
+    /// <summary>Makes the connection of a connected socket, which it then owns.</summary>
+    public static RawConnection Wrap(Socket socket, Multiaddr address)
+    {
+        var ip = Tcp.RemoteOf(socket).Address;
+        return new RawConnection(Tcp.StreamOf(socket), TransportType.Tcp, address, PlacesCore.OriginOf(ip))
+        {
+            RemoteIp = ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip,
+        };
+    }
+
+    private static RawConnection WrapAccepted(Socket socket)
     {
         var remote = Tcp.RemoteOf(socket);
-        var address = Multiaddr.OfTcp(remote.Address, remote.Port);
-        return new RawConnection(Tcp.StreamOf(socket), Type, address, PlacesCore.OriginOf(remote.Address));
+        return Wrap(socket, Multiaddr.OfTcp(remote.Address, remote.Port));
     }
 }

@@ -44,14 +44,22 @@ public sealed class NodePeers
     private static readonly TimeSpan HelloWait = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
+    private readonly Overlay overlay;
     private readonly MultiTransport transport;
     private readonly PeerBook book;
     private readonly WantedPeers wanted;
     private readonly BanFolder bans;
     private readonly TimeProvider clock;
 
-    internal NodePeers(MultiTransport transport, PeerBook book, WantedPeers wanted, BanFolder bans, TimeProvider clock) =>
-        (this.transport, this.book, this.wanted, this.bans, this.clock) = (transport, book, wanted, bans, clock);
+    internal NodePeers(Overlay overlay, WantedPeers wanted, BanFolder bans)
+    {
+        this.overlay = overlay;
+        this.wanted = wanted;
+        this.bans = bans;
+        transport = overlay.Transport;
+        book = transport.Context.Book;
+        clock = transport.Context.Clock;
+    }
 
     /// <inheritdoc cref="ITransport.Self"/>
     public PeerId Self => transport.Self;
@@ -88,6 +96,7 @@ public sealed class NodePeers
     /// <summary>
     /// Dials a peer now, whatever the limits and pauses are, and lifts its ban.
     /// After a success, the node keeps that connection until it stops.
+    /// A peer without any address is looked up instead, and is not redialled.
     /// </summary>
     /// <exception cref="DialException">No address has led to the peer, or the hello has ended the connection.</exception>
     public async Task<PeerView> Connect(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellation)
@@ -95,7 +104,11 @@ public sealed class NodePeers
         if (book.StandingOf(peer).Ban is not null) Unban(peer);
         if (peer != Self) book.Protect(peer);
         var known = wanted.All.GetValueOrDefault(peer) ?? [];
-        await AwaitHello(await transport.Connect(peer, addresses.Count > 0 ? addresses : known, cancellation), cancellation);
+        overlay.Gate.SetExcluded(peer, isExcluded: false);
+        var connection = addresses.Count + known.Count == 0
+            ? await overlay.Finder.Find(peer, cancellation)
+            : await transport.Connect(peer, addresses.Count > 0 ? addresses : known, cancellation);
+        await AwaitHello(connection, cancellation);
         if (addresses.Count > 0) wanted.Want(peer, [.. addresses.Union(known)]);
         return Show(peer);
     }
@@ -106,6 +119,7 @@ public sealed class NodePeers
         // The supervision log takes only the events of protected peers, and must not miss this one.
         if (book.IsProtected(peer)) book.Protect(peer);
         wanted.Forget(peer);
+        overlay.Gate.SetExcluded(peer, isExcluded: true);
         return transport.Disconnect(peer, "disconnected by the operator");
     }
 

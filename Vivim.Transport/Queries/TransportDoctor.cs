@@ -38,22 +38,24 @@ public sealed class TransportDoctor
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(25);
 
     private readonly TransportSet transports;
+    private readonly Overlay? overlay;
     private readonly MultiTransport? running;
     private readonly TimeProvider clock;
 
     /// <param name="running">Null if the node has neither listeners nor peers.</param>
-    internal TransportDoctor(TransportSet transports, MultiTransport? running, TimeProvider clock)
+    internal TransportDoctor(TransportSet transports, Overlay? running, TimeProvider clock)
     {
         this.transports = transports;
-        this.running = running;
+        overlay = running;
+        this.running = running?.Transport;
         this.clock = clock;
     }
 
-    /// <summary>Checks all transports at once.</summary>
+    /// <summary>Checks all transports at once. Relays are part of <see cref="NetworkReport"/>.</summary>
     public async Task<IReadOnlyList<TransportCheck>> Check(CancellationToken cancellation)
     {
         using var deadline = new Deadline(Timeout, clock, cancellation);
-        return await Task.WhenAll(transports.All.Select(async transport =>
+        return await Task.WhenAll(transports.All.Where(one => one.Type != TransportType.Relay).Select(async transport =>
         {
             var own = ListAddresses(transport);
             try
@@ -70,6 +72,14 @@ public sealed class TransportDoctor
                 return new TransportCheck(transport.Type, TransportHealth.Failing, own, detail);
             }
         }));
+    }
+
+    /// <summary>Has peers dial back now, and reports how the node finds peers and is reached. Null if the transport is off.</summary>
+    public async Task<NetworkReport?> CheckNetwork(CancellationToken cancellation)
+    {
+        if (overlay is null) return null;
+        if (overlay.CheckObstacle is null) await overlay.Monitor.Check(cancellation);
+        return NetworkReport.Of(overlay);
     }
 
     private static string SuggestListener(TransportType type) => type switch
@@ -110,7 +120,7 @@ public sealed class TransportDoctor
     /// <summary>The announced addresses are what peers dial. Without any, the listeners' own are.</summary>
     private List<Multiaddr> ListAddresses(IStreamTransport transport)
     {
-        var announced = running?.Addresses.Where(transport.Matches).ToList() ?? [];
+        var announced = running?.ConfiguredAddresses.Where(transport.Matches).ToList() ?? [];
         return announced.Count > 0 ? announced : [.. running?.BoundAddresses.Where(transport.Matches) ?? []];
     }
 

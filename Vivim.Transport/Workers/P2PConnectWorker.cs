@@ -1,14 +1,13 @@
 using Vivim.Actors.Workers;
-using Vivim.Transport.Connections;
-using Vivim.Transport.Scores;
 
 namespace Vivim.Transport.Workers;
 
 /// <summary>
-/// The worker that represents the wanted connections. Each node has its own.
-/// A node needs its peers to catch up before workers are hosted, so <see cref="WantedPeers"/> does the dialling.
+/// The worker that represents the wanted connections and the degree. Each node has its own.
+/// A node needs its peers to catch up before workers are hosted, so <see cref="WantedPeers"/> and
+/// <see cref="Discovery.DegreeKeeper"/> do the dialling.
 /// </summary>
-internal sealed class P2PConnectWorker(WantedPeers wanted, ITransport transport, PeerBook book) : ServiceWorker
+internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "p2pconnect";
@@ -19,16 +18,19 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, ITransport transport,
     public override Task Renew(string by, CancellationToken cancellationToken)
     {
         wanted.DialNow();
+        overlay.Directory.ResetBackoffs();
         return Task.CompletedTask;
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
         var all = wanted.All.Keys.ToList();
-        var active = transport.Connections.Where(one => one.IsActive).Select(one => one.Peer).ToHashSet();
+        var active = overlay.Transport.Connections.Where(one => one.IsActive).Select(one => one.Peer).ToHashSet();
         var missing = all.FindAll(peer => !active.Contains(peer));
+        var book = overlay.Transport.Context.Book;
         var errors = missing.Take(MaxNamed).Select(peer => book.StandingOf(peer).LastError ?? $"{peer} is being dialled");
         var summary = string.Join("; ", [$"{all.Count - missing.Count} of {all.Count} wanted peers are connected", .. errors]);
+        if (overlay.Keeper is { } keeper) summary += $"; the degree is {keeper.Kept} of {keeper.Degree}";
         return Task.FromResult(new WorkerHealth(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary));
     }
 }

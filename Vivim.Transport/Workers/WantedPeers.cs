@@ -96,7 +96,8 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
                 var (lasted, reason) = await Hold(peer, addresses, stop);
                 failures = lasted < Stable ? failures + 1 : 1;
                 // A peer that stays away would fill the log with one sentence.
-                if (lasted < Stable && reason != logged) log.LogWarning("{Failure}; the node keeps trying", reason);
+                var isReplaced = transport.StateOf(peer) == ConnectionState.Connected;
+                if (lasted < Stable && reason != logged && !isReplaced) log.LogWarning("{Failure}; the node keeps trying", reason);
                 logged = reason;
                 await Task.Delay(retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
             }

@@ -21,6 +21,7 @@ const TRANSPORT_NAMES: Partial<Record<TransportType, string>> = {
   [TransportType.WEBSOCKET]: "WebSocket",
   [TransportType.HTTP3]: "HTTP/3",
   [TransportType.TOR]: "Tor",
+  [TransportType.RELAY]: "Relay",
 };
 
 /** This node's connections to the nodes of other operators. */

@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Libp2p;
+using Vivim.Transport.Relay;
+using Vivim.Transport.Streams;
+
+namespace Vivim.Transport.Discovery;
+
+/// <summary>Dials candidates until the node has its degree, and closes what lookups have left open. Thread-safe.</summary>
+internal sealed class DegreeKeeper(
+    MultiTransport transport, PeerDirectory directory, DialGate gate, RelayReservations reservations, int degree)
+{
+    private const int MaxDials = 4;
+
+    private readonly ConcurrentDictionary<PeerId, bool> dialling = new();
+    private volatile string? lastFailure;
+
+    public int Degree => degree;
+
+    /// <summary>The dialled connections that count towards the degree.</summary>
+    public int Kept => Plan(transport.ListOpen()).Kept.Count;
+
+    /// <summary>Why the last dial has failed, or null.</summary>
+    public string? LastFailure => lastFailure;
+
+    public void Start() => _ = Repeater.Run("the degree", TimeSpan.FromSeconds(1), Maintain, transport.Context, transport.Stopping);
+
+    private Task Maintain(CancellationToken stopping)
+    {
+        var open = transport.ListOpen();
+        var plan = Plan(open);
+        foreach (var connection in open.Where(one => !one.IsInbound && plan.Surplus.Any(surplus => surplus.Peer == one.Peer)))
+        {
+            _ = connection.Close("the node has enough peers");
+        }
+
+        var connected = open.Select(connection => connection.Peer).ToHashSet();
+        var isOnline = open.Exists(connection => connection.IsActive);
+        var missing = Math.Min(degree - plan.Kept.Count, MaxDials) - dialling.Count;
+        var hints = directory.TakeCandidates(missing, hint => IsFree(hint) && plan.HasRoomIn(Subnet.Of(hint.Addresses[0])), isOnline);
+        if (reservations.NeedsRelay && dialling.IsEmpty && hints.Count == 0)
+        {
+            var relays = directory.Contacts.Where(contact => contact.IsRelay).Select(contact => contact.Peer).ToHashSet();
+            hints = directory.TakeCandidates(1, hint => relays.Contains(hint.Peer) && IsFree(hint), isOnline);
+        }
+
+        foreach (var hint in hints.Where(hint => dialling.TryAdd(hint.Peer, true))) _ = Dial(hint, stopping);
+        return Task.CompletedTask;
+
+        bool IsFree(PeerHint hint) =>
+            !connected.Contains(hint.Peer) && !dialling.ContainsKey(hint.Peer) && !gate.IsExcluded(hint.Peer)
+            && transport.Context.Book.StandingOf(hint.Peer).Ban is null;
+    }
+
+    private DegreePlan Plan(List<Libp2pConnection> open)
+    {
+        var relays = open.Select(connection => CircuitAddress.Parse(connection.Address)?.Relay).ToHashSet();
+        var outbound = open.Where(connection => connection is { IsInbound: false, IsTakenOver: false }).Select(connection =>
+        {
+            var peer = connection.Peer;
+            var isNeeded = transport.Context.Book.IsProtected(peer) || relays.Contains(peer) || reservations.Holds(peer);
+            return new Outbound(peer, connection.Subnet, connection.Age, connection.IsActive, isNeeded);
+        });
+        return DegreeCore.Plan(outbound, degree);
+    }
+
+    private async Task Dial(PeerHint hint, CancellationToken stopping)
+    {
+        try
+        {
+            var connection = await gate.Connect(hint, stopping);
+            using var deadline = new Deadline(transport.Context.Limits.HandshakeLimit, transport.Context.Clock, stopping);
+            await Task.WhenAny(connection.Introduced, connection.Closed).WaitAsync(deadline.Token);
+            if (!connection.IsOpen) lastFailure = $"the connection to {hint.Peer} has ended: {await connection.Closed}";
+        }
+        catch (DialException e)
+        {
+            lastFailure = e.Message;
+            directory.NoteFailure(hint, e);
+        }
+        catch (OperationCanceledException)
+        {
+            // The node stops, or the peer is silent and will be closed as surplus.
+        }
+        finally
+        {
+            dialling.TryRemove(hint.Peer, out _);
+        }
+    }
+}

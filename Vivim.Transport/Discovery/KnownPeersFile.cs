@@ -1,0 +1,63 @@
+using Microsoft.Extensions.Logging;
+using Vivim.Protocol;
+using Vivim.Protocol.Input;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
+using Vivim.Transport.Discovery.Kademlia;
+
+namespace Vivim.Transport.Discovery;
+
+/// <summary>
+/// The contacts of the last run, so that a node finds the network although its bootstrap peers are gone. It has the format
+/// of the file <c>peers</c>. It is only a cache, so a failure is a warning.
+/// </summary>
+internal sealed class KnownPeersFile(string path, ILogger log)
+{
+    /// <summary>The file's name in the data folder.</summary>
+    public const string Name = "known-peers";
+
+    private const int MaxPeers = 256;
+
+    private string written = "";
+
+    /// <summary>The peers chose these addresses, so each is taken only on the word of its own subnet.</summary>
+    public List<PeerHint> Read()
+    {
+        try
+        {
+            if (!File.Exists(path)) return [];
+            var addresses = PeerFile.Parse(TextDecoder.DecodeMarkingInvalid(RegularFile.Read(path, PeerFile.MaxSize)));
+            return
+            [
+                .. addresses.GroupBy(address => address.Peer.GetValueOrDefault(), address => address.WithoutPeer())
+                    .Select(peer => new PeerHint(peer.Key, [.. peer], Subnet.Of(peer.First()))),
+            ];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or FormatException)
+        {
+            log.LogWarning("{File} is ignored, and will be replaced: {Failure}", path, e.Message);
+            return [];
+        }
+    }
+
+    /// <summary>Keeps the old file if there are no contacts, because the node may merely be offline. Calls must not overlap.</summary>
+    public void Write(IEnumerable<Contact> contacts)
+    {
+        var lines = contacts.OrderByDescending(contact => contact.SeenAt).Take(MaxPeers)
+            .SelectMany(contact => AddressPolicy.Select(contact.Subnet, contact.Addresses), (contact, one) => $"{one}/p2p/{contact.Peer}\n")
+            .Where(line => line.Length <= Multiaddr.MaxLength);
+        var text = string.Concat(lines.Order(StringComparer.Ordinal));
+        if (text.Length == 0 || text == written) return;
+        try
+        {
+            File.WriteAllText($"{path}.new", text);
+            DurableFile.Sync($"{path}.new");
+            File.Move($"{path}.new", path, overwrite: true);
+            written = text;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.LogWarning("{File} cannot be written: {Failure}", path, e.Message);
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Keys;
+using Vivim.Transport.Libp2p;
+using Vivim.Transport.Streams;
+using Kind = Vivim.Transport.V1.HolePunch.Types.Kind;
+
+namespace Vivim.Transport.Nat;
+
+/// <summary>What has come of trying to replace a relayed connection.</summary>
+/// <param name="IsDirect">Whether a direct connection has opened.</param>
+/// <param name="Detail">How it has opened, or why not.</param>
+public sealed record PunchOutcome(PeerId Peer, bool IsDirect, string Detail);
+
+/// <summary>
+/// Replaces relayed connections with direct ones (libp2p/specs, relay/DCUtR.md). The side that was dialled through its
+/// relay leads. A relayed connection is closed only after a direct one works. Thread-safe.
+/// </summary>
+internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatMonitor monitor, DialGate gate)
+{
+    public const string ProtocolId = "/libp2p/dcutr";
+
+    private const int MaxMessageBytes = 4 << 10;
+    private const int Attempts = 3;
+
+    /// <summary>For a direct dial, and for the SYNs of one punch. A lost SYN is repeated after one second.</summary>
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(2.5);
+
+    private static readonly TimeSpan RefusedPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RoundPause = TimeSpan.FromMinutes(10);
+
+    /// <summary>The time that the lanes of the relayed connection get to send what waits in them.</summary>
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<PeerId, PunchOutcome> outcomes = new();
+    private readonly TimeProvider clock = transport.Context.Clock;
+    private long succeeded;
+    private long failed;
+
+    /// <summary>The attempts that have opened a direct connection, and those that have not.</summary>
+    public (long Succeeded, long Failed) Totals => (Interlocked.Read(ref succeeded), Interlocked.Read(ref failed));
+
+    /// <summary>The last outcome for each peer that is still connected.</summary>
+    public List<PunchOutcome> Outcomes =>
+        [.. outcomes.Values.Where(one => transport.FindConnection(one.Peer) is not null).OrderBy(one => one.Peer.Value)];
+
+    public void Start()
+    {
+        transport.Handle(ProtocolId, maxPerConnection: 2, Follow);
+        transport.OnConnection(connection =>
+        {
+            if (connection is Libp2pConnection { IsRelayed: true, IsInbound: true } relayed) _ = Task.Run(() => Upgrade(relayed));
+            return Task.CompletedTask;
+        });
+        transport.OnDisconnection(ended =>
+        {
+            if (transport.FindConnection(ended.Peer) is null) outcomes.TryRemove(ended.Peer, out _);
+            return Task.CompletedTask;
+        });
+    }
+
+    private static async Task<List<Multiaddr>> Read(PeerStream stream, Kind expected, CancellationToken cancellation)
+    {
+        var message = await stream.ReadMessage(V1.HolePunch.Parser, MaxMessageBytes, cancellation);
+        if (message.Kind != expected) throw new MalformedException($"{message.Kind} has come instead of {expected}");
+        return PeerRecord.KnownAddresses(message.ObservedAddrs)
+            .FindAll(address => HostAddress.Parse(address) is { Network: "tcp", Suffix: "", EndPoint: not null });
+    }
+
+    private async Task Upgrade(Libp2pConnection relayed)
+    {
+        try
+        {
+            await Task.WhenAny(relayed.Introduced, relayed.Closed);
+            while (relayed.IsOpen)
+            {
+                await TryRound(relayed, transport.Stopping);
+                var isDirect = FindDirect(relayed.Peer) is not null;
+                await Task.WhenAny(relayed.Closed, Task.Delay(isDirect ? DrainTime : RoundPause, clock, transport.Stopping));
+                transport.Stopping.ThrowIfCancellationRequested();
+                if (FindDirect(relayed.Peer) is { } direct && (direct.IsActive || !relayed.IsActive))
+                {
+                    await relayed.Close("a direct connection replaces this one");
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            if (e is not OperationCanceledException) transport.Context.Log.LogWarning(e, "a hole punch has failed unexpectedly");
+        }
+    }
+
+    private async Task TryRound(Libp2pConnection relayed, CancellationToken stopping)
+    {
+        if (FindDirect(relayed.Peer) is not null || await TryDial(relayed, stopping)) return;
+        for (var attempt = 0; attempt < Attempts && relayed.IsOpen && FindDirect(relayed.Peer) is null; attempt++)
+        {
+            await Record(relayed, token => Lead(relayed, token), stopping);
+        }
+    }
+
+    /// <summary>A peer that can be reached needs no punch.</summary>
+    private async Task<bool> TryDial(Libp2pConnection relayed, CancellationToken stopping)
+    {
+        List<Multiaddr> direct = [.. relayed.Description?.Addresses.Where(one => !CircuitAddress.IsRelayed(one)) ?? []];
+        var dial = gate.Pass(new PeerHint(relayed.Peer, direct, relayed.Subnet), Dial, stopping);
+        await ((Task)dial).WaitAsync(DialTimeout, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!dial.IsCompletedSuccessfully) return false;
+        Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"this node has dialled it back at {(await dial).Address}"));
+        return true;
+
+        async Task<Libp2pConnection> Dial(List<Multiaddr> addresses)
+        {
+            var connection = await transport.Dial(relayed.Peer, addresses, stopping);
+            connection.IsTakenOver = !connection.IsRelayed;
+            return connection.IsTakenOver ? connection : throw new DialException(relayed.Peer, []);
+        }
+    }
+
+    private async Task<Libp2pConnection> Lead(Libp2pConnection relayed, CancellationToken cancellation)
+    {
+        await using var stream = await relayed.OpenStream(ProtocolId, cancellation);
+        await stream.Confirm(cancellation);
+        var begun = clock.GetTimestamp();
+        await stream.WriteMessage(CreateConnect(), cancellation);
+        var addresses = await Read(stream, Kind.Connect, cancellation);
+        var roundTrip = clock.GetElapsedTime(begun);
+        await stream.WriteMessage(new V1.HolePunch { Kind = Kind.Sync }, cancellation);
+        // The SYNC takes half a round trip, so both SYNs leave at the same moment.
+        await Task.Delay(roundTrip / 2, clock, cancellation);
+        return await Punch(relayed, addresses, isClient: false, cancellation);
+    }
+
+    private async Task Follow(PeerStream stream, CancellationToken ended)
+    {
+        if (stream.Connection is not Libp2pConnection { IsRelayed: true, IsInbound: false } relayed) return;
+        await Record(relayed, Run, ended);
+
+        async Task<Libp2pConnection> Run(CancellationToken cancellation)
+        {
+            var addresses = await Read(stream, Kind.Connect, cancellation);
+            await stream.WriteMessage(CreateConnect(), cancellation);
+            await Read(stream, Kind.Sync, cancellation);
+            return await Punch(relayed, addresses, isClient: true, cancellation);
+        }
+    }
+
+    private V1.HolePunch CreateConnect() =>
+        new() { Kind = Kind.Connect, ObservedAddrs = { monitor.Mappings.Take(1).Select(Protobufs.Encode) } };
+
+    private Task<Libp2pConnection> Punch(
+        Libp2pConnection relayed, List<Multiaddr> addresses, bool isClient, CancellationToken cancellation)
+    {
+        if (addresses.Count == 0) throw new IOException("the peer does not know its public address");
+        return gate.Pass(new PeerHint(relayed.Peer, [.. addresses], relayed.Subnet), Open, cancellation);
+
+        async Task<Libp2pConnection> Open(List<Multiaddr> allowed) =>
+            await transport.Adopt(await OpenTogether(allowed[0], cancellation), relayed.Peer, isClient, cancellation);
+    }
+
+    /// <summary>A router may refuse a SYN that comes before its own host's has left, so a refusal is not final.</summary>
+    private async Task<RawConnection> OpenTogether(Multiaddr address, CancellationToken cancellation)
+    {
+        using var deadline = new Deadline(DialTimeout, clock, cancellation);
+        try
+        {
+            for (var tries = 1; ; tries++)
+            {
+                try
+                {
+                    return await port.TryConnect(address, deadline.Token) ?? throw new IOException($"no hole can be punched to {address}");
+                }
+                catch (AttemptException e) when (e.Cause == DialCause.Refused && tries < Attempts)
+                {
+                    await Task.Delay(RefusedPause, clock, deadline.Token);
+                }
+            }
+        }
+        catch (OperationCanceledException) when (deadline.HasPassed)
+        {
+            throw new IOException($"no answer from {address}, so one of the two NATs is most likely symmetric");
+        }
+    }
+
+    private async Task Record(
+        Libp2pConnection relayed, Func<CancellationToken, Task<Libp2pConnection>> attempt, CancellationToken cancellation)
+    {
+        using var deadline = new Deadline(transport.Context.Limits.HandshakeLimit, clock, cancellation);
+        try
+        {
+            var direct = await attempt(deadline.Token);
+            Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"a hole punch has opened {direct.Address}"));
+        }
+        catch (Exception e) when (e is IOException or MalformedException || (e is OperationCanceledException && deadline.HasPassed))
+        {
+            var cause = deadline.HasPassed ? "the peer has not answered in time" : e.Message;
+            Note(new PunchOutcome(relayed.Peer, IsDirect: false, $"the hole punch has failed: {cause}"));
+        }
+    }
+
+    private void Note(PunchOutcome outcome)
+    {
+        Interlocked.Increment(ref outcome.IsDirect ? ref succeeded : ref failed);
+        if (transport.FindConnection(outcome.Peer) is not null) outcomes[outcome.Peer] = outcome;
+    }
+
+    private Libp2pConnection? FindDirect(PeerId peer) => transport.FindConnection(peer) is { IsRelayed: false } direct ? direct : null;
+}

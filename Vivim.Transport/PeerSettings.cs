@@ -1,7 +1,9 @@
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Overlays;
 using Vivim.Transport.Workers;
 
 namespace Vivim.Transport;
@@ -34,18 +36,17 @@ internal sealed record PeerSettings(
             MaxPerAddress = (int)reader.Number("peers.max-per-address", 1, 100_000),
             MaxStreams = (int)reader.Number("peers.max-streams", 32, 4_096),
         };
-        var listen = Addresses(
-            reader,
+        var listen = reader.Addresses(
             "peers.listen",
             "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001, alone or followed by /ws, /wss or /http, "
             + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http",
             TransportSettings.CanListenOn);
-        var announce = Addresses(reader, "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
+        var announce = reader.Addresses("peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
         var transports = TransportSettings.From(reader, listen, announce);
         return new PeerSettings(
             listen,
             announce,
-            Addresses(reader, "peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
+            reader.Addresses("peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
             transports,
             reader.Number("peers.high-water", 0, 100_000) is > 0 and var highWater ? limits with { HighWater = (int)highWater } : limits,
             reader.Flag("peers.perf"),
@@ -57,20 +58,5 @@ internal sealed record PeerSettings(
             RelayWorker = new WorkerSection(reader, Workers.RelayWorker.TypeName).ReadConfig(),
             NatWorker = new WorkerSection(reader, NatTraversalWorker.TypeName).ReadConfig(),
         };
-    }
-
-    /// <summary>Reads a list of multiaddrs.</summary>
-    /// <exception cref="SettingsException">One is malformed, or does not fit.</exception>
-    public static List<Multiaddr> Addresses(SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
-    {
-        try
-        {
-            var addresses = reader.List(key).Select(Multiaddr.Parse).ToList();
-            return addresses.TrueForAll(fits) ? addresses : throw reader.Wrong(key, reader.Text(key), allowed);
-        }
-        catch (FormatException e)
-        {
-            throw reader.Wrong(key, reader.Text(key), $"{allowed} ({e.Message})");
-        }
     }
 }

@@ -11,6 +11,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
 using Vivim.Transport.Discovery;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Overlays;
 using Vivim.Transport.Queries;
 using Vivim.Transport.Scores;
 using Vivim.Transport.Workers;

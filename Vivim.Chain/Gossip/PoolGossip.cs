@@ -150,7 +150,9 @@ internal sealed class PoolGossip : IDisposable
     private async Task Answer(PeerId to, IReadOnlyList<PoolEntry> entries)
     {
         var found = await ByPartition(entries, (partition, ids) => pool.Region.Ask<Reaped>(new ReadTransactions(partition, ids), AskLimit));
-        if (found.SelectMany(some => some.Transactions).ToList() is { Count: > 0 } bodies) peers.Send(to, new PoolMessage.Bodies(bodies));
+        var bodies = found.SelectMany(some => some.Transactions).ToList();
+        // A pull for gossip is waited for, so it is answered even if a block has taken all its transactions.
+        if (bodies.Count > 0 || (topic is not null && entries.Any(topic.WasAnnounced))) peers.Send(to, new PoolMessage.Bodies(bodies));
     }
 
     /// <summary>Strangers count as one caller. Most refusals depend on the height, so only a wrong signature shows a lie.</summary>
@@ -163,7 +165,10 @@ internal sealed class PoolGossip : IDisposable
         List<Hash256> ids = [.. outcomes.OfType<SubmitOutcome>().Select(outcome => outcome.TransactionId)];
         lock (gate)
         {
-            foreach (var pull in pulls.Where(pull => pull.From == from && pull.Ids.Overlaps(ids))) pull.Answered.TrySetResult();
+            var open = pulls.FindAll(pull => pull.From == from && !pull.Answered.Task.IsCompleted);
+            // An empty answer names no transaction, and answers come roughly in order.
+            var answered = transactions.Count == 0 ? open.Take(1) : open.Where(pull => pull.Ids.Overlaps(ids));
+            foreach (var pull in answered) pull.Answered.TrySetResult();
         }
     }
 

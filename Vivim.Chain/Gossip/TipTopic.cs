@@ -53,7 +53,8 @@ internal sealed class TipTopic : IDisposable
             // A node that is far behind may know none of the signers.
             if (!isProven || height <= highest) return GossipVerdict.Ignore;
             highest = height;
-            hasHeard = true;
+            // A laggard's certificate must not silence the nodes that have a newer one.
+            hasHeard |= height >= own.Height;
         }
 
         onProven(height);

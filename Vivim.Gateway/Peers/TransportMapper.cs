@@ -1,4 +1,5 @@
 using Vivim.Transport.Connections;
+using Vivim.Transport.Overlays;
 using Vivim.Transport.Queries;
 using Vivim.Transport.Selection;
 using V1 = Vivim.Protocol.V1;

@@ -33,6 +33,8 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
     /// <summary>Whether it has joined its cluster, and has not stopped.</summary>
     public bool IsRunning => node?.Offers.Find<IChain>() is not null;
 
+    public string Folder => folder.FullName;
+
     public RunningNode Node => node ?? throw new InvalidOperationException($"node {number} does not run");
 
     /// <summary>Its peers over the real transport.</summary>
@@ -119,7 +121,8 @@ internal sealed class OperatorNode(int number, DirectoryInfo folder, PeerNetwork
         if (node is not null) await Stop();
     }
 
-    private Multiaddr Listen()
+    /// <summary>Gives the node a peer key and a port of loopback.</summary>
+    public Multiaddr Listen()
     {
         using var key = SigningKey.Generate();
         key.WriteTo(Path.Combine(folder.FullName, "keys", PeerFile.KeyName(null)));

@@ -4,6 +4,7 @@ using Vivim.Actors.Tasks;
 using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Workers;

@@ -9,7 +9,10 @@ using Vivim.Protocol.Peers;
 using Vivim.Tests.Transport.Noise;
 using Vivim.Tests.Transport.Yamux;
 using Vivim.Transport;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Discovery.Mdns;
+using Vivim.Transport.Gossip;
 using Vivim.Transport.Keys;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Messages;
@@ -64,7 +67,7 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
             ["noise-stream"] = ([encrypted], bytes => Over(bytes, Decrypt)),
             ["yamux"] = ([YamuxScript()], DecodeYamux),
             ["identify"] = ([IdentifyMessage(record)], bytes => $"{Identify.Read(Peer, bytes, null).Addresses.Count}"),
-            ["peer-record"] = ([record], bytes => Same(record, PeerRecord.Seal(Key, 1, PeerRecord.Open(bytes).Addresses))),
+            ["peer-record"] = ([record], DecodeRecord),
             ["multiaddr-bytes"] = ([.. Addresses.Select(address => address.ToBytes())], DecodeAddress),
             ["multiaddr-text"] = ([.. Addresses.Select(address => Encoding.Latin1.GetBytes($"{address}"))], ParseAddress),
             ["peer-id"] = (
@@ -74,6 +77,8 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
             ["transport-message"] = (
                 [Messenger.Encode(new TransportMessage(Peer, "topic", new byte[3]) { Id = Guid.Empty })],
                 bytes => Same(bytes, Messenger.Encode(Messenger.Decode(Peer, bytes)))),
+            ["mdns"] = ([MdnsCodec.EncodeQuery(), MdnsCodec.EncodeAnswer("a", [Addresses[0].WithPeer(Peer)])], DecodeMdns),
+            ["gossip"] = ([GossipRpc()], DecodeGossip),
             ["lane"] = ([[.. Varint.Prefixed([1]), 0, .. Varint.Prefixed(new byte[130])]], bytes => Over(bytes, one => Lane(one, bytes))),
         });
     }
@@ -173,11 +178,49 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
         SignedPeerRecord = ByteString.CopyFrom(record),
     }.ToByteArray();
 
+    /// <summary>The corpus also has mutants of a record that was signed with fewer addresses.</summary>
+    private static string DecodeRecord(byte[] bytes)
+    {
+        var opened = PeerRecord.Open(bytes).Addresses;
+        Assert.Equal(Addresses.Take(Math.Max(3, opened.Count)), opened);
+        return Accepted;
+    }
+
+    private static string DecodeMdns(byte[] bytes)
+    {
+        var packet = MdnsCodec.Decode(bytes);
+        return $"{packet.IsQuery} {packet.Addresses.Count}";
+    }
+
+    private static byte[] GossipRpc() => new Wire.Rpc
+    {
+        Subscriptions = { new Wire.Rpc.Types.Subscription { Subscribe = true, Topic = "t" } },
+        Publish = { new MessageSigner(Key, new VirtualTime()).Sign("t", [1]) },
+        Control = new Wire.Control
+        {
+            Grafts = { new Wire.Control.Types.Graft { Topic = "t" } },
+            Prunes = { new Wire.Control.Types.Prune { Topic = "t", BackoffSeconds = ulong.MaxValue } },
+            Haves = { new Wire.Control.Types.Have { Topic = "t", MessageIds = { ByteString.CopyFrom(1) } } },
+        },
+    }.ToByteArray();
+
+    private static string DecodeGossip(byte[] bytes)
+    {
+        var core = new GossipCore(() => 0);
+        core.Join(new Vivim.Actors.Peers.GossipTopic("t"));
+        core.SetPeer(Peer, new PeerTraits(IsOutbound: false, IsGreeted: true));
+        var signed = core.Receive(Peer, Wire.Rpc.Parser.Read(bytes)).FindAll(message => MessageSigner.Verify(message) is not null);
+        core.Beat();
+        Assert.All(signed, message => Assert.Equal(ByteString.CopyFrom(1), message.Data));
+        return $"{signed.Count} {core.TakeOutputs().Count}";
+    }
+
     private static string DecodeAddress(byte[] bytes)
     {
         if (!Multiaddr.TryFromBytes(bytes, out var address)) return "refused";
         Same(bytes, Multiaddr.Parse($"{address}").ToBytes());
         new SelectionCore([new Route(address, null), new Route(address.WithoutPeer(), null)], TransportPreferences.Default).Rank();
+        AddressPolicy.Select(new PeerHint(Peer, [address], Subnet.Own), _ => true).ForEach(allowed => CircuitAddress.Parse(allowed));
         return $"{address.Parts[0].Protocol} {TransportSettings.CanListenOn(address)}";
     }
 

@@ -8,6 +8,8 @@ internal sealed class TokenBuckets(int burst, TimeSpan refill, TimeProvider cloc
     /// <summary>While this many buckets are in use, further keys get no token.</summary>
     private const int MaxKeys = 16_384;
 
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
+
     private readonly Lock gate = new();
     private readonly long begun = clock.GetTimestamp();
     private readonly Dictionary<string, TimeSpan> fullAt = new(StringComparer.Ordinal);
@@ -44,6 +46,6 @@ internal sealed class TokenBuckets(int burst, TimeSpan refill, TimeProvider cloc
             if (full <= now) fullAt.Remove(key);
         }
 
-        nextSweep = now + refill;
+        nextSweep = now + SweepInterval;
     }
 }

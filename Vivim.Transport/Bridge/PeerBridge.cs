@@ -15,8 +15,6 @@ namespace Vivim.Transport.Bridge;
 /// <param name="report">Receives each peer that has joined (without a reason) or left (with one). It must not block.</param>
 internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<PeerId, string?> report) : IPeerLink
 {
-    public static readonly string HelloProtocol = BridgeContext.ProtocolOf("hello");
-
     private readonly Lock gate = new();
     private readonly OrderedDictionary<IConnection, PeerSession> sessions = [];
 
@@ -35,7 +33,8 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
                 BridgeContext.ProtocolOf(lane.Channel),
                 maxPerConnection: 2,
                 (stream, cancellation) => SessionOf(stream.Connection, context).Receive(stream, lane, cancellation));
-        transport.Handle(HelloProtocol, maxPerConnection: 1, (stream, cancellation) => Exchange(stream, greeting, context, cancellation));
+        transport.Handle(
+            ProtocolIds.Hello, maxPerConnection: 1, (stream, cancellation) => Exchange(stream, greeting, context, cancellation));
         transport.OnConnection(connection =>
         {
             if (!connection.IsInbound) _ = SayHello(connection, greeting, context);
@@ -59,7 +58,7 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
     {
         try
         {
-            await using var stream = await connection.OpenStream(HelloProtocol, CancellationToken.None);
+            await using var stream = await connection.OpenStream(ProtocolIds.Hello, CancellationToken.None);
             await Exchange(stream, greeting, context, CancellationToken.None);
         }
         catch (ProtocolRefusedException e)

@@ -8,7 +8,8 @@ namespace Vivim.Transport.Discovery;
 /// The peers that the node could dial, each with its backoff. Every source subnet has an equal chance to be picked from,
 /// however many peers it names. A deterministic core.
 /// </summary>
-internal sealed class CandidateSet(Random random)
+/// <param name="chance">Returns random numbers from 0 to 1.</param>
+internal sealed class CandidateSet(Func<double> chance)
 {
     private const int MaxCandidates = 2_048;
     private const int MaxPerSource = 64;
@@ -21,6 +22,8 @@ internal sealed class CandidateSet(Random random)
 
     public int Count => entries.Count;
 
+    public bool Contains(PeerId peer) => entries.ContainsKey(peer);
+
     /// <summary>Adds a peer that the operator has named. It is never dropped, and keeps these addresses.</summary>
     public void Pin(PeerHint hint) => entries[hint.Peer] = new Entry(hint, sequence: 0) { IsPinned = true };
 
@@ -29,24 +32,27 @@ internal sealed class CandidateSet(Random random)
     public void Add(PeerHint hint, ulong sequence)
     {
         var known = entries.GetValueOrDefault(hint.Peer);
-        if (known is not null && (known.IsPinned || sequence < known.Sequence || (sequence == known.Sequence && sequence > 0))) return;
+        if (known is not null && (known.IsPinned || (sequence <= known.Sequence && !hint.IsFirstHand))) return;
         entries.Remove(hint.Peer);
         MakeRoom(hint.Source);
-        entries[hint.Peer] = new Entry(hint, sequence) { Failures = known?.Failures ?? 0, DueAt = known?.DueAt ?? default };
+        entries[hint.Peer] = new Entry(hint, Math.Max(sequence, known?.Sequence ?? 0))
+        {
+            Failures = known?.Failures ?? 0,
+            DueAt = known?.DueAt ?? default,
+        };
     }
 
     /// <summary>Picks peers to dial. Each counts as failed until <see cref="NoteSuccess"/>.</summary>
     /// <param name="isOnline">Whether the node has any peer. Without one, failures may be its own, so nobody is dropped.</param>
     public List<PeerHint> Take(int count, Func<PeerHint, bool> fits, bool isOnline, TimeSpan now)
     {
-        var due = entries.Values.Where(entry => entry.DueAt <= now && fits(entry.Hint)).ToArray();
-        random.Shuffle(due);
+        var due = entries.Values.Where(entry => entry.DueAt <= now && fits(entry.Hint)).OrderBy(_ => chance());
         var picked = due.GroupBy(entry => entry.Hint.Source).SelectMany(source => source.Index())
             .OrderBy(entry => entry.Index).Take(count).Select(entry => entry.Item).ToList();
         foreach (var entry in picked)
         {
             entry.Failures++;
-            entry.DueAt = now + Backoff.DelayAfter(entry.Failures, random.NextDouble());
+            entry.DueAt = now + Backoff.DelayAfter(entry.Failures, chance());
             if (entry.Failures >= MaxFailures && isOnline && !entry.IsPinned) entries.Remove(entry.Hint.Peer);
         }
 
@@ -76,7 +82,7 @@ internal sealed class CandidateSet(Random random)
             crowd = sources.MaxBy(one => one.Count())?.ToList() ?? [];
         }
 
-        if (crowd.MaxBy(entry => (entry.Failures, random.Next())) is { } worst) entries.Remove(worst.Hint.Peer);
+        if (crowd.MaxBy(entry => (entry.Failures, chance())) is { } worst) entries.Remove(worst.Hint.Peer);
     }
 
     private sealed class Entry(PeerHint hint, ulong sequence)

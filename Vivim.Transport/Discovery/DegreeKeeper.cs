@@ -14,6 +14,9 @@ internal sealed class DegreeKeeper(
 {
     private const int MaxDials = 4;
 
+    /// <summary>A shorter connection counts as a failure, so that a peer that hangs up is not dialled in a tight loop.</summary>
+    private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<PeerId, bool> dialling = new();
     private volatile string? lastFailure;
 
@@ -31,11 +34,12 @@ internal sealed class DegreeKeeper(
     {
         var open = transport.ListOpen();
         var plan = Plan(open);
-        foreach (var connection in open.Where(one => !one.IsInbound && plan.Surplus.Any(surplus => surplus.Peer == one.Peer)))
+        foreach (var connection in open.Where(one => one.IsChosen && plan.Surplus.Any(surplus => surplus.Peer == one.Peer)))
         {
             _ = connection.Close("the node has enough peers");
         }
 
+        foreach (var kept in plan.Kept.Where(one => one.Age >= Stable)) directory.NoteSuccess(kept.Peer);
         var connected = open.Select(connection => connection.Peer).ToHashSet();
         var isOnline = open.Exists(connection => connection.IsActive);
         var missing = Math.Min(degree - plan.Kept.Count, MaxDials) - dialling.Count;
@@ -57,7 +61,7 @@ internal sealed class DegreeKeeper(
     private DegreePlan Plan(List<Libp2pConnection> open)
     {
         var relays = open.Select(connection => CircuitAddress.Parse(connection.Address)?.Relay).ToHashSet();
-        var outbound = open.Where(connection => connection is { IsInbound: false, IsTakenOver: false }).Select(connection =>
+        var outbound = open.Where(connection => connection.IsChosen).Select(connection =>
         {
             var peer = connection.Peer;
             var isNeeded = transport.Context.Book.IsProtected(peer) || relays.Contains(peer) || reservations.Holds(peer);

@@ -3,7 +3,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
-using Vivim.Transport.Discovery.Kademlia;
 
 namespace Vivim.Transport.Discovery;
 
@@ -18,6 +17,7 @@ internal sealed class KnownPeersFile(string path, ILogger log)
 
     private const int MaxPeers = 256;
 
+    private List<PeerHint> earlier = [];
     private string written = "";
 
     /// <summary>The peers chose these addresses, so each is taken only on the word of its own subnet.</summary>
@@ -27,11 +27,12 @@ internal sealed class KnownPeersFile(string path, ILogger log)
         {
             if (!File.Exists(path)) return [];
             var addresses = PeerFile.Parse(TextDecoder.DecodeMarkingInvalid(RegularFile.Read(path, PeerFile.MaxSize)));
-            return
+            earlier =
             [
                 .. addresses.GroupBy(address => address.Peer.GetValueOrDefault(), address => address.WithoutPeer())
                     .Select(peer => new PeerHint(peer.Key, [.. peer], Subnet.Of(peer.First()))),
             ];
+            return earlier;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or FormatException)
         {
@@ -40,11 +41,13 @@ internal sealed class KnownPeersFile(string path, ILogger log)
         }
     }
 
-    /// <summary>Keeps the old file if there are no contacts, because the node may merely be offline. Calls must not overlap.</summary>
-    public void Write(IEnumerable<Contact> contacts)
+    /// <summary>Writes the contacts, and the earlier peers that have not been given up. Calls must not overlap.</summary>
+    public void Write(PeerDirectory directory)
     {
-        var lines = contacts.OrderByDescending(contact => contact.SeenAt).Take(MaxPeers)
-            .SelectMany(contact => AddressPolicy.Select(contact.Subnet, contact.Addresses), (contact, one) => $"{one}/p2p/{contact.Peer}\n")
+        var contacts = directory.Contacts.OrderByDescending(contact => contact.SeenAt).Select(contact => contact.ToHint());
+        earlier = [.. contacts.Concat(earlier.Where(one => directory.IsCandidate(one.Peer))).DistinctBy(one => one.Peer).Take(MaxPeers)];
+        var lines = earlier
+            .SelectMany(hint => AddressPolicy.Select(hint with { IsFirstHand = false }, _ => true), (hint, one) => $"{one}/p2p/{hint.Peer}\n")
             .Where(line => line.Length <= Multiaddr.MaxLength);
         var text = string.Concat(lines.Order(StringComparer.Ordinal));
         if (text.Length == 0 || text == written) return;

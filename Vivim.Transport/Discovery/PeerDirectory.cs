@@ -17,14 +17,11 @@ namespace Vivim.Transport.Discovery;
 /// </summary>
 internal sealed class PeerDirectory(MultiTransport transport)
 {
-    /// <summary>A shorter connection counts as a failure, so that a peer that hangs up is not dialled in a tight loop.</summary>
-    private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
-
     private static readonly TimeSpan ContactLifetime = TimeSpan.FromHours(1);
 
     private readonly Lock gate = new();
     private readonly RoutingTable table = new(transport.Self);
-    private readonly CandidateSet candidates = new(Random.Shared);
+    private readonly CandidateSet candidates = new(Random.Shared.NextDouble);
     private readonly long begun = transport.Context.Clock.GetTimestamp();
 
     /// <summary>The description from which each connected peer's contact was made.</summary>
@@ -68,7 +65,6 @@ internal sealed class PeerDirectory(MultiTransport transport)
                 observed[connection.Peer] = description;
                 if (ReferenceEquals(before.GetValueOrDefault(connection.Peer), description)) table.Touch(connection.Peer, Now);
                 else AddContact(connection, description);
-                if (connection.IsActive && connection.Age >= Stable) candidates.NoteSuccess(connection.Peer);
             }
 
             table.RemoveUnseen(Now - ContactLifetime);
@@ -78,11 +74,23 @@ internal sealed class PeerDirectory(MultiTransport transport)
     /// <summary>Drops a contact that has not answered at its own addresses. Another peer's wrong hint drops nobody.</summary>
     public void NoteFailure(PeerHint hint, DialException failure)
     {
-        if (failure.Failures.All(one => one.Cause == DialCause.Forbidden)) return;
+        // Without any connection, the node itself may be offline.
+        if (failure.Failures.All(one => one.Cause == DialCause.Forbidden) || transport.Connections.Count == 0) return;
         lock (gate)
         {
             if (table.Contacts.Any(one => one.Peer == hint.Peer && one.Addresses.SequenceEqual(hint.Addresses))) table.Remove(hint.Peer);
         }
+    }
+
+    /// <inheritdoc cref="CandidateSet.NoteSuccess"/>
+    public void NoteSuccess(PeerId peer)
+    {
+        lock (gate) candidates.NoteSuccess(peer);
+    }
+
+    public bool IsCandidate(PeerId peer)
+    {
+        lock (gate) return candidates.Contains(peer);
     }
 
     /// <inheritdoc cref="CandidateSet.Pin"/>

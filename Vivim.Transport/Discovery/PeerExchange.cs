@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Vivim.Protocol.Encoding;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
+using Vivim.Transport.Keys;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Streams;
 
@@ -13,7 +14,6 @@ internal sealed class PeerExchange(MultiTransport transport, PeerDirectory direc
     public const string ProtocolId = "/vivim/peers/1";
 
     private const int MaxRecords = 32;
-    private const int MaxRecordBytes = 8 << 10;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
@@ -25,8 +25,7 @@ internal sealed class PeerExchange(MultiTransport transport, PeerDirectory direc
         var asker = (Libp2pConnection)stream.Connection;
         if (!requests.TryTake(asker.Origin)) return;
         var contacts = directory.Contacts.Where(contact =>
-            contact.Peer != asker.Peer && contact.Record.Length is > 0 and <= MaxRecordBytes
-            && contact.Addresses.Any(asker.Subnet.CanReach)).ToArray();
+            contact.Peer != asker.Peer && !contact.Record.IsEmpty && contact.Addresses.Any(asker.Subnet.CanReach)).ToArray();
         Random.Shared.Shuffle(contacts);
         foreach (var contact in contacts.Take(MaxRecords)) await stream.WriteFrame(contact.Record.Span, cancellation);
     }
@@ -39,7 +38,7 @@ internal sealed class PeerExchange(MultiTransport transport, PeerDirectory direc
         try
         {
             await using var stream = await peer.OpenStream(ProtocolId, deadline.Token);
-            while (records.Count < MaxRecords && await stream.ReadLength(MaxRecordBytes, deadline.Token) is { } length)
+            while (records.Count < MaxRecords && await stream.ReadLength(PeerRecord.MaxSharedBytes, deadline.Token) is { } length)
             {
                 records.Add(UnsafeByteOperations.UnsafeWrap(await stream.ReadBody(length, deadline.Token)));
             }

@@ -9,7 +9,8 @@ namespace Vivim.Transport.Gossip;
 /// caller's. A message passes <see cref="Receive"/>, <see cref="BeginValidation"/> and <see cref="EndValidation"/>, and is
 /// forwarded only then. This file has the peers and the messages.
 /// </summary>
-internal sealed partial class GossipCore(Random random)
+/// <param name="chance">Returns random numbers.</param>
+internal sealed partial class GossipCore(Func<double> chance)
 {
     private const int MaxRetainedScores = 1_024;
 
@@ -113,7 +114,10 @@ internal sealed partial class GossipCore(Random random)
         var id = MessageId.Of(message);
         promises.Remove(id);
         // The id stays unseen, so that a later copy or an IHAVE still brings the message.
-        if (peer.Validating >= MaxValidatingPerPeer || validating.Count >= MaxValidating) return false;
+        var isFull = peer.Traits.IsTrusted
+            ? peer.Validating >= MaxValidatingPerPeer
+            : peer.Validating >= MaxValidatingPerStranger || validating.Count >= MaxValidating;
+        if (isFull) return false;
         seen.Add(id, now);
         validating[id] = [peer];
         peer.Validating++;
@@ -189,10 +193,5 @@ internal sealed partial class GossipCore(Random random)
         if (ids.Count > 0) outputs.Add(new GossipOutput.Send(ids, rpc));
     }
 
-    private T[] Shuffle<T>(IEnumerable<T> items)
-    {
-        var shuffled = items.ToArray();
-        random.Shuffle(shuffled);
-        return shuffled;
-    }
+    private T[] Shuffle<T>(IEnumerable<T> items) => [.. items.OrderBy(_ => chance())];
 }

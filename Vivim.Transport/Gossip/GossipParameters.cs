@@ -47,8 +47,11 @@ internal static class GossipParameters
     /// <summary>How often one peer may fetch one message.</summary>
     public const int MaxRetransmissions = 3;
 
-    /// <summary>The messages being validated, of one peer and of all.</summary>
-    public const int MaxValidatingPerPeer = 64, MaxValidating = 512;
+    /// <summary>The messages being validated of one trusted peer, and of one other.</summary>
+    public const int MaxValidatingPerPeer = 128, MaxValidatingPerStranger = 32;
+
+    /// <summary>While this many messages are being validated, only trusted peers can add one.</summary>
+    public const int MaxValidating = 512;
 
     public const int MaxTopicsPerPeer = 64;
     public const int MaxTopicLength = 256;

@@ -13,6 +13,9 @@ internal sealed record PeerTraits(bool IsOutbound, bool IsGreeted)
 
     public bool IsProtected { get; init; }
 
+    /// <summary>Whether somebody here has picked the peer, so that strangers cannot be any number of such peers.</summary>
+    public bool IsTrusted => IsOutbound || IsProtected;
+
     /// <summary>Its signed peer record, to pass on in a PRUNE. May be empty.</summary>
     public ByteString Record { get; init; } = ByteString.Empty;
 }

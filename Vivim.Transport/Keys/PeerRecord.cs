@@ -13,6 +13,9 @@ public sealed record PeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multi
     /// <summary>Further addresses of a peer are ignored.</summary>
     public const int MaxAddresses = 32;
 
+    /// <summary>A node passes on no larger envelope, so that a padded one cannot make its messages too large.</summary>
+    internal const int MaxSharedBytes = 8 << 10;
+
     /// <summary>An address that cannot be read costs an exception, and one message could hold thousands of them.</summary>
     private const int MaxTried = 4 * MaxAddresses;
 

@@ -8,9 +8,8 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
-using Vivim.Transport.Bridge;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Discovery.Kademlia;
+using Vivim.Transport.Keys;
 using Vivim.Transport.Multistream;
 using Vivim.Transport.Noise;
 using Vivim.Transport.Scores;
@@ -93,8 +92,11 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     /// <summary>Whether a hole punch has opened the connection, so that its address cannot be dialled.</summary>
     public bool IsPunched { get; init; }
 
-    /// <summary>Whether the connection has replaced a relayed one that the peer had dialled, and so is the peer's to end.</summary>
-    public bool IsTakenOver { get; set; }
+    /// <summary>
+    /// Whether this node has picked the peer. That is the dialler, unless the connection replaces a relayed one: then it is
+    /// the dialler of that one.
+    /// </summary>
+    public bool IsChosen { get; set; }
 
     public bool IsInbound { get; }
 
@@ -115,7 +117,7 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         set
         {
             field = value;
-            if (!Speaks(PeerBridge.HelloProtocol) || !context.Handlers.ContainsKey(PeerBridge.HelloProtocol)) introduced.TrySetResult();
+            CheckIntroduction();
         }
     }
 
@@ -125,17 +127,18 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         set
         {
             field = value;
-            if (value) introduced.TrySetResult();
+            CheckIntroduction();
         }
     }
 
-    /// <summary>Ends when the peer's hello is accepted, or identify has shown that none will come. It may never end.</summary>
+    /// <summary>Ends when the peer has answered identify and, if both sides speak it, the hello. It may never end.</summary>
     public Task Introduced => introduced.Task;
 
     /// <summary>The peer's signed record, if it takes part in discovery and so agrees to be passed on. Otherwise empty.</summary>
-    public ByteString SharedRecord => Speaks(KademliaService.ProtocolId)
-        ? UnsafeByteOperations.UnsafeWrap(Description?.SignedRecord ?? default)
-        : ByteString.Empty;
+    public ByteString SharedRecord => Speaks(ProtocolIds.Kademlia)
+        && Description?.SignedRecord is { Length: <= PeerRecord.MaxSharedBytes } record
+            ? UnsafeByteOperations.UnsafeWrap(record)
+            : ByteString.Empty;
 
     public Task<string> Closed { get; }
 
@@ -201,6 +204,14 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
 
     /// <summary>Closes a connection that has never run, such as the loser of a race.</summary>
     public void Dispose() => secured.Dispose();
+
+    private void CheckIntroduction()
+    {
+        // The two setters run on different threads, and one of them must see the other's write.
+        Interlocked.MemoryBarrier();
+        var awaitsHello = !IsActive && Speaks(ProtocolIds.Hello) && context.Handlers.ContainsKey(ProtocolIds.Hello);
+        if (Description is not null && !awaitsHello) introduced.TrySetResult();
+    }
 
     private async Task<string> ReasonOfEnd()
     {

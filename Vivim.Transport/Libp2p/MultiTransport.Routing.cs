@@ -1,6 +1,5 @@
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Gossip;
 
 namespace Vivim.Transport.Libp2p;
 

@@ -5,7 +5,6 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Gossip;
 using Vivim.Transport.Messages;
 using Vivim.Transport.Scores;
 using Vivim.Transport.Selection;
@@ -251,6 +250,8 @@ public sealed partial class MultiTransport : ITransport
                 throw new OperationCanceledException(stopping);
             }
 
+            var replaced = Open().FindAll(other => other.Peer == connection.Peer && other.IsRelayed && !connection.IsRelayed);
+            connection.IsChosen = replaced.Count > 0 ? replaced.Exists(other => other.IsChosen) : !connection.IsInbound;
             var (ban, limits) = (context.Book.StandingOf(connection.Peer).Ban, context.Limits);
             var refusal = ban is not null ? $"banned: {ban.Reason}" : connection.Peer == Self ? "the node has dialled itself" : null;
             if (refusal is not null) _ = connection.Close(refusal);
@@ -268,7 +269,7 @@ public sealed partial class MultiTransport : ITransport
     private Place PlaceOf(Libp2pConnection connection) =>
         new(connection.Peer, connection.Origin, connection.Age, context.Book.IsProtected(connection.Peer), connection.IsActive)
         {
-            IsOutbound = !connection.IsInbound,
+            IsOutbound = connection.IsChosen,
         };
 
     private async Task Run(Libp2pConnection connection, bool isAdmitted)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 
 namespace Vivim.Transport.Libp2p;

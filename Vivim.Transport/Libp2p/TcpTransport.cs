@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Nat;
 
 namespace Vivim.Transport.Libp2p;
 

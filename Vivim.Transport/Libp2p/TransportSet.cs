@@ -1,4 +1,5 @@
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Selection;
 

@@ -107,7 +107,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private async Task<bool> TryDial(Libp2pConnection relayed, CancellationToken stopping)
     {
         List<Multiaddr> direct = [.. relayed.Description?.Addresses.Where(one => !CircuitAddress.IsRelayed(one)) ?? []];
-        var dial = gate.Pass(new PeerHint(relayed.Peer, direct, relayed.Subnet), Dial, stopping);
+        var dial = gate.Pass(new PeerHint(relayed.Peer, direct, relayed.Subnet) { IsFirstHand = true }, Dial, stopping);
         await ((Task)dial).WaitAsync(DialTimeout, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!dial.IsCompletedSuccessfully) return false;
         Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"this node has dialled it back at {(await dial).Address}"));
@@ -116,8 +116,8 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         async Task<Libp2pConnection> Dial(List<Multiaddr> addresses)
         {
             var connection = await transport.Dial(relayed.Peer, addresses, stopping);
-            connection.IsTakenOver = !connection.IsRelayed;
-            return connection.IsTakenOver ? connection : throw new DialException(relayed.Peer, []);
+            // The dial may have joined one that was under way.
+            return connection.IsRelayed ? throw new DialException(relayed.Peer, []) : connection;
         }
     }
 

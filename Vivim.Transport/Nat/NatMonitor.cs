@@ -66,7 +66,7 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
 
     /// <summary>Dialled peers only, because anybody can connect and lie. Those furthest away see the outermost router.</summary>
     private List<Libp2pConnection> ListObservers() => transport.ListOpen()
-        .Where(connection => connection is { IsInbound: false, IsPunched: false, RemoteIp: not null })
+        .Where(connection => connection is { IsChosen: true, IsInbound: false, IsPunched: false, RemoteIp: not null })
         .Where(connection => GetObservedIp(connection) is not null)
         .GroupBy(connection => connection.Subnet.Scope).MaxBy(scope => scope.Key)?.ToList() ?? [];
 

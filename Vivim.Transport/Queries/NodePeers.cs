@@ -4,6 +4,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Overlays;
 using Vivim.Transport.Scores;
 using Vivim.Transport.Selection;
 using Vivim.Transport.Workers;

@@ -1,7 +1,9 @@
 using System.Net;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Overlays;
 using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Queries;

@@ -76,7 +76,8 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
             && (standings.GetValueOrDefault(connection.Peer)?.DueAt ?? now) <= now).ToList();
         var kept = due.FindAll(connection => named.Contains(connection.Peer) || Holds(connection.Peer));
         // A dialled address is known to work, and an inbound peer could have picked this node to become its only relay.
-        var found = due.Except(kept).Where(connection => NeedsRelay && !connection.IsInbound && connection.Speaks(RelayProtocol.HopId));
+        var found = due.Except(kept).Where(connection =>
+            NeedsRelay && connection is { IsChosen: true, IsInbound: false, IsPunched: false } && connection.Speaks(RelayProtocol.HopId));
         await Task.WhenAll(kept.Concat(found.Take(1)).Select(relay => Reserve(relay, cancellation)));
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 

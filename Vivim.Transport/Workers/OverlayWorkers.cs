@@ -2,7 +2,7 @@ using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Queries;
+using Vivim.Transport.Overlays;
 
 namespace Vivim.Transport.Workers;
 

@@ -1,4 +1,5 @@
 using Vivim.Actors.Workers;
+using Vivim.Transport.Overlays;
 
 namespace Vivim.Transport.Workers;
 

@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp messages chat cluster transports clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages chat cluster transports discovery clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -52,6 +52,12 @@ system_transports() {
   install_conda caddy=2.11.2
   install_node
   run_system_tests Transports
+}
+
+system_discovery() {
+  install_debian iproute2 iptables
+  install_node
+  run_system_tests Discovery
 }
 
 system_clients() {

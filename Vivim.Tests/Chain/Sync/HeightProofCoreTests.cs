@@ -54,7 +54,7 @@ public sealed class HeightProofCoreTests
 
     private static ValidatorSet SetOf(params int[] numbers) => new(numbers.Select(number => new Validator(KeyOf(number).PublicKey, 1)));
 
-    private static SyncMessage.Proof ProofOf(ulong height, params int[] signers)
+    internal static SyncMessage.Proof ProofOf(ulong height, params int[] signers)
     {
         var (set, block) = (SetOf(signers), Hash256.Of([1]));
         var signatures = signers.Select(KeyOf).OrderBy(key => key.PublicKey).Select((key, index) =>

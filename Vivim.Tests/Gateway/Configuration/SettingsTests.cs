@@ -93,6 +93,8 @@ public sealed class SettingsTests : IDisposable
         ["peers.listen"] = "/ip4/0.0.0.0/tcp/4001",
         ["peers.announce"] = "/dns4/example.org/tcp/4001",
         ["peers.connect"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
+        ["peers.bootstrap"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
+        ["peers.relay.use"] = "/ip4/192.0.2.1/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
         ["peers.transports"] = "websocket, tcp",
         ["peers.privacy"] = "tor-only",
         ["peers.trusted-proxies"] = "127.0.0.1, 10.0.0.0/8",
@@ -123,6 +125,8 @@ public sealed class SettingsTests : IDisposable
         _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) =>
             $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
+        "peers.relay.max-reservations" or "peers.relay.max-circuits" or "peers.relay.circuit-bytes" or "peers.relay.circuit-time" =>
+            "peers.relay.serve = true\n ",
         "peers.privacy" => "peers.tor.socks = \"127.0.0.1:9050\"\n ",
         "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",
         "ai.proxy.bypass" or "ai.proxy.user" or "ai.proxy.password-file" => "ai.proxy.address = \"http://proxy:3128\"\n ",
@@ -285,6 +289,8 @@ public sealed class SettingsTests : IDisposable
     [InlineData("peers.tor.socks", "localhost:9050", "an IP address with a port")]
     [InlineData("peers.tor.control", "9051", "an IP address with a port")]
     [InlineData("peers.tor.target", "0.0.0.0:4005", "a loopback address with a port")]
+    [InlineData("peers.bootstrap", "/dns4/example.org/tcp/4001", "addresses that end in /p2p/ID")]
+    [InlineData("peers.relay.use", "example.org:4001", "the relays' own addresses")]
     [InlineData("peers.connect", "/ip4/192.0.2.1/tcp/4001", "addresses that end in /p2p/ID")]
     [InlineData("database.provider", "mysql", "sqlite, postgresql")]
     [InlineData("operators", "alice", "did:keys (Ed25519), separated by commas, or nothing")]

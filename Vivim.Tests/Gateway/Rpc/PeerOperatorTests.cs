@@ -81,6 +81,7 @@ public sealed class PeerOperatorTests : IAsyncLifetime, IDisposable
         Assert.Equal("tcp", connected.GetProperty("connections")[0].GetProperty("transport").GetString());
         Assert.Matches($@"{friend.Id} │ connected +│ wanted +│ [\d.]+ ms +│ [\d.]+ (Ki)?B", await Text("peers", "list"));
         await Measures("vivim_peers_connected{} 1", "vivim_peers_missing{} 0", "vivim_peers_received_bytes_total{} ");
+        await Measures("vivim_discovery_contacts{} 0", "vivim_gossip_mesh_peers{} 0", "vivim_relay_carried_bytes_total{} 0");
     }
 
     private async Task NamesWhyEachAddressFailed()

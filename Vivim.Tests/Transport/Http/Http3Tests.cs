@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;

@@ -4,6 +4,7 @@ using System.Text;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Actors.Remoting;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;

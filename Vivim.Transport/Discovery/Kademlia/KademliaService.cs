@@ -18,8 +18,7 @@ internal sealed record LookupResult(int Answers, DialException? Failure);
 /// <summary>Kademlia's peer routing (libp2p/specs, kad-dht). The node stores no values and no providers. Thread-safe.</summary>
 internal sealed class KademliaService(MultiTransport transport, PeerDirectory directory, DialGate gate)
 {
-    /// <summary>An id of our own keeps these nodes out of the tables of IPFS, and its nodes out of ours.</summary>
-    public const string ProtocolId = "/vivim/kad/1.0.0";
+    public const string ProtocolId = ProtocolIds.Kademlia;
 
     private const int MaxRequestBytes = 4 << 10;
     private const int MaxAnswerBytes = 128 << 10;

@@ -17,7 +17,7 @@ internal sealed record Contact(PeerId Peer, IReadOnlyList<Multiaddr> Addresses, 
     /// <summary>Whether it relays for others.</summary>
     public bool IsRelay { get; init; }
 
-    public PeerHint ToHint() => new(Peer, Addresses, Subnet);
+    public PeerHint ToHint() => new(Peer, Addresses, Subnet) { IsFirstHand = true };
 }
 
 /// <summary>

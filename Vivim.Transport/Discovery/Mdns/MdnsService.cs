@@ -112,7 +112,7 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
         var own = packet.Addresses.Where(address => allowed.Exists(ip => ip.Equals(HostAddress.Parse(address)?.EndPoint?.Address)));
         foreach (var peer in own.GroupBy(address => address.Peer.GetValueOrDefault(), address => address.WithoutPeer()))
         {
-            directory.AddCandidate(new PeerHint(peer.Key, [.. peer], Subnet.Of(peer.First())));
+            directory.AddCandidate(new PeerHint(peer.Key, [.. peer], Subnet.Of(peer.First())) { IsFirstHand = true });
         }
     }
 }

@@ -1,0 +1,152 @@
+using System.Net.Sockets;
+using Vivim.Protocol.Keys;
+using Vivim.Transport.Addressing;
+using Vivim.Transport.Connections;
+using Vivim.Transport.Discovery;
+using Vivim.Transport.Discovery.Kademlia;
+using Vivim.Transport.Discovery.Mdns;
+using Vivim.Transport.Libp2p;
+using Vivim.Transport.Nat;
+using Vivim.Transport.Relay;
+using Vivim.Transport.Streams;
+
+namespace Vivim.Transport.Overlays;
+
+/// <summary>
+/// Puts discovery, relays and NAT traversal on a transport (docs/spec/discovery.md). Their loops end with the transport.
+/// They are not their workers' own, because a node needs peers to catch up before it hosts workers.
+/// </summary>
+internal sealed class Overlay : IDisposable
+{
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+
+    private readonly KademliaService kademlia;
+    private readonly PeerExchange exchange;
+    private readonly AutoNat autoNat;
+    private readonly PunchPort? punchPort;
+    private MdnsService? mdns;
+
+    /// <param name="key">Signs the vouchers of reservations.</param>
+    public Overlay(MultiTransport transport, SigningKey key, OverlaySettings settings)
+    {
+        Transport = transport;
+        Settings = settings;
+        Gate = new DialGate(transport, transport.Context.Clock);
+        Directory = new PeerDirectory(transport);
+        kademlia = new KademliaService(transport, Directory, Gate);
+        exchange = new PeerExchange(transport, Directory);
+        Finder = new PeerFinder(transport, Directory, kademlia, exchange);
+        autoNat = new AutoNat(transport);
+        Monitor = new NatMonitor(transport, autoNat);
+        Reservations = new RelayReservations(transport, settings.Relays, () => Monitor.Verdict.Reachability == Reachability.Private);
+        Keeper = settings.Discovers ? new DegreeKeeper(transport, Directory, Gate, Reservations, settings.Degree) : null;
+        Relay = settings.RelayLimits is { } limits ? new RelayService(transport, key, limits) : null;
+        if (TraversalObstacle is not null) return;
+        punchPort = new PunchPort();
+        Puncher = new HolePuncher(transport, punchPort, Monitor, Gate);
+    }
+
+    public MultiTransport Transport { get; }
+
+    public OverlaySettings Settings { get; }
+
+    public DialGate Gate { get; }
+
+    public PeerDirectory Directory { get; }
+
+    public PeerFinder Finder { get; }
+
+    /// <summary>Null if the node dials only the peers that its operator has named.</summary>
+    public DegreeKeeper? Keeper { get; }
+
+    public NatMonitor Monitor { get; }
+
+    /// <summary>Null if there is a <see cref="TraversalObstacle"/>.</summary>
+    public HolePuncher? Puncher { get; }
+
+    public RelayReservations Reservations { get; }
+
+    /// <summary>Null if the node relays for nobody.</summary>
+    public RelayService? Relay { get; }
+
+    /// <summary>Why the node neither checks its reachability nor punches holes, or null.</summary>
+    public string? TraversalObstacle => Settings switch
+    {
+        { TraversesNat: false } => "peers.nat-traversal is off",
+        _ when !MayDialTcp => "peers.privacy or peers.transports keeps the node from revealing its address over TCP",
+        { Discovers: false, Relays.Count: 0 } => "the node has neither peers.bootstrap nor peers.relay.use",
+        _ => null,
+    };
+
+    /// <summary>Why the node does not check its reachability, or null.</summary>
+    public string? CheckObstacle => TraversalObstacle
+        ?? (Settings.IsAnnounced ? "the node relies on peers.announce" : null)
+        ?? (Transport.BoundAddresses.Count == 0 ? "the node does not listen; to be reachable, set peers.listen" : null);
+
+    private bool MayDialTcp => Transport.Privacy == Privacy.Any && Transport.Transports.Preferences.Forbid(TransportType.Tcp) is null;
+
+    /// <summary>Adds the protocols. Call it before the transport listens, so that no peer meets the node without them.</summary>
+    public void Serve()
+    {
+        if (Settings.Serves)
+        {
+            Transport.Handle(KademliaService.ProtocolId, maxPerConnection: 32, kademlia.Serve);
+            Transport.Handle(PeerExchange.ProtocolId, maxPerConnection: 2, exchange.Serve);
+            if (MayDialTcp) Transport.Handle(AutoNat.ProtocolId, maxPerConnection: 2, autoNat.Serve);
+        }
+
+        Transport.Router.OnSuggestion = Directory.AddRecords;
+        foreach (var tcp in Transport.Transports.All.OfType<TcpTransport>()) tcp.PunchPort = punchPort;
+        Reservations.Start();
+        Relay?.Start();
+        Puncher?.Start();
+    }
+
+    /// <summary>Begins to look for peers. Call it once the transport listens.</summary>
+    /// <param name="file">Null if the contacts are not to outlast the node.</param>
+    /// <exception cref="IOException">The port of mDNS cannot be used.</exception>
+    public void Join(KnownPeersFile? file)
+    {
+        Repeat("the contacts", TimeSpan.FromSeconds(1), Directory.Observe);
+        if (CheckObstacle is null) Monitor.Start();
+        if (Keeper is null) return;
+
+        foreach (var hint in file?.Read() ?? []) Directory.AddCandidate(hint);
+        var bootstrap = Settings.Bootstrap.GroupBy(one => one.Peer.GetValueOrDefault(), one => one.WithoutPeer());
+        foreach (var peer in bootstrap.Where(peer => peer.Key != Transport.Self)) Directory.Pin(new PeerHint(peer.Key, [.. peer], Subnet.Own));
+        if (file is not null) Repeat(KnownPeersFile.Name, SaveInterval, () => file.Write(Directory));
+        if (Settings.UsesMdns) StartMdns();
+        Keeper.Start();
+        Finder.Start(Keeper);
+    }
+
+    public void Dispose()
+    {
+        mdns?.Dispose();
+        punchPort?.Dispose();
+    }
+
+    private void StartMdns()
+    {
+        try
+        {
+            mdns = new MdnsService(Transport, Directory);
+            mdns.Start();
+        }
+        catch (SocketException e)
+        {
+            throw new IOException($"mDNS cannot use UDP port 5353: {e.Message}: turn vivim.peers.discovery.mdns off", e);
+        }
+    }
+
+    private void Repeat(string name, TimeSpan interval, Action step)
+    {
+        _ = Repeater.Run(name, interval, Run, Transport.Context, Transport.Stopping);
+
+        Task Run(CancellationToken _)
+        {
+            step();
+            return Task.CompletedTask;
+        }
+    }
+}

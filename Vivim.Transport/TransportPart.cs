@@ -79,11 +79,16 @@ public sealed class TransportPart : INodePart
         OverlayMetrics.Watch(node.Meter, overlay);
 
         yield return NodeStage.Workers;
-        node.WorkerTypes.Add(new WorkerType(settings.Worker, 0, _ => new P2PConnectWorker(wanted, overlay)));
-        node.WorkerTypes.Add(new WorkerType(settings.DiscoveryWorker, 0, _ => new DiscoveryWorker(overlay)));
-        node.WorkerTypes.Add(new WorkerType(settings.RelayWorker, 0, _ => new RelayWorker(overlay)));
-        node.WorkerTypes.Add(new WorkerType(settings.NatWorker, 0, _ => new NatTraversalWorker(overlay)));
+        node.WorkerTypes.AddRange(ListWorkerTypes(settings, wanted, overlay));
     }
+
+    private static List<WorkerType> ListWorkerTypes(PeerSettings settings, WantedPeers wanted, Overlay overlay) =>
+    [
+        new(settings.Worker, Partitions: 0, _ => new P2PConnectWorker(wanted, overlay)),
+        new(settings.DiscoveryWorker, Partitions: 0, _ => new DiscoveryWorker(overlay)),
+        new(settings.RelayWorker, Partitions: 0, _ => new RelayWorker(overlay)),
+        new(settings.NatWorker, Partitions: 0, _ => new NatTraversalWorker(overlay)),
+    ];
 
     private static OnionKey DeriveOnionKey(SigningKey peerKey)
     {

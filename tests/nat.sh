@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
 # Makes a small Internet of network namespaces, which has no route to the machine's own networks. It needs root.
-#   nat.sh up NAME cone|symmetric    NAME-public is 10.251.0.1. NAME-home1 and NAME-home2 are each behind a NAT of their own
+#   nat.sh up NAME cone|symmetric    makes the namespaces NAME-HOST
 #   nat.sh down NAME
-# The routers are 10.251.0.11 and 10.251.0.12 outside. The homes are 192.168.1.2 and 192.168.2.2.
+# The hosts public1 and public2 are 11.0.0.1 and 11.0.0.2. The hosts home1 and home2 are 192.168.1.2 and 192.168.2.2, behind
+# the NATs router1 and router2, which are 11.0.0.11 and 11.0.0.12 outside.
+# That is no documentation range, because js-libp2p takes those for private. No packet can leave the namespaces.
 set -euo pipefail
 name=${2:?usage: nat.sh up NAME cone|symmetric, or nat.sh down NAME}
-hosts=(switch public router1 router2 home1 home2)
+hosts=(switch public1 public2 router1 router2 home1 home2)
 
 # join_internet HOST NUMBER
 join_internet() {
   ip -n "$name-switch" link add "$1" type veth peer name wan netns "$name-$1"
   ip -n "$name-switch" link set "$1" master hub up
-  ip -n "$name-$1" address add "10.251.0.$2/24" dev wan
+  ip -n "$name-$1" address add "11.0.0.$2/24" dev wan
   ip -n "$name-$1" link set wan up
 }
 
@@ -41,7 +43,8 @@ case $1 in
       ip -n "$name-$host" link set lo up
     done
     ip -n "$name-switch" link add hub up type bridge forward_delay 0
-    join_internet public 1
+    join_internet public1 1
+    join_internet public2 2
     add_home 1 "${3:-cone}"
     add_home 2 "${3:-cone}"
     ;;

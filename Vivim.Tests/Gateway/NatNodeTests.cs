@@ -12,7 +12,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>Node processes in the namespaces of tests/nat.sh, which the tests see only through the command line.</summary>
 [Collection(ClusterCollection.Name)]
-[SystemTest(SystemPart.Discovery)]
+[SoakTest(SoakPart.Nodes)]
 public sealed class NatNodeTests : IAsyncLifetime
 {
     private static readonly string Script = Repository.PathOf("tests", "nat.sh");
@@ -37,6 +37,7 @@ public sealed class NatNodeTests : IAsyncLifetime
     }
 
     [NamespaceFact]
+    [SystemTest(SystemPart.Discovery)]
     public async Task Two_nodes_behind_NATs_meet_by_relay_and_then_connect_directly()
     {
         var (one, other) = await StartHomes("cone");
@@ -44,13 +45,14 @@ public sealed class NatNodeTests : IAsyncLifetime
         var relayed = await AwaitRelayedPeer(one, "direct");
 
         Assert.Equal(other.Id.Value, relayed.GetProperty("peerId").GetString());
-        Assert.StartsWith("a hole punch has opened /ip4/10.251.0.12/tcp/", relayed.GetProperty("detail").GetString());
+        Assert.StartsWith("a hole punch has opened /ip4/11.0.0.12/tcp/", relayed.GetProperty("detail").GetString());
         await Await(one, ["peers", "show", $"{other.Id}"], peer => ListTransports(peer) is ["tcp"]);
         await nodes[0].Process.KillAsync();
         Assert.StartsWith("connected over tcp, because a hole punch", await Run(other, "peers", "why", $"{one.Id}"));
     }
 
     [NamespaceFact]
+    [SystemTest(SystemPart.Discovery)]
     public async Task Behind_symmetric_NATs_they_stay_on_the_relay()
     {
         var (one, other) = await StartHomes("symmetric");
@@ -58,8 +60,8 @@ public sealed class NatNodeTests : IAsyncLifetime
         await AwaitRelayedPeer(one, "relayed", "most likely symmetric");
 
         var doctor = await Run(other, "net", "doctor");
-        Assert.Matches("nat +private +1 of 1 peers could not dial /ip4/10.251.0.12/tcp/4001", doctor);
-        Assert.Matches($"relays +ok +reserved at 1 relays.*\n +/ip4/10.251.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
+        Assert.Matches("nat +private +1 of 1 peers could not dial /ip4/11.0.0.12/tcp/4001", doctor);
+        Assert.Matches($"relays +ok +reserved at 1 relays.*\n +/ip4/11.0.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
         var before = CountReceived(await Await(one, ["peers", "show", $"{other.Id}"], _ => true));
         var peer = await Await(one, ["peers", "show", $"{other.Id}"], later => CountReceived(later) > before);
         Assert.All(ListTransports(peer), transport => Assert.Equal("relay", transport));
@@ -70,7 +72,7 @@ public sealed class NatNodeTests : IAsyncLifetime
     {
         await SystemProgram.RunAsync([Script, "up", network, "cone"]);
         var node = Start("router1", "discovery.mdns = true");
-        using var js = new PeerProcess("ip", At("home1", [Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs")]).Skip(1));
+        using var js = StartJs("home1");
 
         await js.Ask("start", new { name = "js", listen = "/ip4/192.168.1.2/tcp/4001", with = new[] { "mdns" } });
 
@@ -78,6 +80,24 @@ public sealed class NatNodeTests : IAsyncLifetime
         await Eventually.Async(async () => $"{await js.Ask("peers", new { node = "js" })}".Contains(node.Id.Value));
         var address = $"/ip4/192.168.1.1/tcp/4001/p2p/{node.Id}";
         await Eventually.Async(async () => $"{await js.Ask("answered", new { node = "js" })}".Contains(address));
+    }
+
+    [NamespaceFact(NeedsNode = true)]
+    public async Task Js_libp2p_leads_a_node_from_the_relay_to_a_direct_connection()
+    {
+        await SystemProgram.RunAsync([Script, "up", network, "cone"]);
+        using var js = StartJs("public2");
+        var relay = Start("public1", "relay.serve = true");
+        var relayAddress = $"/ip4/11.0.0.1/tcp/4001/p2p/{relay.Id}";
+        var home = Start("home1", $"relay.use = \"{relayAddress}\"");
+        await Await(home, ["net", "doctor"], doctor => doctor.GetProperty("network").GetProperty("circuitAddresses").GetArrayLength() > 0);
+
+        string[] listen = ["/ip4/11.0.0.2/tcp/4002", $"{relayAddress}/p2p-circuit"];
+        var target = Multiaddr.Parse($"{await js.Ask("start", new { name = "target", listen, with = new[] { "dcutr" } })}").Peer;
+        await Await(home, ["peers", "connect", $"{relayAddress}/p2p-circuit/p2p/{target}"], _ => true);
+
+        var relayed = await AwaitRelayedPeer(home, "direct");
+        Assert.Equal("a hole punch has opened /ip4/11.0.0.2/tcp/4002", relayed.GetProperty("detail").GetString());
     }
 
     private static List<string> ListTransports(JsonElement peer) =>
@@ -89,8 +109,8 @@ public sealed class NatNodeTests : IAsyncLifetime
     private async Task<(Node One, Node Other)> StartHomes(string kind)
     {
         await SystemProgram.RunAsync([Script, "up", network, kind]);
-        var relay = Start("public", "relay.serve = true");
-        var bootstrap = $"bootstrap = \"/ip4/10.251.0.1/tcp/4001/p2p/{relay.Id}\"";
+        var relay = Start("public1", "relay.serve = true");
+        var bootstrap = $"bootstrap = \"/ip4/11.0.0.1/tcp/4001/p2p/{relay.Id}\"";
         return (Start("home1", bootstrap), Start("home2", bootstrap));
     }
 
@@ -109,6 +129,9 @@ public sealed class NatNodeTests : IAsyncLifetime
         nodes.Add(new Node(host, id, prepared.Folder, process));
         return nodes[^1];
     }
+
+    private PeerProcess StartJs(string host) =>
+        new("ip", At(host, [Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs")]).Skip(1));
 
     private List<string> At(string host, IEnumerable<string> command) => ["ip", "netns", "exec", $"{network}-{host}", .. command];
 
@@ -130,7 +153,7 @@ public sealed class NatNodeTests : IAsyncLifetime
             TryRun,
             text => text.StartsWith('{') && fits(JsonElement.Parse(text)),
             text => string.Join('\n', nodes.Select(one => one.Process.LastLines()).Prepend(text)),
-            TimeSpan.FromMinutes(3));
+            TimeSpan.FromMinutes(2));
         return JsonElement.Parse(answer);
 
         async Task<string> TryRun()

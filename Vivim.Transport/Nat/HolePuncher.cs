@@ -180,9 +180,9 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
                 }
             }
         }
-        catch (OperationCanceledException) when (deadline.HasPassed)
+        catch (OperationCanceledException e) when (deadline.HasPassed)
         {
-            throw new IOException($"no answer from {address}, so one of the two NATs is most likely symmetric");
+            throw new IOException($"no answer from {address}, so one of the two NATs is most likely symmetric", e);
         }
     }
 
@@ -204,6 +204,8 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
 
     private void Note(PunchOutcome outcome)
     {
+        // The peer may go on punching although this side's dial has got through.
+        if (!outcome.IsDirect && FindDirect(outcome.Peer) is not null) return;
         Interlocked.Increment(ref outcome.IsDirect ? ref succeeded : ref failed);
         if (transport.FindConnection(outcome.Peer) is not null) outcomes[outcome.Peer] = outcome;
     }

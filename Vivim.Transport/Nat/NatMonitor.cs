@@ -70,9 +70,10 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
         .Where(connection => GetObservedIp(connection) is not null)
         .GroupBy(connection => connection.Subnet.Scope).MaxBy(scope => scope.Key)?.ToList() ?? [];
 
+    /// <summary>Only nodes of this network. js-libp2p takes the asking connection for its dial, and then closes it.</summary>
     private List<Libp2pConnection> ListAsked() =>
     [
-        .. ListObservers().Where(peer => peer.Speaks(AutoNat.ProtocolId) && ListCandidates(peer).Count > 0)
+        .. ListObservers().Where(peer => peer.IsActive && peer.Speaks(AutoNat.ProtocolId) && ListCandidates(peer).Count > 0)
             .DistinctBy(peer => peer.Subnet.IsShared ? peer.Peer.Value : peer.Subnet.Name).Take(MaxAsked),
     ];
 

@@ -11,7 +11,11 @@ run_soak_tests() { run_xunit "$1 soak tests" 29 "Soak=$1&Tier!=system"; }
 
 soak_actors() { run_soak_tests Actors; }
 
-soak_nodes() { run_soak_tests Nodes; }
+soak_nodes() {
+  install_debian iproute2 iptables
+  install_node
+  run_soak_tests Nodes
+}
 
 soak_web() {
   install_web || return

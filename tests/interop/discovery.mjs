@@ -1,8 +1,9 @@
-// js-libp2p nodes with gossipsub, Kademlia, circuit relay and mDNS, for the tests (docs/internals/interop.md).
+// js-libp2p nodes with gossipsub, Kademlia, circuit relay, NAT traversal and mDNS, for the tests (docs/internals/interop.md).
 // It speaks the line protocol of libp2p.mjs. `start` names each node, and the other commands take that name as `node`.
 import { createInterface } from "node:readline";
 import { autoNAT } from "@libp2p/autonat";
 import { circuitRelayServer, circuitRelayTransport } from "@libp2p/circuit-relay-v2";
+import { dcutr } from "@libp2p/dcutr";
 import { gossipsub } from "@libp2p/gossipsub";
 import { identify, identifyPush } from "@libp2p/identify";
 import { kadDHT, passthroughMapper } from "@libp2p/kad-dht";
@@ -32,6 +33,7 @@ const services = {
   dht: () => kadDHT({ protocol: "/vivim/kad/1.0.0", clientMode: false, peerInfoMapper: passthroughMapper }),
   relay: reservations => circuitRelayServer({ reservations }),
   autonat: () => autoNAT(),
+  dcutr: () => dcutr(),
   mdns: () => mdns({ interval: 1000 }),
 };
 
@@ -42,9 +44,11 @@ async function answerEcho(stream) {
 
 const commands = {
   async start(_, { name, listen = "/ip4/127.0.0.1/tcp/0", with: wanted = [], reservations }) {
+    const addresses = [listen].flat();
     const libp2p = await createLibp2p({
       start: false,
-      addresses: { listen: [listen] },
+      // It would keep a public address to itself until several peers have dialled it back.
+      addresses: { listen: addresses, appendAnnounce: addresses.filter(address => /^\/ip4\/11\.[\d.]+\/tcp\/\d+$/.test(address)) },
       transports: [tcp(), circuitRelayTransport()],
       connectionEncrypters: [noise()],
       streamMuxers: [yamux()],

@@ -115,17 +115,16 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         Assert.Matches($"^the relay {relay.Peer} has ended the circuit.* its quota of 131072 bytes", await connection.Closed);
     }
 
-    /// <summary>js-libp2p dials back only public addresses, so its refusal is all that loopback can show.</summary>
+    /// <summary>js-libp2p dials back only public addresses, so it gets as far as checking ours.</summary>
     [InteropFact]
-    public async Task We_read_the_answer_of_a_js_AutoNAT_server()
+    public async Task A_js_AutoNAT_server_reads_our_request_and_we_read_its_answer()
     {
         var node = await lab.Start();
         var connection = await node.Connect(await StartJs("server", "autonat"));
 
         var answer = await new AutoNat(node.Transport).Ask(connection, [node.Address.WithoutPeer()], default);
 
-        Assert.Equal("DialRefused", $"{answer.Status}");
-        Assert.DoesNotContain("no answer", answer.Detail);
+        Assert.Equal("no dialable addresses", answer.Detail);
     }
 
     private async Task<Multiaddr> StartJs(string name, params string[] with) =>

@@ -19,10 +19,11 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
     /// <summary>Whether this node talks to other operators at all.</summary>
     public bool IsEnabled => router.Outsiders is not null;
 
-    /// <summary>The operators that this node is connected to, the strangers last.</summary>
+    /// <summary>The other operators that this node is connected to, the strangers last.</summary>
     public IReadOnlyList<string> Operators =>
     [
-        .. links.OrderBy(link => calls.IsStranger(link.Key))
+        .. links.Where(link => !link.Value.IsOwn)
+            .OrderBy(link => calls.IsStranger(link.Key))
             .Select(link => link.Value.Operator)
             .OfType<string>()
             .Distinct(),
@@ -68,7 +69,9 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
     private async Task Identify(PeerId peer, Link link, CancellationToken cancellation)
     {
         var answer = await calls.Ask(peer, new PeerRequest { Identify = new Identify() }, IdentifyTimeout, cancellation);
-        link.Operator = home.Verify(answer?.Home, peer);
+        var name = home.Verify(answer?.Home, peer);
+        link.IsOwn = name is not null && name == await home.GetName(cancellation);
+        link.Operator = name;
         if (link.Operator is not null) return;
         await Task.Delay(link.Pause, clock, cancellation);
         link.Pause = TimeSpan.FromTicks(Math.Min(2 * link.Pause.Ticks, MaxIdentifyPause.Ticks));
@@ -77,6 +80,9 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
     private sealed class Link
     {
         public string? Operator { get; set; }
+
+        /// <summary>Whether the peer is a member of this cluster, which discovery finds like any other node.</summary>
+        public bool IsOwn { get; set; }
 
         public Task Identifying { get; set; } = Task.CompletedTask;
 

@@ -61,7 +61,7 @@ public sealed class NatNodeTests : IAsyncLifetime
 
         var doctor = await Run(other, "net", "doctor");
         Assert.Matches("nat +private +1 of 1 peers could not dial /ip4/11.0.0.12/tcp/4001", doctor);
-        Assert.Matches($"relays +ok +reserved at 1 relays.*\n +/ip4/11.0.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
+        Assert.Matches($"relays +ok +reserved at 1 relay;.*\n +/ip4/11.0.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
         var before = CountReceived(await Await(one, ["peers", "show", $"{other.Id}"], _ => true));
         var peer = await Await(one, ["peers", "show", $"{other.Id}"], later => CountReceived(later) > before);
         Assert.All(ListTransports(peer), transport => Assert.Equal("relay", transport));

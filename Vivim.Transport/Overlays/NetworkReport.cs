@@ -28,15 +28,17 @@ public sealed record NetworkReport(
         [.. overlay.Transport.Addresses.Where(CircuitAddress.IsRelayed)],
         ListPunches(overlay));
 
+    private static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number} {noun}s";
+
     private static Finding DescribeDiscovery(Overlay overlay)
     {
-        var contacts = $"{overlay.Directory.Contacts.Count} peers in the routing table";
+        var contacts = $"{Count(overlay.Directory.Contacts.Count, "peer")} in the routing table";
         if (overlay.Keeper is not { } keeper)
         {
             return new Finding($"{contacts}; the node dials only the peers that you name, until you set peers.bootstrap");
         }
 
-        var summary = $"{contacts}, {overlay.Directory.Candidates} candidates; dialled {keeper.Kept} of {keeper.Degree}";
+        var summary = $"{contacts}, {Count(overlay.Directory.Candidates, "candidate")}; dialled {keeper.Kept} of {keeper.Degree}";
         if (overlay.Transport.Connections.Any(connection => connection.IsActive)) return new Finding(summary);
         return new Finding($"{summary}; no peer is connected: {keeper.LastFailure ?? "none has been found yet"}", IsDegraded: true);
     }
@@ -54,17 +56,15 @@ public sealed record NetworkReport(
         var standings = overlay.Reservations.Standings;
         var held = standings.Count(standing => standing.IsHeld);
         var isMissing = held == 0 && overlay.Reservations.IsWanted;
-        var parts = new List<string>
-        {
-            isMissing ? "no reservation, so nobody can dial this node through a relay" : $"reserved at {held} relays",
-        };
+        var parts = new List<string> { held > 0 ? $"reserved at {Count(held, "relay")}" : "needs no reservation" };
+        if (isMissing) parts[0] = "no reservation, so nobody can dial this node through a relay";
         parts.AddRange(standings.Select(standing => standing.Failure).OfType<string>().Take(2));
         if (isMissing && standings.Count == 0) parts.Add("no relay is connected: name one in peers.relay.use");
         if (overlay.Relay is { Totals: var totals, Limits: var limits })
         {
             parts.Add(
                 $"serves {totals.Reservations} of {limits.MaxReservations} reservations and {totals.Circuits} of {limits.MaxCircuits} "
-                + $"circuits, and has refused {totals.Refusals} requests");
+                + $"circuits, and has refused {Count(totals.Refusals, "request")}");
         }
         else
         {
